@@ -29,6 +29,8 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the kubelet's kubeconfig has an address, or names could not be resolved")
     if endpoint.address:
         return Ok()
+    if endpoint.source == "timeout":
+        return CouldNotTell(f"{endpoint.name} is not in /etc/hosts, and DNS did not answer within 5 s")
     others = tuple(
         f"{n.name}: {n.kubelet.endpoint.address} (from {n.kubelet.endpoint.source})"
         for n in cluster.nodes

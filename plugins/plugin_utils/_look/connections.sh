@@ -12,7 +12,7 @@ kr_talks() {
   case $KR_FAR in *" $(printf '%02X%02X%02X%02X:%04X' "$4" "$3" "$2" "$1" "$5") "*) ;; *) return 1 ;; esac
 }
 
-# kr_resolved: who knows kr_name (hosts, dns) and its address, into kr_at.
+# kr_resolved: who knows kr_name (hosts, dns, timeout) and its address, into kr_at.
 kr_resolved() {
   while read -r kr_at kr_names || [ -n "$kr_at" ]; do
     for kr_w in $kr_names; do
@@ -25,10 +25,11 @@ kr_resolved() {
   kr_at=
   kr_have getent || return 0
   # Unlike "hosts", this starts with an address that the node has a route to.
-  kr_at=$(kr_limit 5 getent ahosts "$kr_name")
+  # By default, the resolver waits longer for its first server than a look waits for all.
+  kr_at=$(export RES_OPTIONS='timeout:1 attempts:3'; kr_limit 5 getent ahosts "$kr_name")
   case $? in
     0 | 2) kr_at="dns ${kr_at%% *}" ;;
-    *) kr_at= ;; # no answer in time is none
+    *) kr_at="timeout " ;;
   esac
 }
 

@@ -288,7 +288,8 @@ def test_a_machine_tells_itself_from_all_others(shell: list[str]) -> None:
         ("https://localhost:6443", "localhost hosts 127.0.0.1"),
         ("https://api.example:6443", "api.example dns 10.0.0.9"),
         ("https://lost.example", "lost.example dns "),
-        ("https://slow.example", ""),  # no answer in time says nothing
+        ("https://slow.example", "slow.example timeout "),
+        ("https://second.example", "second.example dns 10.0.0.8"),  # the first DNS server is down
         ("https://10.0.0.9:6443", ""),
         ("https://[fd00::9]:6443", ""),
     ],
@@ -297,7 +298,8 @@ def test_how_the_name_of_the_api_server_is_resolved(
     shell: list[str], tmp_path: Path, server: str, endpoint: str
 ) -> None:
     answers = 'api.example) echo "10.0.0.9  api.example" ;; slow.example) exit 143 ;; *) exit 2 ;;'
-    bin_dir = tool(tmp_path / "bin", "getent", f"case $2 in {answers} esac")
+    second = "second.example) case $RES_OPTIONS in *timeout:1*) echo 10.0.0.8 ;; *) exit 143 ;; esac ;;"
+    bin_dir = tool(tmp_path / "bin", "getent", f"case $2 in {second} {answers} esac")
     script = f"""kr_said='{{"server": "{server}", "x": "y"}}'; kr_kubelet_endpoint"""
     assert probe_section(shell, script, bin_dir).value("endpoint") == endpoint
 
