@@ -20,7 +20,6 @@
     - kubelet.down
     - kubelet.endpoint_unreachable
     - kubelet.pods_stuck
-    - kubelet.restart_needed
     - node.not_ready
     - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.

@@ -12,7 +12,7 @@ finds:
   etcd.member_data_lost: [m2]
   pki.admin_kubeconfig_stale: [m1]
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff", kubelet.bootstrap_kubeconfig_missing, kubelet.down,
-          kubelet.restart_needed, etcd.start_unsafe, etcd.member_unreachable]
+          etcd.start_unsafe, etcd.member_unreachable]
 steps:
   disk_space: [m2]
   service_start: [w1]

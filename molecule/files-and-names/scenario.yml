@@ -10,7 +10,7 @@ finds:
   kubelet.config_missing: [w1]
   pki.names_missing: [m2]
   pki.key_readable: [m1]
-follows: [kubelet.restart_needed, pki.served_cert_stale]
+follows: [pki.served_cert_stale]
 steps:
   certs_renew: [m2]
   key_mode: [m1]

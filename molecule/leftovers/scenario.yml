@@ -14,7 +14,7 @@ finds:
   kubelet.embedded_admin_credential: [w1]
   controllers.unauthorized: [m1]
   host.ip_forward_off: [w1]
-follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, kubelet.restart_needed]
+follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable]
 steps:
   ip_forward: [w1]
   certs_renew: [m2]

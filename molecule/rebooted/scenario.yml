@@ -13,7 +13,7 @@ finds:
   host.bridge_unfiltered: [w1]
   kubelet.host_name_changed: [w1]
   kubelet.flag_rejected: [m1]
-follows: ["node.*", kubelet.down, kubelet.restart_needed, runtime.down]
+follows: ["node.*", kubelet.down, runtime.down]
 steps:
   bridge_netfilter: [w1]
   runtime_config: [w1]

@@ -7,19 +7,20 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
+
 _SCHEMES = ("https://", "http://", "unix://", "unixs://")
 
 
 def initial_cluster(value: Any) -> list[dict[str, str]]:
     """Name and peer URL of each entry, in order; a member with several URLs has as many entries."""
     members = []
-    for number, entry in enumerate(filter(None, str(value).split(",")), 1):
-        name, _, url = entry.partition("=")
-        if not name or not url.strip().startswith(_SCHEMES):
+    for number, (name, url) in enumerate(initial_members(str(value).split(",")), 1):
+        if not name or not url.startswith(_SCHEMES):
             raise AnsibleFilterError(
                 f"entry {number} of the value of --initial-cluster is not NAME=URL: give it as in m1=https://10.0.0.1:2380"
             )
-        members.append({"name": name, "peer_url": url.strip()})
+        members.append({"name": name, "peer_url": url})
     return members
 
 

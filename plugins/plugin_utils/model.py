@@ -92,14 +92,16 @@ class Cluster:
         frozenset()
     )  # hosts whose certificates the operator wants renewed however long they last
     unseen: tuple[Node, ...] = ()  # the inventory's other hosts, which --limit left out: only their names are known
-    predicted: frozenset[str] = (
-        frozenset()
-    )  # --check: kinds of the steps that were only recorded; what their effect sets moving is not to be seen yet
+    predicted: frozenset[tuple[str, str]] = frozenset()  # --check: kind and host of the steps that would be done by now
     locked_by: Holder | None = None  # another run that is repairing it
 
     def node(self, name: str) -> Node:
         """The node of that inventory name (KeyError when there is none)."""
         return self._by_name[name]
+
+    def would(self, kind: str, host: str = "") -> bool:
+        """Whether --check has predicted a step of that kind, on that host or on any."""
+        return (kind, host) in self.predicted if host else any(each == kind for each, _ in self.predicted)
 
     @cached_property
     def _by_name(self) -> dict[str, Node]:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import answered
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import findings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Outcome
 
 __all__ = ["judge"]
@@ -13,5 +12,4 @@ __all__ = ["judge"]
 
 def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Every finding, and what every check said of every node."""
-    findings, outcomes = engine.judge(cluster, layers)
-    return answered(cluster, findings), outcomes
+    return findings_of(cluster, layers)

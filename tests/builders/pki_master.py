@@ -159,5 +159,5 @@ def decide(*nodes: Node, now: dt.datetime = NOW) -> tuple[dict[str, str], tuple[
 
 def after(node: Node, steps: tuple[Step, ...]) -> Node:
     for step in steps:
-        node = KINDS[step.kind].effect(node, step.args)
+        node = KINDS[step.kind].after(node, step.args)
     return node

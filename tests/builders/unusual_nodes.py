@@ -74,7 +74,7 @@ def config_dir(plain: Answers) -> Case:
         lambda a: a.file("kubelet", "/var/lib/kubelet/config.yaml", "", "empty"),
         "w1",
     )
-    found = ("kubelet.config_missing@w1", "kubelet.restart_needed@w1")
+    found = ("kubelet.config_missing@w1",)
     return Case(cluster_of(healthy), cluster_of(broken), found, ("kubelet_config@w1", "kubelet_start@w1"))
 
 
@@ -121,7 +121,7 @@ def cert_dir(plain: Answers) -> Case:
     everybody = tuple(a.name for a in plain)
     healthy = each(plain, _in_pki, *everybody)
     broken = each(Signer(over=lambda *whose: whose == ("m2", "system:node:m2")).signed(plain), _in_pki, *everybody)
-    found = ("kubelet.client_cert_expired@m2", "kubelet.restart_needed@m2")
+    found = ("kubelet.client_cert_expired@m2",)
     return Case(cluster_of(healthy), cluster_of(broken), found, ("kubelet_credential@m2", "kubelet_start@m2"))
 
 

@@ -17,10 +17,10 @@ REPAIR = r"""printf '%s\n' "$sent" | sed -n 's/^KR_STEP=//p' >>"$LOG"
 
 
 def play(
-    folder: Path, hosts: str, task: dict[str, Any], *arguments: str
+    folder: Path, hosts: str, task: dict[str, Any], *arguments: str, inventory: Path | None = None
 ) -> tuple[subprocess.CompletedProcess[str], list[str]]:
     """The task on these hosts of the cluster after its power loss, and the repairs that were sent."""
-    inventory = replayed(folder, REPAIR)
+    inventory = inventory or replayed(folder, REPAIR)
     tasks = [
         {"name": "Task", **task, "register": "done"},
         {"name": "Show", "debug": {"var": "done"}, "when": "done is not failed"},
@@ -51,6 +51,15 @@ def test_every_master_renews_its_own_certificates(tmp_path: Path) -> None:
     assert done.returncode == 2, done.stdout + done.stderr
     assert "the lost etcd member of m2 must be kept from starting first" in " ".join(done.stdout.split())
     assert sent == ["certs_renew@m1", "certs_renew@m3"]
+
+
+def test_a_running_kubelet_is_not_left_stopped(tmp_path: Path) -> None:
+    inventory = replayed(tmp_path, REPAIR, "healthy")
+    answer = tmp_path / "nodes" / "w1.txt"
+    answer.write_text(answer.read_text(encoding="utf-8").replace('{"policyName"', '["policyName"'), encoding="utf-8")
+    done, sent = play(tmp_path, "w1", {"kuberevive.cluster.kubelet_checkpoint": {}}, inventory=inventory)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert sent == ["kubelet_checkpoint@w1", "kubelet_start@w1"]
 
 
 def test_in_check_mode_it_says_what_it_would_do(tmp_path: Path) -> None:

@@ -20,10 +20,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.owner
     of_shown,
     unusable,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet import rotation_is_late
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import future, renew_within, soon
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
+    future,
+    renew_within,
+    rotation_is_late,
+    soon,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = ["LAYERS_READ", "Calendar", "Row", "Unknown", "calendar", "days_left"]

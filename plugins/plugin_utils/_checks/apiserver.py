@@ -12,10 +12,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.health_probes import misdirected
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import backing_off
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 _REASON = re.compile(

@@ -6,13 +6,13 @@ same node, where what is missing would lie on the disk that is not mounted). The
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import places
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node
 
-__all__ = ["PLACES", "link"]
+__all__ = ["PLACES", "link", "without"]
 
 PLACES = ("any", "master", "mount")
 
@@ -52,6 +52,20 @@ def link(
         for f in findings
     )
     return tuple(sorted(linked, key=_order))
+
+
+def without(
+    gone: Collection[Finding],
+    findings: tuple[Finding, ...],
+    cluster: Cluster,
+    explained_by: Mapping[str, tuple[str, ...]],
+) -> tuple[Finding, ...]:
+    """The other linked findings. Those that lose their cause get the next one, or become root causes."""
+    left = [f for f in findings if f not in gone]
+    lost = {f.id for f in gone} - {f.id for f in left}
+    return link(
+        tuple(replace(f, cause="" if f.cause in lost else f.cause or f.id) for f in left), cluster, explained_by
+    )
 
 
 def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, str, str], str]:

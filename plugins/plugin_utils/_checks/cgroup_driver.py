@@ -10,21 +10,15 @@ import re
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found, Ok, Verdict, check
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import rejected_driver
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["rejected_driver"]
+__all__: list[str] = []
 
-_DIFFERS = re.compile(r'kubelet cgroup driver: \\?"(\w+)\\?" is different from docker cgroup driver: \\?"(\w+)\\?"')
 # As runc, CRI-O and Docker say it of a group that the kubelet did not name for systemd.
 _NO_SLICE = re.compile(
     "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named"
 )
-
-
-def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:
-    """The kubelet's cgroup driver and Docker's, if it ended the last time because they differ; else two empty words."""
-    found = _DIFFERS.search(kubelet.log_tail[-1]) if kubelet.log_tail and not kubelet.healthy else None
-    return (found[1], found[2]) if found else ("", "")
 
 
 @check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))

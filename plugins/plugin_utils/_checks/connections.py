@@ -31,7 +31,7 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
     """
     failed = blocked(cluster).get(node.name, ())
-    if failed and "firewall_open" in cluster.predicted:
+    if failed and cluster.would("firewall_open"):
         return NotApplicable("its ports would be open")
     if not failed:
         untried = _untried(cluster)
@@ -75,7 +75,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     failed = tried[node.name]
     if failed is None:
         return Ok()
-    if "firewall_open" in cluster.predicted:
+    if cluster.would("firewall_open"):
         return NotApplicable("its port would be open")
     summary = f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, although it is Ready"
     return Found("warning", summary, (failed.line, *_tools(node)), refs=("H08",))

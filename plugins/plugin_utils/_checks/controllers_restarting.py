@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import timedelta
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.controllers import COMPONENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
@@ -15,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import COMPONENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, unread, who_answers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 

@@ -13,15 +13,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     has_more,
     is_rolled_back,
     obstacle,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rolled_back import older_than_others
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
@@ -289,7 +290,7 @@ def start_overdue(node: Node, cluster: Cluster) -> Verdict:
     api = node.apiserver
     if api is None or node.kubelet is None:
         return CouldNotTell("the kubelet and kube-apiserver could not be inspected")
-    if not view.start_overdue(node):
+    if not etcd_overdue(node):
         return Ok()
     since = api.now - api.kubelet_started
     return Found(

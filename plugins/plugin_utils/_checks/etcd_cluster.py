@@ -62,7 +62,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     members = [(n.name, n.etcd, n.etcd.status) for n in cluster.masters if n.etcd is not None]
     full = max((status.in_use / each.quota for _, each, status in members if status is not None), default=0)
     is_alarmed = _alarmed(cluster) is not None
-    if "etcd_defragment" in cluster.predicted or not (is_alarmed or full > NEARLY_FULL):
+    if cluster.would("etcd_defragment") or not (is_alarmed or full > NEARLY_FULL):
         return Ok()
     evidence = tuple(
         f"{name}: database of {human(status.db_size)}, {human(status.in_use or facts.db_used)} in use, quota {human(facts.quota)}; "
@@ -91,7 +91,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("this etcd member does not answer")
     found = agreement(cluster)
     is_alarmed = _alarmed(cluster, "CORRUPT") is not None
-    if "etcd_alarm_disarm" in cluster.predicted or not (is_alarmed or found.other):
+    if cluster.would("etcd_alarm_disarm") or not (is_alarmed or found.other):
         return Ok()
     if not is_alarmed and len(by_cluster(cluster)) > 1:
         return NotApplicable("the members belong to different clusters")
@@ -175,7 +175,7 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     since = started_empty(cluster)
     if since is None:
         return Ok()
-    if "etcd_quorum_restore" in cluster.predicted:
+    if cluster.would("etcd_quorum_restore"):
         return NotApplicable("the snapshot would be restored")
     data, authority = (f"{each:%Y-%m-%d %H:%M} UTC" for each in since)
     return Found(
@@ -197,7 +197,7 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     if not boolean(cluster.settings.get("kuberevive_etcd_restore") or False, strict=False):
         return NotApplicable("it was not requested")
     known = [n.etcd for n in cluster.masters if n.etcd is not None]
-    if any(facts.has_restored for facts in known) or "etcd_quorum_restore" in cluster.predicted:
+    if any(facts.has_restored for facts in known) or cluster.would("etcd_quorum_restore"):
         return Ok()
     revision = max((facts.status.revision for facts in known if facts.status is not None), default=0)
     evidence = (f"etcd is at revision {revision}", *map(str, sources(cluster, snapshot_only=True)))

@@ -15,63 +15,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import Probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import (
+    aimed_elsewhere,
+    misdirected,
+    unauthorized,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
-__all__ = ["misdirected", "unauthorized"]
+__all__: list[str] = []
 
-_PATIENCE = 120  # seconds in which kubelet takes up a manifest and gives up a container
 _ALSO = (
     "also rejected: kubeadm join (it reads kube-public/cluster-info anonymously) and load balancers that query /readyz"
 )
-
-
-def unauthorized(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that bring no credential to where one is asked for."""
-    if facts.open_paths is None:
-        return ()
-    return tuple(
-        p
-        for p in facts.probes
-        if p.handler == "httpGet" and not p.authorized and p.port == facts.port and p.path not in facts.open_paths
-    )
-
-
-def misdirected(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that ask where nothing listens, or in a way in which nobody answers."""
-    return tuple(p for p in _elsewhere(facts) if not _beside(facts, p))
-
-
-def _elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that kube-apiserver itself does not answer, as far as anybody can tell."""
-    insecure = flag_value(facts.flags, "insecure-port")
-    return tuple(
-        p
-        for p in facts.probes
-        if p.handler in ("httpGet", "tcpSocket")
-        and (
-            p.port != facts.port or _closed_there(facts, p) or (p.handler == "httpGet" and p.scheme.upper() != "HTTPS")
-        )
-        and not (facts.listening and str(p.port) == insecure)  # 1.19 and older: it is there and answers
-        and not _outlived(facts)
-    )
-
-
-def _closed_there(facts: ApiserverFacts, probe: Probe) -> bool:
-    """A loopback address is asked, and kube-apiserver only listens on another one (--bind-address)."""
-    local = ("127.", "localhost", "::1")
-    return probe.host.startswith(local) and bool(facts.listening and facts.at) and not facts.at.startswith(local)
-
-
-def _beside(facts: ApiserverFacts, probe: Probe) -> bool:
-    """Another container of the pod may be the one that is asked: kops has one that asks kube-apiserver with a credential."""
-    return facts.beside is not None and probe.port != facts.port
-
-
-def _outlived(facts: ApiserverFacts) -> bool:
-    """It has lived longer, under a kubelet that knows this manifest, than probes without an answer would have let it."""
-    since = max(facts.started, facts.kubelet_started, facts.manifest.mtime if facts.manifest else 0)
-    limit = sum(p.seconds for p in facts.probes if p.kills)
-    return bool(facts.started and facts.kubelet_started and limit) and facts.now - since > limit + _PATIENCE
 
 
 def _facts(node: Node) -> ApiserverFacts | NotApplicable | CouldNotTell:
@@ -140,7 +95,7 @@ def probe_misdirected(node: Node, cluster: Cluster) -> Verdict:
         return facts
     probes = misdirected(facts)
     if not probes:
-        unsure = [p for p in _elsewhere(facts) if p.port not in (*(facts.beside or ()), *facts.open_ports)]
+        unsure = [p for p in aimed_elsewhere(facts) if p.port not in (*(facts.beside or ()), *facts.open_ports)]
         if unsure:
             return CouldNotTell(f"another container of the pod may answer on port {unsure[0].port}")
         return Ok()

@@ -19,9 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
     Freeable,
     HostFacts,
     MissingMount,
-    Unit,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import held_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     _vital,
     clock_problem,
@@ -31,13 +29,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
     usual_skew,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity, facts_of, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.units import TIME_UNITS, unit_problems
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
-__all__ = ["failed_time_units", "plane_units", "startable"]
+__all__: list[str] = []
 
 MIB = 1024 * 1024
 _SWAP_REFUSED = "running with swap on is not supported"  # kubelet's own words
-_TIME_UNITS = ("chronyd", "chrony", "systemd-timesyncd", "ntpd", "ntp", "ntpsec")
 
 
 def _one(verdicts: Iterable[Verdict]) -> Verdict:
@@ -136,7 +134,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
     if not why:
         return Ok()
     states = [
-        f"{u.name}: {u.active}" for u in facts_of(node, HostFacts).units if u.name in _TIME_UNITS and u.load == "loaded"
+        f"{u.name}: {u.active}" for u in facts_of(node, HostFacts).units if u.name in TIME_UNITS and u.load == "loaded"
     ]
     return Found(
         "critical",
@@ -309,57 +307,7 @@ def _services(node: Node, cluster: Cluster) -> Verdict:
     """
     if not facts_of(node, HostFacts).units_known:
         return CouldNotTell("systemctl did not answer")
-    return _one(verdict for _, verdict in _units(node))
-
-
-def startable(node: Node) -> bool:
-    """Whether any unit in which something is wrong may be started: a masked one is somebody's intent."""
-    return any(isinstance(verdict, Found) and not unit.masked for unit, verdict in _units(node))
-
-
-def _units(node: Node) -> Iterator[tuple[Unit, Verdict]]:
-    host = facts_of(node, HostFacts)
-    for name in ("kubelet", host.runtime_unit):
-        unit = host.unit(name) if name else None
-        if unit is not None and unit.load != "not-found":
-            yield unit, _service(unit)
-    for unit in failed_time_units(host):
-        summary = f"{unit.name} has failed, so the clock is not synchronized"
-        yield unit, Found("warning", summary, (unit.status,), refs=("H12",))
-    for unit in plane_units(node):  # nothing but systemd starts them
-        verdict = _service(unit)
-        if isinstance(verdict, Ok) and unit.active in ("inactive", "failed"):
-            summary = f"{unit.name} is stopped and will not be restarted"
-            verdict = Found("critical", summary, (unit.status,), refs=("H12",))
-        yield unit, verdict
-
-
-def failed_time_units(host: HostFacts) -> tuple[Unit, ...]:
-    """None where another one is active: to start a second one could end that."""
-    units = [unit for name in _TIME_UNITS if (unit := host.unit(name)) is not None]
-    return () if any(unit.active == "active" for unit in units) else tuple(u for u in units if u.active == "failed")
-
-
-def plane_units(node: Node) -> tuple[Unit, ...]:
-    """Of a master; without those that an unfinished repair keeps from starting."""
-    host = facts_of(node, HostFacts)
-    found = (host.unit(name) for name in host.plane_units if node.is_master)
-    return tuple(unit for unit in found if unit is not None and not held_by(unit))
-
-
-def _service(unit: Unit) -> Verdict:
-    running = unit.active == "active"
-    if unit.masked:
-        summary = f"{unit.name} is masked and is therefore not changed (to allow it: systemctl unmask {unit.name})"
-        return Found("warning" if running else "critical", summary, (unit.status,), refs=("H12",))
-    if unit.enabled == "disabled":
-        summary = f"{unit.name} is disabled: it " + ("will not start" if running else "did not start") + " at boot"
-        severity: Severity = "warning" if running else "critical"
-        return Found(severity, summary, (unit.status,), refs=("H12",))
-    if unit.name == "kubelet" and unit.given_up:  # the runtime's own layer says why it failed, and starts it
-        summary = f"{unit.name} failed too often, and systemd no longer restarts it"
-        return Found("critical", summary, (unit.status,), refs=("H12",))
-    return Ok()
+    return _one(Found(p.severity, p.summary, (p.unit.status,), refs=("H12",)) for p in unit_problems(node))
 
 
 def _used(disk: Disk) -> str:

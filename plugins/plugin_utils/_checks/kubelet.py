@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from datetime import datetime
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
@@ -14,46 +13,26 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import OUTDATED
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import was_reset
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
-__all__ = ["logs_in_as_admin", "rotation_is_late", "was_reset"]
+__all__: list[str] = []
 
-_ROTATED = 0.92  # of its life: kubelet renews between 70 and 90 %
 _STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
 # What lies there to be a manifest. kubelet reads every other file as well, but whoever put a README there lost no pod.
 _MANIFEST = re.compile(r"\.(ya?ml|json|manifest)$")
 _BOOTSTRAP = "unable to load bootstrap kubeconfig"
-_STATES = {
-    "missing": "is missing",
-    "dangling": "points to a file that does not exist",
-    "empty": "is empty (0 bytes)",
-    "nul": "contains only NUL bytes",
-    "unreadable": "cannot be read",
-    "not_a_file": "is not a file",
-    "unparsable": "contains no readable certificate",
-    "mismatch": "does not match the certificate",
-    "torn": "is cut off in the middle of its line",
-}
 
 
 def _file(fact: FileFact) -> str:
     link = f" -> {fact.link}" if fact.link else ""
-    return f"{fact.path}{link}: {_STATES.get(fact.state, fact.state)}"
-
-
-def was_reset(node: Node) -> bool:
-    """Nothing is left of what makes it a node of a cluster: no kubeconfig, configuration, certificate, CA or manifest."""
-    kubelet = node.kubelet
-    if kubelet is None or kubelet.healthy or kubelet.load == "not-found" or kubelet.pods or kubelet.spare_clients:
-        return False
-    parts = (kubelet.kubeconfig, kubelet.config, kubelet.client, kubelet.ca)
-    return all(part is not None and part.state == "missing" for part in parts)
+    return f"{fact.path}{link}: {FILE_PROBLEMS.get(fact.state, fact.state)}"
 
 
 @check("kubelet.node_reset", needs=("kubelet",))
@@ -74,13 +53,6 @@ def node_reset(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def rotation_is_late(cert: Cert, now: datetime) -> bool:
-    """Whether more of its life is over than kubelet ever waits for (90 %)."""
-    if cert.not_after is None or cert.not_before is None:
-        return False
-    return (now - cert.not_before) / (cert.not_after - cert.not_before) >= _ROTATED
-
-
 @check(
     "kubelet.kubeconfig_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing@mount")
 )
@@ -96,7 +68,7 @@ def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     if kubelet.kubeconfig is None:
         return CouldNotTell("the location of its kubeconfig is unknown")
-    why = _STATES.get(kubelet.kubeconfig_problem, kubelet.kubeconfig_problem)
+    why = FILE_PROBLEMS.get(kubelet.kubeconfig_problem, kubelet.kubeconfig_problem)
     return Found(
         "critical",
         "the kubelet has no usable kubeconfig",
@@ -169,12 +141,6 @@ def embedded_admin_credential(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def logs_in_as_admin(node: Node) -> bool:
-    """Whether the kubelet itself uses a cluster-admin's credential, so that it needs another one first."""
-    client = facts_of(node, KubeletFacts).client
-    return client is not None and client.subject in {a.subject for a in leaked(node)}
-
-
 def _with_own_checks(node: Node) -> set[str]:
     """Manifests of the control plane, of which the layers of their components speak."""
     of = [x.manifest for x in (node.etcd, node.apiserver) if x is not None]
@@ -201,7 +167,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             continue  # these have checks of their own
         if pod.problem and _MANIFEST.search(name):
             found = True
-            evidence = (f"{pod.path}: {_STATES.get(pod.problem, pod.problem)}",)
+            evidence = (f"{pod.path}: {FILE_PROBLEMS.get(pod.problem, pod.problem)}",)
             summary = f"the kubelet cannot read the static pod manifest {name}, so it stops that pod"
             yield Found("critical", summary, evidence, refs=("K14", "T4"))
         elif pod.problem or _STRAY.search(name):  # a manifest of any other name is as good
@@ -229,7 +195,7 @@ def checkpoint_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     for each in broken:
         state = "outdated" if each.problem == OUTDATED else "damaged"
         summary = f"the kubelet does not start, because its state file {each.path.rpartition('/')[2]} is {state}"
-        evidence = (f"{each.path} {_STATES.get(each.problem, each.problem)}",)
+        evidence = (f"{each.path} {FILE_PROBLEMS.get(each.problem, each.problem)}",)
         yield Found("critical", summary, evidence, refs=("K11",))
 
 

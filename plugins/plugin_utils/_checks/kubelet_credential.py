@@ -10,10 +10,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet import _STATES, rotation_is_late
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within, soon
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
+    renew_within,
+    rotation_is_late,
+    soon,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["client_cert_empty", "client_cert_expired", "client_cert_near_expiry", "client_cert_untrusted"]
@@ -67,11 +71,11 @@ def client_cert_empty(node: Node, cluster: Cluster) -> Verdict:
     if not isinstance(cert, Cert):
         return cert
     if cert.state != "ok":
-        what, why = cert.path, _STATES.get(cert.state, cert.state)
+        what, why = cert.path, FILE_PROBLEMS.get(cert.state, cert.state)
     elif cert.key_state not in ("ok", "unknown"):
         key = "private key in " if cert.key_path == cert.path else ""
         why = "is truncated or missing" if key and cert.key_state in ("missing", "unparsable") else ""
-        what, why = f"the {key}{cert.key_path}", why or _STATES.get(cert.key_state, cert.key_state)
+        what, why = f"the {key}{cert.key_path}", why or FILE_PROBLEMS.get(cert.key_state, cert.key_state)
     else:
         return Ok()
     return Found(

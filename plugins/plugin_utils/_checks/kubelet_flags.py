@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     Found,
     NotApplicable,
@@ -12,33 +10,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
+    rejected_flag,
+    rejects_cgroup,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["rejected_flag", "rejected_setting", "rejects_cgroup"]
-
-_CGROUP = "configured to not run on a host using cgroup v1"
-_UNKNOWN = re.compile(r"unknown flag: --([a-z0-9-]+)")
-
-
-def rejected_flag(kubelet: KubeletFacts) -> str:
-    """The flag that ended it the last time, without its dashes; empty: something else did, or it runs."""
-    match = _UNKNOWN.search(kubelet.log_tail[-1]) if kubelet.log_tail and not kubelet.healthy else None
-    return match[1] if match else ""
-
-
-_SETTING = re.compile(r"unrecognized feature gate: \w+")
-
-
-def rejected_setting(kubelet: KubeletFacts) -> str:
-    """What of its configuration ends it again and again, in its own words; empty: something else does, or it was stopped."""
-    restarts = kubelet.active == "activating" and bool(kubelet.log_tail)
-    found = _SETTING.search(kubelet.log_tail[-1]) if restarts else None
-    return found[0] if found else ""
-
-
-def rejects_cgroup(kubelet: KubeletFacts) -> bool:
-    """Whether it ended the last time because the machine uses cgroup v1."""
-    return not kubelet.healthy and bool(kubelet.log_tail) and _CGROUP in kubelet.log_tail[-1]
+__all__: list[str] = []
 
 
 @check("kubelet.cgroup_outdated", needs=("kubelet",))

@@ -13,7 +13,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet import rotation_is_late
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import ServingRequest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
@@ -22,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     broken,
     future,
     renew_within,
+    rotation_is_late,
     soon,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import names_unseen

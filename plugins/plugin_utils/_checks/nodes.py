@@ -95,7 +95,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell("the name under which its kubelet registers could not be read")
     claimed = beats.object(node)
     if claimed is None and beats.listed:
-        return _no_object(node) if "node_register" not in cluster.predicted else NotApplicable("it would be registered")
+        return _no_object(node)
     if pulse is None:
         return _no_lease(node, beats)
     if not pulse.fresh:
@@ -181,8 +181,8 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     Repair: `node_delete`, with consent.
     """
     gone = [each.name for each in cluster.masters if is_gone(each, cluster)]
-    if not gone or "node_delete" in cluster.predicted:
-        yield NotApplicable("no such consent was given" if not gone else "it would be deleted")
+    if not gone:
+        yield NotApplicable("no such consent was given")
         return
     beats = heartbeats(cluster)
     if beats is None:

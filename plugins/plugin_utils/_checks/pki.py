@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     renew_within_on,
     stale_copies,
     unproven_copies,
+    unusable_cas,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity, facts_of
 
@@ -280,13 +281,6 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
         tuple(f"{c.path} expires {c.not_after:%Y-%m-%d}" for c in near),
         refs=("P04",),
     )
-
-
-def unusable_cas(node: Node) -> list[Cert]:
-    """CAs whose certificate cannot be read or has another's key."""
-    return [
-        c for c in facts_of(node, PkiFacts).certs if c.kind == "ca" and (c.state != "ok" or c.key_state == "mismatch")
-    ]
 
 
 @check("pki.ca_missing", on="masters", needs=("pki",), explained_by=("kubelet.named_file_missing",))

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
     OF_PODS,
     home,
@@ -22,31 +23,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
     named_in,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import missing_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["RESOLVER_UNIT", "kubelet_says", "missing_files", "resolver_stopped"]
+__all__: list[str] = []
 
-RESOLVER_UNIT = "systemd-resolved"
 
 _DROP_INS = "/etc/containerd/conf.d/*.toml"  # which a new containerd names by default
 
-_EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # may be so
 _FEW = 3  # free addresses; a pod that is replaced needs a second one for a moment
-
-_STATES = {
-    "missing": "does not exist",
-    "dangling": "is a link to a file that does not exist",
-    "not_a_file": "is not a file",
-    "unreadable": "cannot be read",
-    "empty": "is empty",
-    "nul": "is full of NUL bytes",
-}
-
-
-def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
-    """As evidence: the kubelet's last line about the static pod of that component, if it does not run."""
-    said = node.kubelet.needs.error_of(component) if node.kubelet is not None else ""
-    return (f"the kubelet: {said[:400]}",) if said else ()
 
 
 @check("host.address_changed", layer="kubelet", needs=("kubelet",))
@@ -178,26 +163,10 @@ def _resolver(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the kubelet gives no name servers to pods")
     if needs.resolver_state in ("ok", "empty") or not kubelet.running:
         return Ok()
-    summary = f"the kubelet cannot start pods: {needs.resolver}, its resolvConf, {_STATES[needs.resolver_state]}"
+    summary = f"the kubelet cannot start pods: {needs.resolver}, its resolvConf, {FILE_PROBLEMS[needs.resolver_state]}"
     link = f" (a link to {needs.resolver_link})" if needs.resolver_link else ""
     evidence = (f"{needs.resolver}: {needs.resolver_state}{link}", *needs.errors[-1:])
     return Found("critical", summary, evidence, refs=("N03",))
-
-
-def resolver_stopped(node: Node) -> bool:
-    """Whether the missing file is one that systemd-resolved makes, which is installed and does not run.
-
-    Whoever disabled it and wrote name servers into /etc/resolv.conf wants it to stay off.
-    """
-    needs = node.kubelet.needs if node.kubelet is not None else None
-    unit = node.host.unit(RESOLVER_UNIT) if node.host is not None else None
-    if needs is None or unit is None or unit.load != "loaded" or unit.active not in ("inactive", "failed"):
-        return False
-    if unit.enabled == "disabled" and needs.resolver_instead:
-        return False
-    return needs.resolver_state in ("missing", "dangling") and any(
-        "/run/systemd/resolve/" in path for path in (needs.resolver, needs.resolver_link)
-    )
 
 
 def _usual_places(node: Node) -> bool:
@@ -258,14 +227,6 @@ def _leases(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
-def missing_files(node: Node) -> tuple[NamedFile, ...]:
-    """Files that the control plane of this node is configured to read, and cannot."""
-    files = node.kubelet.needs.files if node.kubelet is not None else ()
-    return tuple(
-        each for each in files if each.file.state in _STATES and (each.file.state != "empty" or each.flag not in _EMPTY)
-    )
-
-
 @check("kubelet.named_file_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing"))
 def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A file that the kubelet or a component of the control plane is configured with does not exist, or is empty, for example the
@@ -282,6 +243,6 @@ def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         names = " and ".join(dict.fromkeys(each.component for each in users))
         verb = "does" if len({each.component for each in users}) == 1 else "do"
         state = users[0].file.state
-        summary = f"{names} {verb} not start any more: {path} ({users[0].flag}) {_STATES[state]}"
+        summary = f"{names} {verb} not start any more: {path} ({users[0].flag}) {FILE_PROBLEMS[state]}"
         evidence = (*(f"{each.component} {each.flag}" for each in users), f"{path}: {state}")
         yield Found("critical", summary, evidence, refs=("A08",))

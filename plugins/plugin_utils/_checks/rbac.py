@@ -12,7 +12,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import AuthConfig
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_config import (
+    lost_authorities,
+    missing_authorities,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import (
     JOIN_ACCESS,
     SHOWN,
@@ -31,7 +34,6 @@ _VITAL = (
     "ClusterRoleBinding kubeadm:apiserver-kubelet-client",
     "ClusterRoleBinding kubeadm:node-proxier",
 )
-_AUTH_KEYS = ("client-ca-file", "requestheader-client-ca-file")
 
 
 def _first(cluster: Cluster) -> Node | None:
@@ -209,8 +211,6 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     facts = node.rbac
     if facts is None or facts.source != "api":
         return CouldNotTell(f"it could not be read: {facts.why if facts else 'not inspected'}")
-    if "auth_config_reset" in cluster.predicted:
-        return Ok()
     config = facts.auth_config
     where = "ConfigMap kube-system/extension-apiserver-authentication"
     if config is None:
@@ -222,7 +222,7 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
             tuple(f"{key}: cannot be parsed" for key in config.broken),
             refs=("C02",),
         )
-    lost, missing = _lost_authorities(cluster, config), missing_authorities(cluster, config)
+    lost, missing = lost_authorities(cluster, config), missing_authorities(cluster, config)
     if missing:
         return Found(
             "critical",
@@ -240,24 +240,6 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
             refs=("C02", "P08"),
         )
     return Ok()
-
-
-def missing_authorities(cluster: Cluster, config: AuthConfig) -> tuple[str, ...]:
-    """Keys of CAs that it does not have at all, and that a running kube-apiserver adds within a minute."""
-    lost = _lost_authorities(cluster, config)
-    return tuple(key for key in _AUTH_KEYS if key not in config.keys and key in lost)
-
-
-def _lost_authorities(cluster: Cluster, config: AuthConfig) -> dict[str, str]:
-    """Of the CAs on the masters' disks those that are not in it, by key."""
-    lost = {}
-    places = ((_AUTH_KEYS[0], "ca", config.client_cas), (_AUTH_KEYS[1], "front-proxy-ca", config.front_proxy_cas))
-    for key, name, held in places:
-        for master in cluster.masters:
-            cert = master.pki.cert(name) if master.pki else None
-            if cert is not None and cert.sha256 and cert.sha256 not in held:
-                lost[key] = f"{cert.path} of {master.name} is not in it"
-    return lost
 
 
 @check("apiserver.aggregated_api_down", on="masters", needs=("rbac",), reported_by=_asked, layer="rbac")

@@ -18,7 +18,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
     RuntimeFacts,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import config_donors, is_off
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 # As bbolt says it.
 _BOLT = re.compile(
@@ -26,7 +27,7 @@ _BOLT = re.compile(
     r"|invalid database|file size too small|checksum error"
 )
 
-__all__ = ["config_donors", "is_masked", "is_off", "is_restorable"]
+__all__: list[str] = []
 
 
 @check(
@@ -120,18 +121,6 @@ def _shim(facts: RuntimeFacts) -> Verdict | None:
     return None
 
 
-def is_off(node: Node) -> bool:
-    """Whether the runtime does not run because its unit is masked or disabled."""
-    unit = node.host.unit(facts_of(node, RuntimeFacts).unit) if node.host else None
-    return unit is not None and unit.active != "active" and (is_masked(node) or unit.enabled == "disabled")
-
-
-def is_masked(node: Node) -> bool:
-    """Whether somebody masked the runtime's unit."""
-    unit = node.host.unit(facts_of(node, RuntimeFacts).unit) if node.host else None
-    return unit is not None and unit.masked
-
-
 @check("runtime.config_empty", needs=("runtime",))
 def _config(node: Node, cluster: Cluster) -> Verdict:
     """The configuration of the container runtime is empty or damaged, or the interface for the kubelet (CRI) does not start
@@ -181,30 +170,6 @@ _ADVICE = {
     "too many open files": "raise fs.inotify.max_user_instances, and restart it",
     "failed to find snapshotter": "check whether the kernel has the file system that its snapshotter needs (lsmod)",
 }
-
-
-def config_donors(node: Node, cluster: Cluster) -> tuple[Node, ...]:
-    """Nodes whose configuration could stand in for this one's: same kind, same path, sound. Own group first."""
-    mine = facts_of(node, RuntimeFacts)
-    found = _configured(cluster).get((mine.kind, mine.config.path), []) if mine.config is not None else []
-    return tuple(sorted((n for n in found if n.name != node.name), key=lambda other: other.is_master != node.is_master))
-
-
-def is_restorable(node: Node, cluster: Cluster) -> bool:
-    """Whether its configuration is broken and another node's can be put there: one without credentials."""
-    donors = (other.runtime for other in config_donors(node, cluster) if other.runtime)
-    return bool(facts_of(node, RuntimeFacts).config_problem) and any(not facts.config_secret for facts in donors)
-
-
-@once
-def _configured(cluster: Cluster) -> dict[tuple[str, str], list[Node]]:
-    """Reachable nodes with a sound configuration, by the runtime's kind and the file's path."""
-    found: dict[tuple[str, str], list[Node]] = {}
-    for node in cluster.nodes:
-        facts = node.runtime if node.reachable else None
-        if facts is not None and facts.config is not None and facts.config.usable and not facts.config_problem:
-            found.setdefault((facts.kind, facts.config.path), []).append(node)
-    return found
 
 
 def _config_state(facts: RuntimeFacts) -> tuple[str, ...]:

@@ -13,14 +13,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import AccountKey, PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import odd_cas
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import mount_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["ca_differs"]
-
-_CAS = ("ca", "front-proxy-ca", "etcd-ca")
+__all__: list[str] = []
 
 
 @check("pki.ca_differs", on="masters", needs=("pki",))
@@ -30,24 +28,16 @@ def ca_differs(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only; restore the CA that the others have. (A CA is never replaced, and no ConfigMap is deleted because
     of it.)
     """
-    others = [m for m in cluster.masters if m.name != node.name and m.pki is not None]
-    differing = []
-    for name in _CAS:
-        mine = ca_keys(node, name)
-        theirs = {m.name: held for m in others if (held := ca_keys(m, name))}
-        unlike = [m for m, held in theirs.items() if not held & mine]
-        if mine and unlike and 2 * len(unlike) > len(theirs):
-            ca = facts_of(node, PkiFacts).cert(name)
-            differing.append((name, f"{ca.path if ca else name} differs from the CA of {', '.join(unlike)}"))
-    if differing:
+    if differing := odd_cas(node, cluster):
         return Found(
             "critical",
-            f"{node.name} has a different CA than most control plane nodes: {', '.join(name for name, _ in differing)}",
-            tuple(line for _, line in differing),
+            f"{node.name} has a different CA than most control plane nodes: {', '.join(differing)}",
+            tuple(differing.values()),
         )
     if cut := _cut_off(node):
         return cut
-    return Ok() if others else NotApplicable("there is no other control plane node to compare with")
+    has_others = any(m.name != node.name and m.pki is not None for m in cluster.masters)
+    return Ok() if has_others else NotApplicable("there is no other control plane node to compare with")
 
 
 def _cut_off(node: Node) -> CouldNotTell | None:

@@ -5,45 +5,24 @@ from __future__ import annotations
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
-    NotApplicable,
     Ok,
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import SHOWN, reporting_master, some
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import (
+    answered_again,
+    hooks,
+    unanswered,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
-__all__ = ["answered_again", "hooks", "unanswered"]
+__all__: list[str] = []
 
 # What the control plane, the network plugin and CoreDNS create again after an outage.
 _NEEDED = frozenset(
     ("*", "*/*", "pods", "pods/*", "nodes", "leases", "configmaps", "secrets", "endpoints", "endpointslices")
 )
-
-
-def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
-    """All whose server is a service of the cluster."""
-    node = reporting_master(cluster)
-    return node.rbac.webhooks if node is not None and node.rbac is not None else ()
-
-
-def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Webhooks that reject everything, because no pod stands behind their service, or nobody can trust it any more."""
-    return tuple(each for each in hooks(cluster) if each.closed and (each.ready is False or _is_over(each, cluster)))
-
-
-def _is_over(each: Webhook, cluster: Cluster) -> bool:
-    return each.ca_ended is not None and each.ca_ended <= cluster.now
-
-
-def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Webhooks that a repair has set to Ignore, and whose servers are back."""
-    return tuple(
-        each
-        for each in hooks(cluster)
-        if each.ignored and not each.closed and each.ready and not _is_over(each, cluster)
-    )
 
 
 @check(
@@ -60,8 +39,6 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `webhook_ignore`, with consent: sets the policy to Ignore until the webhook answers again.
     """
-    if "webhook_ignore" in cluster.predicted:
-        return NotApplicable("it would be ignored")
     dead = unanswered(cluster)
     if any(each.closed and each.ready is None for each in hooks(cluster)) and not dead:
         return CouldNotTell("the services of admission webhooks could not be read")
@@ -88,7 +65,7 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `webhook_restore`: sets its policy to Fail again.
     """
-    back = answered_again(cluster) if "webhook_restore" not in cluster.predicted else ()
+    back = answered_again(cluster)
     if not back:
         return Ok()
     names = tuple(each.name for each in back)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-__all__ = ["flag_value", "flag_values", "flags_of"]
+__all__ = ["flag_value", "flag_values", "flags_of", "initial_members"]
 
 # The flags of Kubernetes' components, 1.18 to 1.36, whose values add up when they are given more than once.
 _COLLECTED = frozenset(
@@ -52,3 +52,8 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
 def flag_value(flags: Iterable[str], name: str) -> str:
     """One of flag_values; empty where it is not given."""
     return flag_values(flags).get(name, "")
+
+
+def initial_members(entries: Iterable[str]) -> list[tuple[str, str]]:
+    """Name and peer URL of each entry of etcd's --initial-cluster; a member with several URLs has as many entries."""
+    return [(name, url.strip()) for name, _, url in (entry.partition("=") for entry in entries if entry)]

@@ -71,7 +71,7 @@ class Endpoint:
     """How the node resolves the API server's name in the kubelet's kubeconfig."""
 
     name: str
-    source: str  # hosts: /etc/hosts | dns: whatever else the resolver asks
+    source: str  # hosts: /etc/hosts | dns: whatever else the resolver asks | timeout: it did not answer in time
     address: str  # empty: it is unknown there
 
 

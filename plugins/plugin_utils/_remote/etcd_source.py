@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems, public_sha256
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 
 __all__ = ["stored_members"]
@@ -16,7 +17,7 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
     Refuses the snapshot of another cluster.
     """
     found = work.pipe("etcd_names.sh", {"db": args["database"]}).values.get("found", "")
-    urls = [url for entry in found.split() if (url := entry.partition("=")[2])]
+    urls = [url for _, url in initial_members(found.split()) if url]
     if args["source"] == "snapshot" and (why := _foreign(work, args, urls)):
         if args["foreign"]:
             return []  # the members of that cluster may keep running

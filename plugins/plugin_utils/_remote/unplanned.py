@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Step
 
 __all__ = ["repair"]
 
@@ -42,10 +42,29 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
             return {"failed": True, "changed": False, "msg": f"refused: {refusal.reason}{consent}", **found}
         if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
             try:
-                return {**work.do(step, task_vars), **found}
+                return {**_apply(work, step, judgement, task_vars), **found}
             finally:
                 work.unlock()
         return {"changed": False, "lines": [], **_nothing(judgement, kind, host), **found}
+
+
+def _apply(work: StepBase, step: Step, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """The step, and the start of what it has stopped, also after a failure. What was down before is not started."""
+    result, then = work.do(step, task_vars), KINDS[step.kind].then
+    here = [each for each in judgement.steps if each.host == step.host and each is not step]
+    start = next((each for each in here if each.kind == then), None)
+    if start is None or "refused" in result or any((f.host, f.repair) == (step.host, then) for f in judgement.findings):
+        return result
+    if first := [each.kind for each in here if KINDS[each.kind].then == then]:
+        return {
+            **result,
+            "warnings": [f"the kubelet of {step.host} stays stopped: run {', '.join(first)}, then {then}"],
+        }
+    work.KIND, work.LIMIT = then, KINDS[then].limit
+    with work.store.locked(f"alone-{then}"):
+        started = work.do(start, task_vars)
+    both = {"changed": result["changed"] or started["changed"], "lines": [*result["lines"], *started["lines"]]}
+    return {**(started if started.get("failed") and not result.get("failed") else result), **both}
 
 
 def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:

@@ -2,11 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pki import unusable_cas
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pod_needs import missing_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,
@@ -14,6 +9,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     StepKind,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import unusable_cas
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import missing_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__: list[str] = []
@@ -32,17 +29,12 @@ def _ca_unusable(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return any(each.path not in lost for each in unusable_cas(node))
 
 
-def _unchanged(node: Node, args: Mapping[str, Any]) -> Node:
-    return node
-
-
 register(
     StepKind(
         "ca_replace",
         "pki",
         90,
         _plan_replace,
-        _unchanged,
         answers=("pki.ca_expired", Case("pki.ca_missing", when=_ca_unusable)),
     )
 )

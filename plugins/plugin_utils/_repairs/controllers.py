@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.controllers import is_rejected, outdated
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -16,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     StepKind,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected, outdated
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, names_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 

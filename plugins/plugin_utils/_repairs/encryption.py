@@ -182,18 +182,12 @@ def _prefix(cluster: Cluster) -> str:
     return next((f.prefix for n in cluster.masters if (f := encryption_of(n)) is not None), "/registry")
 
 
-def _same(node: Node, args: Mapping[str, Any]) -> Node:
-    """It changes etcd and several masters, which --check does not simulate."""
-    return node
-
-
 register(
     StepKind(
         "encryption_rewrite",
         "apiserver_encryption",
         5,
         _plan_rewrite,
-        _same,
         answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
         alone=True,
         doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.

@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
-
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
     Refuse,
@@ -43,18 +39,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     return Planned(f"add {name} to /etc/hosts, as the other nodes have it", args)
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    endpoint = Endpoint(str(args["name"]), "hosts", str(args["address"]) or "that of the other nodes")
-    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), endpoint=endpoint))
-
-
 register(
     StepKind(
         "hosts_entry",
         "kubelet",
         5,
         _plan,
-        _effect,
         answers=("kubelet.endpoint_unresolved",),
         doc="""Add the API server's name to /etc/hosts.
 

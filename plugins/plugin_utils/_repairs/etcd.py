@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
-__all__ = ["api_args", "member_of", "own_args", "peer_args", "plan_hold", "quorum_peer", "released"]
+__all__ = ["api_args", "member_of", "own_args", "peer_args", "plan_hold", "quorum_peer", "with_new_data"]
 
 _SNAPSHOTS = "/var/lib/kuberevive"
 _ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
@@ -244,7 +244,7 @@ def _base(path: Any) -> str:
     return str(path).rpartition("/")[2]
 
 
-def released(node: Node, args: Mapping[str, Any]) -> Node:
+def _released(node: Node, args: Mapping[str, Any]) -> Node:
     """The node after its etcd member was allowed to start again."""
     facts = member_of(node)
     manifest = replace(facts.manifest, path=str(args["manifest"])) if facts.manifest else None
@@ -255,23 +255,10 @@ def released(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, etcd=after)
 
 
-def _replaced(node: Node, args: Mapping[str, Any]) -> Node:
-    node = released(node, args)
-    facts = member_of(node)
-    after = replace(
-        facts,
-        data_there=True,
-        wal_files=1,
-        db_used=1 << 20,
-        db_size=1 << 24,
-        readd="",
-        log_tail=(),
-        log_previous=(),
-        initial_state="existing",
-        status=None,
-        members=(),
-        linearizable=True,
-    )
+def with_new_data(node: Node, args: Mapping[str, Any]) -> Node:
+    """The step has verified a read through the member. What it logged and answered before is obsolete."""
+    node = _released(node, args)
+    after = replace(member_of(node), readd="", log_tail=(), log_previous=(), status=None, members=(), linearizable=True)
     return replace(node, etcd=after)
 
 
@@ -325,7 +312,7 @@ register(
         "etcd",
         10,
         _plan_release,
-        released,
+        _released,
         answers=(Case("etcd.replacement_unfinished", when=_good_after_all),),
         scripts=_MEMBER,
         limit=900,
@@ -345,7 +332,7 @@ register(
         "etcd",
         20,
         _plan_replace,
-        _replaced,
+        with_new_data,
         answers=(
             "etcd.member_removed",
             "etcd.replacement_unfinished",

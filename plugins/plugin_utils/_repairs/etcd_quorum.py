@@ -2,17 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Status
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import (
     api_args,
     peer_args,
     plan_hold,
-    released,
+    with_new_data,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
@@ -35,7 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
-_SOME = 10**6  # revision and raft index of a member that does not answer yet, for --check
+
 _CONSENT = "etcd.quorum_restore=HOST"
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
 _OFFERS = {
@@ -166,24 +161,13 @@ def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
     return [", ".join(m.peer_urls) for m in facts.members if not known & set(m.peer_urls) and m.id not in gone]
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    node = released(node, args)
-    facts = facts_of(node, EtcdFacts)
-    own = view.entry_of(facts.peer_urls, facts.members)
-    own = own or Member("predicted", facts.name, facts.peer_urls, facts.client_urls)
-    status = facts.status or Status(own.id, "predicted", _SOME, _SOME, own.id, "")
-    if args["source"] != "member":
-        facts = replace(facts, data_there=True, wal_files=1, db_size=_SOME, db_used=_SOME, log_tail=(), log_previous=())
-    return replace(node, etcd=replace(facts, linearizable=True, members=(own,), status=status, restored=view.PREDICTED))
-
-
 register(
     StepKind(
         "etcd_quorum_restore",
         "etcd",
         12,
         _plan,
-        _effect,
+        with_new_data,
         answers=("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
         doc="""Restore a lost etcd quorum from one surviving member.
 

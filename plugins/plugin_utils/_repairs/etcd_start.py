@@ -5,6 +5,7 @@ from __future__ import annotations
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of, plan_hold
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import exclusion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -41,7 +42,7 @@ def start_args(node: Node, cluster: Cluster) -> dict[str, str]:
         "etcd_wal": facts.wal_dir,
         "etcd_lost": "yes" if lost else "",
         "etcd_loose": "" if lost or facts.manifest is None else " ".join(view.fillable(node, cluster)),
-        "etcd_overdue": "yes" if view.start_overdue(node) else "",
+        "etcd_overdue": "yes" if etcd_overdue(node) else "",
     }
 
 

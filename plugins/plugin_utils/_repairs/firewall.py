@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import KUBELET_PORT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -66,18 +65,12 @@ def _ipv4(*found: str) -> Iterator[str]:
             yield str(address)
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """What the others tried is in their own facts. The check reads Cluster.predicted."""
-    return node
-
-
 register(
     StepKind(
         "firewall_open",
         "host",
         5,
         _plan,
-        _effect,
         answers=(Case("host.port_blocked", consent=_CONSENT), Case("host.kubelet_port_blocked", consent=_CONSENT)),
         scripts="firewall_open.sh",
         limit=900,

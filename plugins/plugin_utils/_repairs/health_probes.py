@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.health_probes import misdirected, unauthorized
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
@@ -23,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     StepKind,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected, unauthorized
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 # Since this version, anonymous requests can be allowed for single paths without a feature gate.

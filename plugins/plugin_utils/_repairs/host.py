@@ -6,16 +6,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.host import (
-    failed_time_units,
-    plane_units,
-    startable,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pod_needs import (
-    RESOLVER_UNIT,
-    resolver_stopped,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.runtime import is_masked, is_off, is_restorable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk, HostFacts, Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -32,7 +22,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
     is_low,
     lacks_inodes,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import RESOLVER_UNIT, resolver_stopped
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import is_masked, is_off, is_restorable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.units import (
+    failed_time_units,
+    plane_units,
+    startable,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "runtime_runs"]
@@ -46,7 +43,8 @@ _STOPPED = ("inactive", "failed")
 
 def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     host = facts_of(node, HostFacts)
-    wants, estimates, left, says = [], [], [], []
+    wants, left, says = [], [], []
+    estimates = {}  # mount -> bytes and inodes that may be freed
     for disk in host.disks:
         lacks = (is_critical(disk) or is_low(disk), lacks_inodes(disk))
         if disk.read_only or not any(lacks):
@@ -63,7 +61,7 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
             left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
             continue
         missing = max(_target(disk) - disk.free, 0) if lacks[0] else size
-        estimates.append(f"{min(size, missing)} {files} {disk.mount}")
+        estimates[disk.mount] = [min(size, missing), files]
         about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
         says.append(f"{about if counted else 'as much as possible'} on {disk.mount}")
         wants.append(f"{_target(disk) if lacks[0] else 0} {_inode_target(disk) if lacks[1] else 0} {disk.mount}")
@@ -90,10 +88,7 @@ def _inode_target(disk: Disk) -> int:
 
 def _effect_disk(node: Node, args: Mapping[str, Any]) -> Node:
     host = facts_of(node, HostFacts)
-    gains = {}
-    for line in args.get("estimates", ()):
-        size, files, mount = str(line).split(" ", 2)
-        gains[mount] = (int(size), int(files))
+    gains = args["estimates"]
     disks = tuple(_freed(disk, *gains.get(disk.mount, (0, 0))) for disk in host.disks)
     # If a disk is still low afterwards, nothing removable is left on it, except what the probe had no time to count.
     freeable = tuple(f for f in host.freeable if f.mount not in gains or f.rung == "unfinished")
@@ -172,17 +167,12 @@ def _plan_forwarding(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
     return Planned("turn on IPv4 forwarding, also after a reboot", {"key": "net.ipv4.ip_forward", "module": ""})
 
 
-def _effect_forwarding(node: Node, args: Mapping[str, Any]) -> Node:
-    return replace(node, host=replace(facts_of(node, HostFacts), ip_forward=True))
-
-
 register(
     StepKind(
         "ip_forward",
         "host",
         25,
         _plan_forwarding,
-        _effect_forwarding,
         answers=("host.ip_forward_off",),
         scripts="kernel_setting.sh",
         limit=60,
@@ -200,17 +190,12 @@ def _plan_bridge(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned("pass the traffic between pods to iptables, also after a reboot", args)
 
 
-def _effect_bridge(node: Node, args: Mapping[str, Any]) -> Node:
-    return replace(node, host=replace(facts_of(node, HostFacts), unfiltered_bridge=""))
-
-
 register(
     StepKind(
         "bridge_netfilter",
         "host",
         26,
         _plan_bridge,
-        _effect_bridge,
         answers=("host.bridge_unfiltered",),
         scripts="kernel_setting.sh",
         limit=60,

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import start_problem, unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -71,7 +72,7 @@ def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
     """IPv4 addresses of the other members of etcd: they accept only connections from the address in this one's certificate."""
     if node.etcd is None:
         return []
-    urls = [entry.partition("=")[2] for entry in node.etcd.initial_cluster]
+    urls = [url for _, url in initial_members(node.etcd.initial_cluster)]
     urls += [url for m in cluster.masters if m.etcd is not None for each in m.etcd.members for url in each.peer_urls]
     found = set()
     for host in hosts_of(urls):

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import OpenKey, PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
@@ -64,19 +60,12 @@ def _closed(key: OpenKey) -> str:
     return f"{int(key.mode, 8) & kept & 0o666:o}"
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    facts = facts_of(node, PkiFacts)
-    done = {str(row).split("|", 2)[2] for row in args["rows"]}
-    return replace(node, pki=replace(facts, open_keys=tuple(k for k in facts.open_keys if k.path not in done)))
-
-
 register(
     StepKind(
         "key_mode",
         "pki",
         30,
         _plan,
-        _effect,
         answers=("pki.key_readable",),
         scripts="key_mode.sh",
         limit=60,

@@ -12,24 +12,31 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback, own_url, same_host
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Planned,
+    Refuse,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import (
     last_setting,
     lost_settings,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import name_to_sign
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
+    name_to_sign,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of, once
 
 __all__ = [
     "effect_admin",
     "effect_config",
     "effect_kubeconfig",
+    "effect_start",
     "plan_admin",
     "plan_config",
     "plan_kubeconfig",
 ]
+
 
 _PER_HOST = ("providerID", "address", "staticPodURLHeader")
 
@@ -189,3 +196,21 @@ def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
 def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
     """No cluster-admin credential is left in the kubelet's files."""
     return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
+
+
+def effect_start(node: Node, args: Mapping[str, Any]) -> Node:
+    """The kubelet is running, and enabled."""
+    kubelet = replace(
+        facts_of(node, KubeletFacts), running=True, healthz="ok", active="active", enabled="enabled", log_tail=()
+    )
+    host = node.host
+    if host is not None:
+        units = tuple(
+            replace(u, active="active", enabled="enabled", result="success") if u.name == "kubelet" else u
+            for u in host.units
+        )
+        host = replace(host, units=units)
+    api = node.apiserver
+    if api is not None and args.get("etcd_overdue"):
+        api = replace(api, kubelet_started=api.now)
+    return replace(node, kubelet=kubelet, host=host, apiserver=api)

@@ -7,10 +7,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.cgroup_driver import rejected_driver
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet_flags import rejected_flag
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
+    rejected_driver,
+    rejected_flag,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["effect_flags", "plan_cgroup", "plan_flags"]

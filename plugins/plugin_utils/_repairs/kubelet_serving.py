@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import NO_RESTART, plan_start
@@ -52,11 +50,6 @@ def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
         raise Refuse(f"{reason}: {no.reason}") from None
 
 
-def _effect_own(node: Node, args: Mapping[str, Any]) -> Node:
-    """There is no serving certificate, as before the first start of the kubelet."""
-    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), serving=None))
-
-
 def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
     return [f"{args['cert_dir']}/kubelet.{end}" for end in ("crt", "key")]
 
@@ -96,13 +89,6 @@ def _reading_master(node: Node, cluster: Cluster) -> Node | None:
     return min(readable, key=lambda m: m.name != node.name, default=None)
 
 
-def _effect_approve(node: Node, args: Mapping[str, Any]) -> Node:
-    """It has a serving certificate, whose expiry date is not known yet."""
-    path = f"{facts_of(node, KubeletFacts).cert_dir}/kubelet-server-current.pem"
-    fresh = Cert("kubelet-serving", path, "pair", "ok", path, "ok", signed_by="ca")
-    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), serving=fresh))
-
-
 # Before the start: the kubelet does not start if only the certificate or only the key exists.
 register(
     StepKind(
@@ -110,7 +96,6 @@ register(
         "kubelet",
         60,
         _plan_own,
-        _effect_own,
         answers=("kubelet.serving_cert_near_expiry", "kubelet.serving_cert_unusable"),
         scripts="kubelet_lib.sh kubelet_serving.sh",
         signs=True,
@@ -135,7 +120,6 @@ register(
         "kubelet_serving",
         10,
         _plan_approve,
-        _effect_approve,
         answers=("kubelet.serving_csr_pending",),
         signs=True,
         doc="""Approve a kubelet's CSR for a serving certificate.

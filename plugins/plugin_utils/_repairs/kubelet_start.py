@@ -6,13 +6,6 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.cgroup_driver import rejected_driver
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet import logs_in_as_admin
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet_flags import (
-    rejected_flag,
-    rejected_setting,
-    rejects_cgroup,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import (
@@ -28,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubele
     effect_admin,
     effect_config,
     effect_kubeconfig,
+    effect_start,
     plan_admin,
     plan_config,
     plan_kubeconfig,
@@ -56,7 +50,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     guarded,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import logs_in_as_admin
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
+    rejected_driver,
+    rejected_flag,
+    rejected_setting,
+    rejects_cgroup,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -136,24 +137,6 @@ def plan_own_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     return plan_start(node, cluster, findings)
 
 
-def effect_start(node: Node, args: Mapping[str, Any]) -> Node:
-    """The kubelet is running, and enabled."""
-    kubelet = replace(
-        facts_of(node, KubeletFacts), running=True, healthz="ok", active="active", enabled="enabled", log_tail=()
-    )
-    host = node.host
-    if host is not None:
-        units = tuple(
-            replace(u, active="active", enabled="enabled", result="success") if u.name == "kubelet" else u
-            for u in host.units
-        )
-        host = replace(host, units=units)
-    api = node.apiserver
-    if api is not None and args.get("etcd_overdue"):
-        api = replace(api, kubelet_started=api.now)
-    return replace(node, kubelet=kubelet, host=host, apiserver=api)
-
-
 def _moved(key: str) -> Callable[[Node, Mapping[str, Any]], list[str]]:
     """The files that a step moves or overwrites: the paths in that argument."""
     return lambda node, args: [str(p) for p in (args[key] if isinstance(args[key], list) else [args[key]])]
@@ -223,6 +206,7 @@ register(
         effect_flags,
         answers=("kubelet.flag_rejected",),
         scripts="kubelet_lib.sh kubelet_flags.sh",
+        then="kubelet_start",
         doc="""Remove flags that a kubelet does not have any more.
 
 After an upgrade, a kubelet does not start with a flag that was removed. Those that had no effect any more, for example
@@ -242,6 +226,7 @@ register(
         effect_flags,
         answers=("kubelet.cgroup_outdated", Case("kubelet.cgroup_driver", when=_exits)),
         scripts="kubelet_lib.sh kubelet_driver.sh kubelet_setting.sh",
+        then="kubelet_start",
         doc="""Let the kubelet run with the cgroups of the machine.
 
 On a machine with cgroup v1, sets C(failCgroupV1) to C(false) in its configuration file. Needs the consent
@@ -260,6 +245,7 @@ register(
         effect_host_name,
         answers=("kubelet.host_name_changed",),
         scripts="kubelet_lib.sh host_name.sh",
+        then="kubelet_start",
         doc="""Restore the host name under which a node joined the cluster.
 
 Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this name.
@@ -278,6 +264,7 @@ register(
         answers=(Case("kubelet.config_missing", when=critical),),
         scripts="kubelet_lib.sh kubelet_config.sh",
         moves=_CONFIG,
+        then="kubelet_start",
         doc="""Restore the kubelet's configuration file from another node.
 
 Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
@@ -299,6 +286,7 @@ register(
         answers=("kubelet.kubeconfig_missing",),
         scripts="kubelet_lib.sh kubelet_kubeconfig.sh",
         moves=_CONFIG,
+        then="kubelet_start",
         doc="""Recreate the kubelet's kubeconfig.
 
 Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another
@@ -326,6 +314,7 @@ register(
         ),
         signs=True,
         moves=_by_credential,
+        then="kubelet_start",
         doc="""Issue a new client certificate for a kubelet.
 
 The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it is
@@ -364,6 +353,7 @@ register(
         answers=("kubelet.checkpoint_broken",),
         scripts="kubelet_lib.sh kubelet_checkpoint.sh",
         moves=_CHECKPOINT,
+        then="kubelet_start",
         doc="""Move damaged state files of the kubelet away.
 
 The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or
@@ -381,7 +371,7 @@ register(
         90,
         plan_own_start,
         effect_start,
-        answers=(Case("kubelet.down", when=_has_unit), "kubelet.restart_needed", "etcd.start_overdue"),
+        answers=(Case("kubelet.down", when=_has_unit), "etcd.start_overdue"),
         scripts="api.sh kubelet_lib.sh kubelet_start.sh",
         alone=_ends_apiserver,
         doc="""Enable and start the kubelet.

@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.controllers import lost_manifests
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
@@ -21,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import lost_manifests
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -139,7 +139,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     """What runs by them is not predicted: the next phases look again."""
     for each in args["manifests"]:
         path = str(each["path"])
-        file = FileFact(path, "ok", size=1)
+        file = FileFact(path, "ok")
         if each["wal"] and node.etcd is not None:
             node = replace(node, etcd=None, sections={**node.sections, "etcd": "its manifest would be recreated"})
         elif "kube-apiserver" in path and node.apiserver is not None:

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
-from dataclasses import replace
-from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
@@ -49,18 +46,12 @@ def _has_workers(cluster: Cluster) -> bool:
     return bool(cluster.workers) or any(not re.search("control-plane|master", each.roles) for each in others)
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """The Node object is in the facts of the masters. The check reads Cluster.predicted."""
-    return node
-
-
 register(
     StepKind(
         "node_register",
         "controllers",
         20,
         _plan,
-        _effect,
         answers=("node.object_missing",),
         scripts="api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh",
         limit=300,
@@ -105,7 +96,6 @@ register(
         "controllers",
         30,
         _plan_delete,
-        _effect,
         answers=("node.gone",),
         limit=120,
         doc="""Delete the Node object of a control plane node that will not come back.
@@ -125,17 +115,12 @@ def _plan_relist(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned("restart the kubelet, so that it reads all objects of the restored etcd again", args)
 
 
-def _relisted(node: Node, args: Mapping[str, Any]) -> Node:
-    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), active_for=0))
-
-
 register(
     StepKind(
         "kubelet_relist",
         "controllers",
         25,
         _plan_relist,
-        _relisted,
         answers=("node.cache_outdated",),
         scripts="kubelet_lib.sh kubelet_again.sh",
         limit=300,

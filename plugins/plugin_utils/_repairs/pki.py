@@ -201,23 +201,18 @@ def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
     def renewed(cert: Cert) -> Cert:
         if cert.name not in names:
             return cert
-        digest = f"renewed {cert.name}"
         return replace(
             cert,
             state="ok",
             key_state="ok",
             not_before=ends - _LIFE - timedelta(days=1),
             not_after=ends,
-            sha256=digest,
+            sha256="",
             sans=(*cert.sans, *args["added"].get(cert.name, ())),
-            subject=cert.subject or digest,
             signed_by=authority_of(cert),
         )
 
-    served = tuple(
-        replace(s, sha256=f"renewed {s.file}", not_after=ends) if s.file in names and s.sha256 else s
-        for s in facts.served
-    )
+    served = tuple(replace(s, not_after=ends) if s.file in names and s.sha256 else s for s in facts.served)
     paths = [c.path for c in facts.certs if c.name in names and c.kind == "kubeconfig"]
     controllers = rewritten(node.controllers, paths) if node.controllers else None
     certs = tuple(renewed(c) for c in facts.certs)
@@ -236,15 +231,15 @@ def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     codes = {f.code for f in findings}
     wanted = {"pki.admin_kubeconfig_stale": True, "pki.user_kubeconfig_stale": False}
     chosen = [c for c in stale_copies(node, cluster) if any(wanted.get(w) is (c.keeper == "root") for w in codes)]
-    copies = {c.path: row for c in chosen if (row := refreshable(c)) and not named_by(node, c.path)}
+    copies = {c.path: c for c in chosen if refreshable(c) and not named_by(node, c.path)}
     if not copies:
         raise Refuse(
             "all copies are used by a component or can be written by several users, who would then get the key"
         )
     title = f"update the client certificate in {', '.join(copies)} from admin.conf"
     ca = facts.cert("ca")
-    rows = [f"{row}|{path}" for path, row in copies.items()]
-    return Planned(title, {"admin": admin.path, "ca": ca.path if ca else "", "copies": rows})
+    rows = [f"{c.keeper}|{c.content_sha256 or 'empty'}|{c.path}" for c in copies.values()]
+    return Planned(title, {"admin": admin.path, "ca": ca.path if ca else "", "copies": rows, "paths": list(copies)})
 
 
 def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -255,7 +250,7 @@ def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _copies(node: Node, args: Mapping[str, Any]) -> list[str]:
-    return [str(row).split("|", 2)[-1] for row in args["copies"]]
+    return list(args["paths"])
 
 
 def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet import was_reset
+from dataclasses import replace
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, exclusion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
+    clock_problem,
+    exclusion,
+    was_reset,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import named_twice
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
@@ -23,9 +28,25 @@ __all__ = ["plan"]
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
     """Steps in the order in which they are applied (phase, order in the phase, host), and the refusals."""
     registry.load()
+    wanted = _by_step(findings)
+    steps, refusals = _decide_all(cluster, wanted)
+    # They have the codes of the steps before them, whose consent was checked with those.
+    following = tuple(
+        replace(finding, repair=then, consent="")
+        for step in steps
+        if (then := registry.KINDS[step.kind].then) and (step.host, then) not in wanted
+        for finding in wanted[step.host, step.kind]
+    )
+    more, refused = _decide_all(cluster, _by_step(following))
+    return tuple(sorted(steps + more, key=_rank)), tuple(refusals + refused)
+
+
+def _decide_all(
+    cluster: Cluster, wanted: dict[tuple[str, str], tuple[Finding, ...]]
+) -> tuple[list[Step], list[Refusal]]:
     steps: list[Step] = []
     refusals: list[Refusal] = []
-    for (host, kind), grouped in _by_step(findings).items():
+    for (host, kind), grouped in wanted.items():
         node = cluster.node(host)
         if was_reset(node):
             continue  # reported by a finding of its own; a partial repair would not make it a node again
@@ -33,7 +54,7 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
             steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
         except Refuse as no:
             refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent))
-    return tuple(sorted(steps, key=_rank)), tuple(refusals)
+    return steps, refusals
 
 
 def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Step:

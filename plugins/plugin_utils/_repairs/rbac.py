@@ -3,12 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.rbac import missing_authorities
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.shared_files import ca_differs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import Meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
@@ -25,6 +21,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     critical,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_config import missing_authorities
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import odd_cas
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import RbacView, some, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -118,7 +116,7 @@ def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 def _plan_auth_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     args = admin_args(node)
-    if any(isinstance(ca_differs(m, cluster), Found) for m in cluster.masters if m.pki is not None):
+    if any(odd_cas(m, cluster) for m in cluster.masters if m.pki is not None):
         raise Refuse(
             "the control plane nodes have different CAs, so each API server would write a different one: see pki.ca_differs"
         )
@@ -159,11 +157,6 @@ def _unlike(node: Node, cluster: Cluster) -> list[str]:
     return found
 
 
-def _elsewhere(node: Node, args: Mapping[str, Any]) -> Node:
-    """Changes objects of the cluster, not the node. The comparison of roles reads Cluster.predicted."""
-    return node
-
-
 # api.sh and admin.sh: they query the node's own kube-apiserver with administrator rights.
 # rbac_autoupdate is one call, because the annotation has no effect without the restart.
 register(
@@ -172,7 +165,6 @@ register(
         "rbac",
         10,
         _plan_autoupdate,
-        _elsewhere,
         answers=(Case("rbac.autoupdate_off", when=critical, consent="rbac.autoupdate_off", asks=critical),),
         scripts="api.sh x509.sh admin.sh rbac_autoupdate.sh component_restart.sh",
         limit=900,
@@ -192,7 +184,6 @@ register(
         "rbac",
         20,
         _plan_bootstrap,
-        _elsewhere,
         answers=("rbac.bootstrap_object_missing", "rbac.bootstrap_rules_missing"),
         scripts="api.sh component_restart.sh",
         limit=900,
@@ -215,7 +206,6 @@ register(
         "rbac",
         30,
         _plan_objects,
-        _elsewhere,
         answers=("rbac.kubeadm_object_missing",),
         scripts="api.sh x509.sh admin.sh rbac_objects.sh",
         alone=True,
@@ -236,7 +226,6 @@ register(
         "rbac",
         40,
         _plan_auth_config,
-        _elsewhere,
         answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
         scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
         alone=True,
@@ -254,7 +243,6 @@ register(
         "rbac",
         50,
         _plan_kubeadm_config,
-        _elsewhere,
         answers=("rbac.kubeadm_config_missing",),
         alone=True,
         doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.

@@ -100,8 +100,8 @@ class StepKind:
     phase: str  # one of PHASES
     order: int  # within the phase, on one host
     plan: Plan  # the consent that its findings need is checked afterwards
-    # (node, args) -> the node as the next look would find it. Pure. Used by --check.
-    effect: Callable[[Node, Mapping[str, Any]], Node]
+    # Only if --check needs more than that its findings are repaired: see predict.py.
+    effect: Callable[[Node, Mapping[str, Any]], Node] | None = None
     answers: tuple[
         str | Case, ...
     ] = ()  # codes of the findings that it repairs; if several repairs match, the first in the order of a run is used
@@ -114,6 +114,7 @@ class StepKind:
     )
     signs: bool = False  # issues certificates: refused while this node's clock is wrong
     holds: bool = False  # only keeps something from starting: allowed even if the mount of the data is missing
+    then: str = ""  # the kind that must follow on the same host, because this one leaves something stopped
     leads_to: tuple[str, ...] = ()  # later phases in which the host may need something because of it
     # (node, args) -> files that it moves, empties or overwrites: refused if another component uses one of them.
     moves: Callable[[Node, Mapping[str, Any]], Iterable[str]] | None = None
@@ -125,6 +126,10 @@ class StepKind:
     def cases(self) -> tuple[Case, ...]:
         """The findings that it is for."""
         return tuple(Case(each) if isinstance(each, str) else each for each in self.answers)
+
+    def after(self, node: Node, args: Mapping[str, Any]) -> Node:
+        """The node with the effect of a step, if it has one."""
+        return self.effect(node, args) if self.effect else node
 
     def is_alone(self, args: Mapping[str, Any]) -> bool:
         """Whether a step with these args is applied to one node at a time."""

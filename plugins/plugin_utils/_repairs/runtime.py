@@ -8,11 +8,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.runtime import (
-    config_donors,
-    is_masked,
-    is_restorable,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import WITHOUT_CRI, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
@@ -24,6 +19,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     StepKind,
     critical,
     register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
+    config_donors,
+    is_masked,
+    is_restorable,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 

@@ -3,14 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.webhooks import (
-    answered_again,
-    hooks,
-    unanswered,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import IGNORED, Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -20,6 +15,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import some
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import (
+    answered_again,
+    hooks,
+    unanswered,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__: list[str] = []
@@ -67,18 +67,12 @@ def _patches(node: Node, changed: Sequence[Webhook], policy: str, cluster: Clust
     return {**admin_args(node), "paths": paths, "bodies": bodies}
 
 
-def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """The configurations are in the facts of the control plane nodes. The checks read Cluster.predicted."""
-    return node
-
-
 register(
     StepKind(
         "webhook_ignore",
         "rbac",
         50,
         _plan_ignore,
-        _effect,
         answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
         scripts="api.sh x509.sh admin.sh api_patch.sh",
         limit=120,
@@ -97,7 +91,6 @@ register(
         "rbac",
         60,
         _plan_restore,
-        _effect,
         answers=("apiserver.webhook_ignored",),
         scripts="api.sh x509.sh admin.sh api_patch.sh",
         limit=120,

@@ -2,23 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import judge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import without
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import causes, judge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import after_renewal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict, would_be_repaired
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.run_lock import locked_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    LAYERS,
+    Cluster,
+    Finding,
+    Judgement,
+    Node,
+    Outcome,
+)
 
-__all__ = ["cluster_of", "judge_and_plan", "settings_of"]
+__all__ = ["cluster_of", "findings_of", "judge_and_plan", "settings_of"]
 
 _GROUPS = ("masters", "workers")
 
@@ -35,11 +44,18 @@ def judge_and_plan(
     inside: hosts of the play, which were to be looked at.
     """
     cluster = cluster_of(store, groups, settings, check_mode, inside)
-    findings, outcomes = judge(cluster)
-    findings = registry.answered(cluster, findings)
+    findings, outcomes = findings_of(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
     return Judgement(findings, steps, refusals, unknown, outcomes), cluster
+
+
+def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
+    """Every finding with its repair, except those that predicted steps would repair, and the result of every check."""
+    findings, outcomes = judge(cluster, layers)
+    findings = registry.answered(cluster, findings)
+    gone = {f for f in findings if would_be_repaired(f, cluster)}
+    return without(gone, findings, cluster, causes()) if gone else findings, outcomes
 
 
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
@@ -59,13 +75,6 @@ def cluster_of(
     names = dict.fromkeys(name for group in _GROUPS for name in groups.get(group, ()))
     nodes = {name: store.node(name) or (_failed(name, groups) if name in inside else None) for name in names}
     seen: dict[str, Node] = {name: node for name, node in nodes.items() if node is not None}
-    effects = tuple(store.effects()) if check_mode else ()
-    if effects:
-        registry.load()
-        for effect in effects:
-            node = seen.get(effect.host)
-            if node is not None and node.reachable:
-                seen[node.name] = registry.KINDS[effect.kind].effect(node, effect.args)
     renewed = _renewed(store)
     for name in renewed & set(seen):
         node = seen[name]
@@ -73,7 +82,7 @@ def cluster_of(
             seen[name] = replace(node, controllers=after_renewal(node.controllers))
     allow = frozenset(str(name) for name in settings.get("kuberevive_allow") or [])
     wanted = boolean(settings.get("kuberevive_renew_all") or False, strict=False)
-    return Cluster(
+    observed = Cluster(
         nodes=tuple(seen.values()),
         unseen=tuple(Node(n, tuple(g for g in _GROUPS if n in groups.get(g, ()))) for n in names if n not in seen),
         now=datetime.now(timezone.utc),
@@ -83,8 +92,8 @@ def cluster_of(
         encryption=store.encryption(),
         renew_all=frozenset(names) - renewed if wanted else frozenset(),
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),
-        predicted=frozenset(effect.kind for effect in effects),
     )
+    return predict(observed, store.effects()) if check_mode else observed
 
 
 def _failed(name: str, groups: Mapping[str, list[str]]) -> Node:

@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 
 import yaml
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -67,14 +68,12 @@ def _named(inspected: Collection[Node], stored: Collection[str]) -> list[tuple[s
         if node.etcd is None:
             continue
         named += [(m.name, host, True) for m in node.etcd.members for url in m.peer_urls if (host := _host(url))]
-        named += [(name, host, True) for name, _, url in _entries(node.etcd.initial_cluster) if (host := _host(url))]
-    named += [(name, _host(url), True) for name, mark, url in _entries(stored) if mark]
+        named += [
+            (name, host, True) for name, url in initial_members(node.etcd.initial_cluster) if (host := _host(url))
+        ]
+    named += [(name, _host(url), True) for name, url in initial_members(stored) if url]
     named += [("", address, False) for address in stored if "=" not in address]
     return [(name or address, address, master) for name, address, master in named if address]
-
-
-def _entries(cluster: Collection[str]) -> list[tuple[str, str, str]]:
-    return [entry.partition("=") for entry in cluster]
 
 
 def _host(url: str) -> str:

@@ -236,6 +236,10 @@ def tone(judgement: Judgement) -> Tone:
 
 def verdict(judgement: Judgement, cluster: Cluster) -> str:
     """The last line of the report."""
+    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}"
+
+
+def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     critical = len(judgement.critical)
     warning = sum(f.severity == "warning" for f in judgement.findings)
     looked = sum(n.reachable for n in cluster.nodes)
@@ -244,8 +248,8 @@ def verdict(judgement: Judgement, cluster: Cluster) -> str:
     vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
     if not judgement.findings:
         if vital:
-            return f"Verdict: {_NOT_PROVEN}, {vital} ({seen})."
-        return f"Verdict: healthy ({seen}{unknown})."
+            return f"{_NOT_PROVEN}, {vital} ({seen})."
+        return f"healthy ({seen}{unknown})."
     if vital and not critical:
-        return f"Verdict: {warning} warnings, and {_NOT_PROVEN}: {vital} ({seen})."
-    return f"Verdict: {critical} critical, {warning} warnings ({seen}{unknown})."
+        return f"{warning} warnings, and {_NOT_PROVEN}: {vital} ({seen})."
+    return f"{critical} critical, {warning} warnings ({seen}{unknown})."

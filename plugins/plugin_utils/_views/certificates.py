@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import uses_others
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = [
@@ -25,10 +26,15 @@ __all__ = [
     "refreshable",
     "renew_within",
     "renew_within_on",
+    "rotation_is_late",
     "soon",
     "stale_copies",
     "unproven_copies",
+    "unusable_cas",
 ]
+
+
+_ROTATED = 0.92  # of its life: kubelet renews between 70 and 90 %
 
 MANAGED = ("pair", "kubeconfig")
 _OF_ETCD = ("etcd-server", "etcd-peer", "etcd-healthcheck-client")
@@ -43,7 +49,7 @@ def managed(node: Node) -> tuple[Cert, ...]:
     known = (
         c for c in facts_of(node, PkiFacts).certs if c.kind in MANAGED and c.state != "withheld" and c.name not in left
     )
-    return tuple(c for c in known if c.state != "ok" or c.sha256)
+    return tuple(c for c in known if c.state != "ok" or c.sha256 or c.not_after)
 
 
 def renew_within(cluster: Cluster) -> timedelta:
@@ -92,22 +98,15 @@ def _signing_problem(ca: Cert, now: datetime) -> str:
 
 def broken(cert: Cert) -> str:
     """Why it cannot be used although it should be there, in a few words; empty: it can."""
-    texts = {
-        "missing": "is missing",
-        "empty": "is empty (0 bytes)",
-        "nul": "contains only NUL bytes",
-        "dangling": "is a dangling link",
-        "unreadable": "cannot be read",
-        "not_a_file": "is not a file",
-        "unparsable": "contains no readable certificate",
-    }
     if cert.state != "ok":
-        return f"{cert.path} {texts.get(cert.state, cert.state)}"
+        return f"{cert.path} {FILE_PROBLEMS.get(cert.state, cert.state)}"
     if cert.key_state in ("ok", "unknown"):
         return ""
     if cert.key_state == "mismatch":
         return f"the private key {cert.key_path} does not match the certificate {cert.path}"
-    return f"the private key {cert.key_path} {texts.get(cert.key_state, cert.key_state)}".replace("certificate", "key")
+    return f"the private key {cert.key_path} {FILE_PROBLEMS.get(cert.key_state, cert.key_state)}".replace(
+        "certificate", "key"
+    )
 
 
 def future(cert: Cert, now: datetime) -> bool:
@@ -169,11 +168,9 @@ def _lost(cert: Cert) -> bool:
     return cert.path == "/root/.kube/config" and cert.state in ("empty", "nul") and cert.keeper == "root"
 
 
-def refreshable(cert: Cert) -> str:
-    """How a step knows that copy again: whose it is, and the hash of its certificate, or "empty"; empty: it must not be touched."""
-    if not cert.keeper or not (_lost(cert) or cert.content_sha256):
-        return ""
-    return f"{cert.keeper}|{cert.content_sha256 or 'empty'}"
+def refreshable(cert: Cert) -> bool:
+    """Whether a step can recognize that copy: by its owner, and by the hash of its certificate unless it is empty."""
+    return bool(cert.keeper and (_lost(cert) or cert.content_sha256))
 
 
 def age(moment: datetime | None, now: datetime) -> str:
@@ -189,3 +186,17 @@ def age(moment: datetime | None, now: datetime) -> str:
     else:
         texts = f"{size / 60:.0f} minutes" if size >= 90 else "a minute"
     return f"{moment:%Y-%m-%d %H:%M} UTC ({texts} ago)" if seconds < 0 else f"{moment:%Y-%m-%d %H:%M} UTC (in {texts})"
+
+
+def rotation_is_late(cert: Cert, now: datetime) -> bool:
+    """Whether more of its life is over than kubelet ever waits for (90 %)."""
+    if cert.not_after is None or cert.not_before is None:
+        return False
+    return (now - cert.not_before) / (cert.not_after - cert.not_before) >= _ROTATED
+
+
+def unusable_cas(node: Node) -> list[Cert]:
+    """CAs whose certificate cannot be read or has another's key."""
+    return [
+        c for c in facts_of(node, PkiFacts).certs if c.kind == "ca" and (c.state != "ok" or c.key_state == "mismatch")
+    ]

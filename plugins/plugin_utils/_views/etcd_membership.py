@@ -12,6 +12,7 @@ from typing import Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS, is_corrupt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     NEWER,
@@ -30,7 +31,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = [
     "BETWEEN",
     "LOST",
-    "PREDICTED",
     "Condition",
     "Quorum",
     "condition",
@@ -47,7 +47,6 @@ __all__ = [
     "places",
     "quorum",
     "reference",
-    "start_overdue",
 ]
 
 # good: data that can start. empty: no data at all. unusable: data that etcd can't or mustn't start from.
@@ -56,11 +55,10 @@ __all__ = [
 State = Literal["good", "empty", "unusable", "removed", "rogue", "unknown", "none", "gone"]
 LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not be started before it is replaced
 
-_SOON = 20  # seconds in which kubelet starts its static pods where nothing keeps it from that
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
 
 BETWEEN = 1000  # changes that may be made between the looks at two nodes
-PREDICTED = "predicted"  # etcd would be restored: of that run there are no notes
+
 _RESTORING = "restoring"  # stopped by a run that was about to restore etcd from the data of another node
 _KEPT: dict[str, State] = {"empty": "empty", "unusable": "unusable", "removed": "removed", "rogue": "rogue"}
 
@@ -115,7 +113,16 @@ def condition(node: Node, cluster: Cluster) -> Condition:
     if not facts.parses:
         why = "is not a valid Pod" if facts.manifest is not None else "lacks the member's name, data directory or peers"
         return Condition(node, "unknown", (f"{facts.source} {why}",))
+    if _would_be_new(node, cluster):
+        return Condition(node, "good", ("it would have new data",))
+    if cluster.would("etcd_quorum_restore"):
+        return Condition(node, "removed", ("etcd would be restored from the data of another node",))
     return _by_disk(node, facts, cluster)
+
+
+def _would_be_new(node: Node, cluster: Cluster) -> bool:
+    """Whether --check has predicted that its member is replaced or restored: then its data on disk is obsolete."""
+    return cluster.would("etcd_member_replace", node.name) or cluster.would("etcd_quorum_restore", node.name)
 
 
 def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
@@ -124,20 +131,6 @@ def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Conditi
             node, "unknown", ("there is no etcd manifest or unit on this node, but other control plane nodes have one",)
         )
     return Condition(node, "none")
-
-
-def start_overdue(node: Node) -> bool:
-    """Whether kubelet owes etcd a start: an API server that has outlived its etcd and the kubelet before answers none of the
-    questions that kubelet asks first, and for minutes etcd's own last log lines of how its data is are not to be had.
-    """
-    etcd, api, kubelet = node.etcd, node.apiserver, node.kubelet
-    if etcd is None or api is None or kubelet is None or etcd.manifest is None or etcd.manifest_held or api.unit:
-        return False
-    silent = bool(etcd.asked_with) and etcd.listening is False
-    outlived = (
-        0 < api.started < api.kubelet_started and etcd.log_mtime <= api.kubelet_started + 1
-    )  # times waver by a second
-    return silent and outlived and kubelet.healthy and api.now - api.kubelet_started > _SOON
 
 
 def has_no_member(node: Node, cluster: Cluster) -> str:
@@ -254,29 +247,27 @@ def _alone(node: Node, cluster: Cluster) -> bool:
     is_young = facts.status is None or facts.status.revision < _ROGUE_REVISION
     new = is_first(facts) and is_young and not facts.restored
     others = [n for n in cluster.masters if n.name != node.name and not _is_left_behind(n.etcd, facts)]
-    return any(_holds_data(n, new) for n in others)
+    return any(_holds_data(n, new) for n in others if not _would_be_new(n, cluster))
 
 
 def _is_left_behind(facts: EtcdFacts | None, other: EtcdFacts | None) -> bool:
     """Whether a run stopped this member to restore etcd from the data of the other, and did so, whatever became of the run."""
     if facts is None or other is None:
         return False
-    if other.restored == PREDICTED:
-        return not facts.linearizable
     if facts.held_state != _RESTORING:
         return False
     return bool(other.restored) and other.restored.partition(" ")[0] == facts.held_line.partition(" ")[0]
 
 
 def _holds_data(node: Node, even_held: bool) -> bool:
-    """Lost data that is held is what a restored quorum leaves. Reads without a status: --check has replaced the member."""
+    """Lost data that is held is what a restored quorum leaves."""
     facts = node.etcd
     if not node.reachable or facts is None or facts.wal_files == 0 or 0 <= facts.db_used <= NOTHING:
         return False
     if facts.held_state == "removed" or (facts.held_state in _KEPT and not even_held):
         return False
     said = log_verdict(facts)
-    return not (facts.linearizable and facts.status is None) and (said is None or said.state != "removed")
+    return said is None or said.state != "removed"
 
 
 def _by_list(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
@@ -305,7 +296,7 @@ def _listing(facts: EtcdFacts) -> tuple[str, ...]:
 
 def is_first(facts: EtcdFacts) -> bool:
     """Whether this manifest would make a new cluster of an empty directory (the init master's)."""
-    names = {entry.partition("=")[0] for entry in facts.initial_cluster}  # a member may have several URLs
+    names = {name for name, _ in initial_members(facts.initial_cluster)}  # a member may have several URLs
     return len(names) <= 1 and facts.initial_state != "existing"
 
 
@@ -337,16 +328,12 @@ def kubelet_is_running(node: Node) -> bool:
 
 def equals(cluster: Cluster, without: str = "") -> list[Node]:
     """The masters that read linearizably in the cluster that is believed: the biggest, at the highest revision."""
+    if cluster.would("etcd_quorum_restore"):
+        return []  # all answers are from before
     clusters: dict[str, list[tuple[int, int, Node]]] = {}  # cluster ID -> members, revision and node of each that reads
     for node in cluster.masters:
         facts = node.etcd
-        if (
-            node.name == without
-            or not node.reachable
-            or facts is None
-            or facts.status is None
-            or not facts.linearizable
-        ):
+        if node.name == without or not node.reachable or not (facts and facts.status and facts.linearizable):
             continue
         if not _alone(node, cluster):
             each = (len(facts.members), facts.status.revision, node)
@@ -387,7 +374,7 @@ def quorum(cluster: Cluster) -> Quorum:
     states = [s for n in cluster.masters if (s := condition(n, cluster)).state != "none"]
     good = tuple(s.node.name for s in states if s.state == "good")
     listed = reference(cluster)
-    voters = len(states)
+    voters = len(good) if cluster.would("etcd_quorum_restore") else len(states)
     if listed is not None and listed.etcd is not None and listed.name in good:
         voters = sum(1 for m in listed.etcd.members if not m.learner) or voters
     return Quorum(

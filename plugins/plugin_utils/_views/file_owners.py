@@ -7,10 +7,15 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import AdminCredential, StaticPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import (
+    AdminCredential,
+    KubeletFacts,
+    StaticPod,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node, facts_of
 
-__all__ = ["leaked", "mount_of", "named_below", "named_by"]
+__all__ = ["leaked", "logs_in_as_admin", "mount_of", "named_below", "named_by"]
+
 
 # A mount of one of these says nothing of the single file in it.
 _WHOLE = frozenset(("/var/lib", "/var/lib/kubelet", "/var/run"))
@@ -93,3 +98,9 @@ def _plain(path: str) -> str:
 
 def _inside(path: str, mount: str) -> bool:
     return mount.count("/") > 1 and mount not in _WHOLE and path.startswith(mount + "/")
+
+
+def logs_in_as_admin(node: Node) -> bool:
+    """Whether the kubelet itself uses a cluster-admin's credential, so that it needs another one first."""
+    client = facts_of(node, KubeletFacts).client
+    return client is not None and client.subject in {a.subject for a in leaked(node)}

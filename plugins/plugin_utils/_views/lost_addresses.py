@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import ListensAt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
@@ -148,7 +149,7 @@ def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
     yield from ((each.component, each.flag) for each in lost(node) if each.address == address)
     etcd, api = node.etcd, node.apiserver
     if etcd is not None:
-        entries = [entry.partition("=")[2] for entry in etcd.initial_cluster]
+        entries = [url for _, url in initial_members(etcd.initial_cluster)]
         for flag, urls in (
             ("--initial-advertise-peer-urls", etcd.peer_urls),
             ("--advertise-client-urls", etcd.client_urls),

@@ -25,6 +25,7 @@ __all__ = [
     "lacks_inodes",
     "max_skew",
     "usual_skew",
+    "was_reset",
 ]
 
 
@@ -131,3 +132,12 @@ def _vital(host: HostFacts, mount: str) -> bool:
 
 def _below(place: str, mount: str) -> bool:
     return place == mount or place.startswith(mount.rstrip("/") + "/")
+
+
+def was_reset(node: Node) -> bool:
+    """Nothing is left of what makes it a node of a cluster: no kubeconfig, configuration, certificate, CA or manifest."""
+    kubelet = node.kubelet
+    if kubelet is None or kubelet.healthy or kubelet.load == "not-found" or kubelet.pods or kubelet.spare_clients:
+        return False
+    parts = (kubelet.kubeconfig, kubelet.config, kubelet.client, kubelet.ca)
+    return all(part is not None and part.state == "missing" for part in parts)

@@ -98,7 +98,7 @@ def view(cluster: Cluster) -> RbacView | str:
     }
     gone = _kubeadm(defaults, facts)
     closed = () if JOIN_ACCESS in cluster.allow else _closed(defaults, gone)
-    restarted = bool(cluster.predicted & {"rbac_bootstrap", "rbac_autoupdate"})
+    restarted = cluster.would("rbac_bootstrap") or cluster.would("rbac_autoupdate")
     open_to = {key: lacks for key, lacks in lacking.items() if lacks and facts.objects[key].autoupdate}
     protected = {key: lacks for key, lacks in lacking.items() if not facts.objects[key].autoupdate}
     return RbacView(
@@ -106,14 +106,12 @@ def view(cluster: Cluster) -> RbacView | str:
         facts,
         () if restarted else missing,
         {} if restarted else open_to,
-        {} if "rbac_autoupdate" in cluster.predicted else protected,
-        ()
-        if "rbac_objects" in cluster.predicted
-        else tuple(key for key in gone if key != _CONFIG and key not in closed),
+        {} if cluster.would("rbac_autoupdate") else protected,
+        () if cluster.would("rbac_objects") else tuple(key for key in gone if key != _CONFIG and key not in closed),
         closed,
         opened,
         _unsure(defaults, facts),
-        _CONFIG not in gone or "kubeadm_config" in cluster.predicted,
+        _CONFIG not in gone or cluster.would("kubeadm_config"),
     )
 
 

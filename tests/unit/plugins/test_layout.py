@@ -26,7 +26,7 @@ ALWAYS_REFUSED = {"ca_replace"}
 
 registry.load()
 KINDS = sorted(registry.KINDS)
-# As data flows: facts are read, put together, judged, planned, done. Nobody imports what comes after him.
+# As data flows: facts are read, put together, judged, planned, done. No stage imports a later one.
 STAGES = (
     *("__init__", "_facts", "codec", "model", "_look", "_views", "_checks", "_repairs", "_scripts"),
     *("_run", "_remote", "_calendar", "_page"),
@@ -150,6 +150,11 @@ def test_a_stage_knows_only_those_before_it(path: Path) -> None:
     own = STAGES.index(path.relative_to(PLUGIN_UTILS).parts[0].removesuffix(".py"))
     imported = re.findall(r"plugins\.plugin_utils(?:\.| import )(\w+)", path.read_text(encoding="utf-8"))
     assert [name for name in imported if STAGES.index(name) > own] == []
+
+
+def test_a_repair_knows_findings_and_views_but_no_check() -> None:
+    texts = {path.name: path.read_text(encoding="utf-8") for path in (PLUGIN_UTILS / "_repairs").glob("*.py")}
+    assert [name for name, text in texts.items() if "plugin_utils._checks" in text] == []
 
 
 def test_no_import_leads_back_to_its_file() -> None:

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 BALANCER = "10.77.0.10"
@@ -110,7 +111,7 @@ def test_ports_are_opened_with_consent_for_nodes_and_load_balancer() -> None:
     assert step.args["ports"] == [2379, 2380, 6443, 10250]
     assert {BALANCER, at(subject.node("m1")), at(subject.node("m3"))} <= set(step.args["sources"])
     assert not {m2, "172.17.0.1", "198.51.100.66"} & set(step.args["sources"])
-    assert not found(replace(subject, predicted=frozenset(("firewall_open",))), "host.port_blocked")
+    assert not found(predict(subject, [step]), "host.port_blocked")
 
 
 @pytest.mark.parametrize(

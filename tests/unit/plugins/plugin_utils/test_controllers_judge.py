@@ -109,7 +109,7 @@ def test_backoff_is_ended_where_its_cause_is_gone() -> None:
     steps, refusals = plan(given, judge(given, LAYERS)[0])
     assert [(s.kind, s.host, s.phase) for s in steps] == [("kubelet_backoff_reset", "m1", "apiserver")]
     assert refusals == ()
-    after = KINDS["kubelet_backoff_reset"].effect(given.node("m1"), steps[0].args)
+    after = KINDS["kubelet_backoff_reset"].after(given.node("m1"), steps[0].args)
     assert "apiserver.crash_loop_backoff@m1" not in found(replace(given, nodes=(after, *given.nodes[1:])))
 
 
@@ -278,7 +278,7 @@ def test_running_and_shut_out_is_found_and_restarted_manager_last() -> None:
         ("controller_restart", "controllers", ["kube-scheduler", "kube-controller-manager"])
     ]
     assert steps[0].args["working"] == "", "both are shut out, and have nothing to lose"
-    after = KINDS["controller_restart"].effect(given.node("m1"), steps[0].args)
+    after = KINDS["controller_restart"].after(given.node("m1"), steps[0].args)
     assert found(replace(given, nodes=(after, *given.nodes[1:]))) == {}
 
 
@@ -330,7 +330,9 @@ def test_nodes_that_nobody_looked_at_are_counted_until_they_are_marked_as_gone(
     "facts", [is_rejected(leases=leases({BOTH[0]: 400.0})), is_rejected(api_answers=False, leases=(), nodes=())]
 )
 def test_check_names_the_condition_where_steps_before_it_were_only_recorded(facts: ControllersFacts) -> None:
-    given = replace(cluster(m1={"controllers": facts}, m2={"controllers": facts}), predicted=frozenset({"certs_renew"}))
+    given = replace(
+        cluster(m1={"controllers": facts}, m2={"controllers": facts}), predicted=frozenset({("certs_renew", "m1")})
+    )
     decided = tried(KINDS["controller_restart"].plan, given.node("m1"), given)
     assert isinstance(decided, Planned)
     assert decided.title.endswith("with the renewed certificate, once 80% of the nodes send heartbeats")
@@ -372,7 +374,7 @@ def test_restarting_the_apiserver_is_seen_as_serving_the_file() -> None:
     decided = tried(KINDS["component_restart"].plan, given.node("m1"), given)
     assert isinstance(decided, Planned)
     assert decided.args["components"] == ["kube-apiserver"]
-    after = KINDS["component_restart"].effect(given.node("m1"), decided.args)
+    after = KINDS["component_restart"].after(given.node("m1"), decided.args)
     assert after.pki is not None
     assert after.pki.served[0].sha256 == "new"
 

@@ -327,7 +327,7 @@ def test_a_file_that_is_gone_comes_back_and_check_mode_predicts_it(state: str) -
     steps, _ = plan(seen, findings)
     step = next(s for s in steps if s.host == "m3")
     assert (step.phase, step.args["mode"]) == ("apiserver_encryption", "600")
-    after = registry.KINDS[step.kind].effect(nodes[2], step.args)
+    after = registry.KINDS[step.kind].after(nodes[2], step.args)
     left, _ = judge(Cluster((*nodes[:2], after), NOW, encryption=known), ("apiserver",))
     assert [f.id for f in left if f.host == "m3" and "exposed" not in f.code] == []
 

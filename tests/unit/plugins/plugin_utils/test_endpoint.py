@@ -12,8 +12,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserve
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.hosts_entry import apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
@@ -65,9 +65,7 @@ def test_the_line_of_the_others_is_added(others: tuple[str, ...], reason: str) -
     assert [reason in r.reason for r in refusals] == ([True] if reason else [])
     assert [(s.args["name"], s.args["address"]) for s in steps] == ([] if reason else [("api.example", "10.0.0.9")])
     for step in steps:
-        after = registry.KINDS[step.kind].effect(subject.nodes[0], step.args)
-        assert after.kubelet is not None
-        assert after.kubelet.endpoint == Endpoint("api.example", "hosts", "10.0.0.9")
+        assert not [f for f in judge(predict(subject, [step]))[0] if (f.repair, f.host) == (step.kind, step.host)]
 
 
 def test_an_address_needs_no_name() -> None:
@@ -112,3 +110,9 @@ def test_where_no_other_kubelet_uses_the_name_the_files_of_the_others_are_read(
         with pytest.raises(StepRefused, match="no common address for x"):
             list(apply(others, step))  # type: ignore[arg-type]
     assert others.added == added
+
+
+def test_dns_that_does_not_answer_is_an_unknown_result() -> None:
+    (outcome,) = [o for o in judge(cluster("timeout "), ("kubelet",))[1] if o.code == "kubelet.endpoint_unresolved"]
+    assert outcome.state == "could_not_tell"
+    assert "DNS did not answer" in outcome.why

@@ -40,7 +40,7 @@ def test_the_member_that_differs_is_stopped_before_the_alarm_is_disarmed_and_rep
     before = cluster(member(1, "a"), member(2, "b"), member(3, "a"), allow=("etcd.data_corrupt",))
     _, (hold, *_), _ = decide(before)
     assert hold.id == "etcd_hold@m2"
-    held = registry.KINDS[hold.kind].effect(before.nodes[1], hold.args)
+    held = registry.KINDS[hold.kind].after(before.nodes[1], hold.args)
     _, steps, _ = decide(cluster(before.nodes[0], held, before.nodes[2], allow=("etcd.data_corrupt",)))
     assert kinds(steps) == ["etcd_alarm_disarm@m1", "etcd_member_replace@m2"]
     findings, steps, refusals = decide(cluster(facts(1), held, facts(3)))

@@ -32,8 +32,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 
 def test_healthy_members_give_no_finding_and_every_check_an_answer() -> None:
@@ -381,8 +382,5 @@ def test_effects_leave_nothing_more_to_do() -> None:
     registry.load()
     before = cluster(facts(1), facts(2, **EMPTY), facts(3))
     _, steps, _ = decide(before)
-    for step in steps:
-        node = registry.KINDS[step.kind].effect(before.node(step.host), step.args)
-        before = Cluster(tuple(node if n.name == node.name else n for n in before.nodes), NOW)
-    findings, steps, refusals = decide(before)
+    findings, steps, refusals = decide(predict(before, steps))
     assert (findings, steps, refusals) == ((), (), ())

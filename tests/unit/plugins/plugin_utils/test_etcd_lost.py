@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Refusal, Step
 
 DOWN = KubeletFacts(load="loaded", active="inactive", enabled="enabled", config_kind_ok=True)
@@ -166,7 +166,7 @@ def test_a_device_called_etcd_makes_an_empty_directory_a_matter_of_consent() -> 
     assert [(r.kind, r.consent) for r in refusals] == [("etcd_member_replace", "etcd.member_data_lost")]
     assert any("/dev/disk/by-label/ETCD" in line for f in findings for line in f.evidence)
     # Nor does it need less once it is held.
-    after = registry.KINDS["etcd_hold"].effect(subject.nodes[1], steps[0].args)
+    after = registry.KINDS["etcd_hold"].after(subject.nodes[1], steps[0].args)
     _, steps, refusals = decide(cluster(subject.nodes[0], after, subject.nodes[2]))
     assert [(r.kind, r.consent) for r in refusals] == [("etcd_member_replace", "etcd.member_data_lost")]
 
@@ -251,8 +251,8 @@ def test_a_start_that_kubelet_owes_etcd_is_made_before_the_verdict() -> None:
     ]
     assert kinds(steps) == ["kubelet_start@m1"]
     assert (steps[0].args["etcd_overdue"], "kube-apiserver" in steps[0].title) == ("yes", True)
-    after = registry.KINDS["kubelet_start"].effect(subject.node("m1"), steps[0].args)
-    assert not etcd_membership.start_overdue(after)
+    after = registry.KINDS["kubelet_start"].after(subject.node("m1"), steps[0].args)
+    assert not etcd_overdue(after)
 
 
 @pytest.mark.parametrize(
@@ -261,10 +261,8 @@ def test_a_start_that_kubelet_owes_etcd_is_made_before_the_verdict() -> None:
 )
 def test_a_kubelet_that_owes_nothing_is_left_alone(young: dict[str, int]) -> None:
     """Just begun; the API server is younger, or does not run; nobody knows; etcd has spoken since."""
-    assert not etcd_membership.start_overdue(overdue(**young))
-    assert not etcd_membership.start_overdue(replace(overdue(), etcd=facts(1, **SILENT, asked_with=""))), (
-        "nobody could ask"
-    )
+    assert not etcd_overdue(overdue(**young))
+    assert not etcd_overdue(replace(overdue(), etcd=facts(1, **SILENT, asked_with=""))), "nobody could ask"
 
 
 def test_an_api_server_that_has_other_members_to_ask_is_not_held_with_its_own() -> None:
@@ -279,7 +277,7 @@ def test_an_api_server_that_has_other_members_to_ask_is_not_held_with_its_own() 
     assert not any(
         "apiserver" in line for f in findings if f.code == "etcd.start_unsafe" for line in (f.summary, *f.evidence)
     )
-    held = registry.KINDS["etcd_hold"].effect(subject.node("m2"), steps[0].args)
+    held = registry.KINDS["etcd_hold"].after(subject.node("m2"), steps[0].args)
     after = replace(subject, nodes=(subject.nodes[0], held, subject.nodes[2]))
     findings, again, _ = decide(after)
     assert "etcd.start_unsafe@m2" not in {f.id for f in findings}

@@ -62,7 +62,7 @@ def test_it_is_found_and_repaired_and_its_silence_follows() -> None:
         ("etcd.member_unreachable@m2", "etcd.data_owner_wrong@m2"),
     ]
     assert (step.id, step.args["user"], refusals) == ("etcd_data_owner@m2", "1500", ())
-    after = registry.KINDS[step.kind].effect(before.nodes[1], step.args)
+    after = registry.KINDS[step.kind].after(before.nodes[1], step.args)
     assert "etcd.data_owner_wrong@m2" not in codes(decide(cluster(facts(1), after, facts(3)))[0])
 
 

@@ -11,8 +11,8 @@ from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts, Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement, Node
@@ -156,11 +156,10 @@ def test_the_prediction_goes_on_from_the_restored_quorum(survivor: dict[str, Any
     before = cluster(facts(1, **survivor), *lost, allow=("etcd.quorum_restore=m1",))
     _, steps, _ = decide(before)
     (restore,) = steps
-    after = registry.KINDS[restore.kind].effect(before.nodes[0], restore.args)
-    _, then, _ = decide(cluster(after, *before.nodes[1:]))
+    after = predict(before, [restore])
+    _, then, _ = decide(after)
     assert kinds(then) == ["etcd_member_replace@m2", "etcd_member_replace@m3"]
-    second = registry.KINDS[then[0].kind].effect(before.nodes[1], then[0].args)
-    _, last, _ = decide(cluster(after, second, before.nodes[2]))
+    _, last, _ = decide(predict(after, then[:1]))
     assert kinds(last) == ["etcd_member_replace@m3"]
 
 
@@ -176,10 +175,7 @@ def test_the_only_member_is_restored_from_its_database() -> None:
     _, steps, _ = decide(before)
     assert kinds(steps) == ["etcd_hold@m1", "etcd_quorum_restore@m1"]
     assert (steps[1].args["source"], steps[1].args["others"]) == ("database", {})
-    after = before.nodes[0]
-    for step in steps:
-        after = registry.KINDS[step.kind].effect(after, step.args)
-    assert codes(decide(cluster(after))[0]) == []
+    assert codes(decide(predict(before, steps))[0]) == []
 
 
 @pytest.mark.parametrize("lost", [EMPTY, {**DAMAGED, "db_used": -1}])
@@ -227,8 +223,8 @@ def test_where_all_data_is_lost_the_newest_snapshot_is_offered() -> None:
     restore = next(s for s in steps if s.kind == "etcd_quorum_restore")
     assert (restore.args["source"], restore.args["database"]) == ("snapshot", NIGHTLY.path)
     assert sorted(restore.args["others"]) == ["m1", "m2"]
-    after = registry.KINDS[restore.kind].effect(before.nodes[2], restore.args)
-    assert "etcd.quorum_lost" not in " ".join(codes(decide(cluster(*before.nodes[:2], after))[0]))
+    after = predict(before, [restore])
+    assert "etcd.quorum_lost" not in " ".join(codes(decide(after)[0]))
 
 
 def test_consent_to_a_snapshot_is_none_to_the_next_older_one() -> None:
@@ -322,8 +318,8 @@ def test_without_machines_that_will_not_come_back_the_survivor_goes_on() -> None
     before = cluster(survivor, *gone, allow=("host.gone=m2", "host.gone=m3", "etcd.quorum_restore=m1"))
     _, (restore,), _ = decide(before)
     assert (restore.host, restore.args["source"], restore.args["others"]) == ("m1", "member", {})
-    after = registry.KINDS[restore.kind].effect(before.nodes[0], restore.args)
-    assert codes(decide(cluster(after, *gone, allow=tuple(before.allow)))[0]) == [
+    after = predict(before, [restore])
+    assert codes(decide(after)[0]) == [
         "host.unreachable@m2",
         "host.unreachable@m3",
     ]

@@ -57,7 +57,7 @@ def test_a_quorum_that_was_rolled_back_is_named_and_nobody_replaces_who_has_more
     (asked,) = refusals
     assert (asked.consent, "revision 9000 by revision 5000" in asked.reason) == ("etcd.member_data_lost", True)
     # Held, and the quorum has gone on: still nobody else has those changes.
-    held = registry.KINDS["etcd_hold"].effect(cluster(*each, ahead).nodes[2], steps[0].args)
+    held = registry.KINDS["etcd_hold"].after(cluster(*each, ahead).nodes[2], steps[0].args)
     later = [facts(i, status=status(i, 12_000)) for i in (1, 2)]
     _, steps, refusals = decide(cluster(*later, held))
     assert (steps, [r.consent for r in refusals]) == ((), ["etcd.member_data_lost"])

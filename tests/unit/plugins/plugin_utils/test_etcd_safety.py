@@ -134,4 +134,4 @@ def test_a_kubelet_that_runs_is_not_stopped_before_a_lost_member_is_held() -> No
         steps = {s.kind: s for s in plan(given, judge(given)[0])[0] if s.host == "m2"}
         assert steps["kubelet_config"].args["unheld"] == held
         if held:
-            m2 = KINDS["etcd_hold"].effect(m2, steps["etcd_hold"].args)
+            m2 = KINDS["etcd_hold"].after(m2, steps["etcd_hold"].args)

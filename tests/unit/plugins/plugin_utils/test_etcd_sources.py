@@ -10,7 +10,7 @@ from builders.etcd_nodes import EMPTY, HELD, SILENT, cluster, decide, facts, mem
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
 
@@ -92,9 +92,7 @@ def test_check_mode_predicts_that_all_others_are_replaced(
     for _ in range(3):
         _, steps, _ = decide(now)
         predicted |= {step.id for step in steps}
-        for step in steps:
-            seen = registry.KINDS[step.kind].effect(now.node(step.host), step.args)
-            now = replace(now, nodes=tuple(seen if node.name == seen.name else node for node in now.nodes))
+        now = predict(now, steps)
     others = {f"etcd_member_replace@m{i}" for i in range(1, masters + 1)} - {f"etcd_member_replace@{source}"}
     assert {f"etcd_quorum_restore@{source}", *others} <= predicted
 

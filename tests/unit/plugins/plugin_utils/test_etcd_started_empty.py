@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import defaults_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, facts_of
 
 CODE = "etcd.cluster_empty"
@@ -67,7 +68,7 @@ def test_it_is_found_and_restored_from_the_snapshot_that_is_named() -> None:
     assert refusal.consent == "etcd.snapshot_restore=m1:/s.db"
     (step,), _ = plan(replace(subject, allow=frozenset((refusal.consent,))), found(subject))
     assert (step.kind, step.args["source"], step.args["database"]) == ("etcd_quorum_restore", "snapshot", "/s.db")
-    assert not found(replace(subject, predicted=frozenset(("etcd_quorum_restore",))))
+    assert not found(predict(subject, [step]))
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from builders.records import Answer, cluster_of, each
 from builders.without import altered
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
 
 JOIN_FILE = "/etc/systemd/system/etcd.service"
@@ -49,12 +49,11 @@ def test_a_lost_member_is_held_and_replaced_by_its_unit() -> None:
 def test_what_check_predicts_is_judged_as_done() -> None:
     subject = cluster(member(1), member(2, **EMPTY), member(3))
     _, steps, _ = decide(subject)
-    held = registry.KINDS["etcd_hold"].effect(subject.node("m2"), steps[0].args)
-    findings, again, _ = decide(replace(subject, nodes=(subject.nodes[0], held, subject.nodes[2])))
+    held = predict(subject, steps[:1])
+    findings, again, _ = decide(held)
     assert "etcd.start_unsafe@m2" not in codes(findings)
     assert kinds(again) == ["etcd_member_replace@m2"]
-    whole = registry.KINDS["etcd_member_replace"].effect(held, again[0].args)
-    findings, last, _ = decide(replace(subject, nodes=(subject.nodes[0], whole, subject.nodes[2])))
+    findings, last, _ = decide(predict(held, again))
     assert (codes(findings), last) == ([], ())
 
 

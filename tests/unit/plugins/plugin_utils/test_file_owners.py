@@ -67,7 +67,7 @@ ARGS: dict[str, dict[str, Any]] = {
     "kubelet_admin_credential": {"paths": [X]},
     "kubelet_checkpoint": {"paths": [X]},
     "kubelet_serving": {"cert_dir": "/etc/kubernetes/pki"},
-    "kubeconfig_refresh": {"copies": [f"root|ab|{X}"]},
+    "kubeconfig_refresh": {"paths": [X]},
 }
 # Scripts that write over files which only the component they repair is told to read, and why they need not ask.
 THEIR_OWN = {

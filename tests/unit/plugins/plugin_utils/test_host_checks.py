@@ -182,7 +182,7 @@ def test_disk_step_says_what_it_frees_and_its_effect_is_seen() -> None:
     assert [s.title for s in steps] == ["free about 6.0 GiB on /"]
     assert steps[0].args["audit"] == "/var/log/kubernetes/who.log"
     assert refusals == ()
-    after = registry.KINDS["disk_space"].effect(node(full), steps[0].args)
+    after = registry.KINDS["disk_space"].after(node(full), steps[0].args)
     assert found(after) == []
 
 
@@ -200,7 +200,7 @@ def test_a_search_that_did_not_end_is_not_nothing_that_may_go(lacks: dict[str, i
     assert [(s.title, s.args["wants"]) for s in steps] == [("free as much as possible on /", [wants])]
     assert refusals == ()
     # Nobody knows how much that is, so nobody says that it will do.
-    after = registry.KINDS["disk_space"].effect(node(full), steps[0].args)
+    after = registry.KINDS["disk_space"].after(node(full), steps[0].args)
     assert [f.severity for f in found(after)] == ["critical"]
 
 
@@ -210,7 +210,7 @@ def test_inodes() -> None:
     assert [f.code for f in got] == ["host.inodes_exhausted"]
     steps, _ = plan(cluster(node(full)), tuple(got))
     assert steps[0].args["wants"] == ["0 200000 /"]
-    assert found(registry.KINDS["disk_space"].effect(node(full), steps[0].args)) == []
+    assert found(registry.KINDS["disk_space"].after(node(full), steps[0].args)) == []
     assert found(node(disk(inodes=0, inodes_free=0))) == []  # btrfs, xfs without a fixed number
 
 
@@ -223,15 +223,14 @@ def test_swap_is_wrong_only_where_kubelet_refuses_it() -> None:
     later = replace(FINE, fstab_swaps=("/dev/sda2",))
     assert [f.severity for f in found(node(later))] == ["warning"]
     steps, _ = plan(cluster(node(on)), tuple(found(node(on))))
-    assert found(registry.KINDS["swap_off"].effect(node(on), steps[0].args)) == []
+    assert found(registry.KINDS["swap_off"].after(node(on), steps[0].args)) == []
 
 
 @pytest.mark.parametrize(("urls", "wrong"), [(("https://10.0.0.1:2380",), True), (("https://[fd00::1]:2380",), False)])
 def test_forwarding_is_missed_only_where_pods_have_ipv4(urls: tuple[str, ...], wrong: bool) -> None:
     off = replace(node(replace(FINE, ip_forward=False)), etcd=EtcdFacts(present=True, peer_urls=urls))
     assert [f.code for f in found(off)] == (["host.ip_forward_off"] if wrong else [])
-    after = registry.KINDS["ip_forward"].effect(off, {})
-    assert found(after) == []
+    assert found(replace(off, host=FINE)) == []
 
 
 SWAP_ON = replace(FINE, active_swaps=(facts.Swap("/swapfile", "file", GIB, 0),), swaps=("/swapfile",))
@@ -303,7 +302,7 @@ def test_services(host: HostFacts, severity: str, repair: str) -> None:
     assert [(f.code, f.severity, f.repair) for f in got] == [("host.service_disabled", severity, repair)]
     if repair:
         steps, _ = plan(cluster(node(host)), tuple(got))
-        assert found(registry.KINDS[repair].effect(node(host), steps[0].args)) == []
+        assert found(registry.KINDS[repair].after(node(host), steps[0].args)) == []
 
 
 PLANE = (Unit("etcd", "loaded", "active", "enabled"), Unit("kube-apiserver", "loaded", "active", "enabled"))
@@ -330,7 +329,7 @@ def test_a_component_that_is_a_stopped_unit_is_started(
     steps, _ = plan(cluster(node(host)), tuple(got))
     assert [s.args["begin"] for s in steps] == ([begins] if begins else [])
     if begins:
-        assert found(registry.KINDS["service_start"].effect(node(host), steps[0].args)) == []
+        assert found(registry.KINDS["service_start"].after(node(host), steps[0].args)) == []
     worker = replace(node(host, "w1"), groups=("workers",))
     assert found(worker) == []  # a package's unit there is nobody's control plane
 
@@ -340,7 +339,7 @@ def test_a_stopped_kubelet_alone_is_not_of_this_layer_and_is_never_started_here(
     host = unit("kubelet", enabled="disabled", active="inactive")
     steps, _ = plan(cluster(node(host)), tuple(found(node(host))))
     assert steps[0].args == {"start": [], "enable": ["kubelet"], "begin": [], "attempt": [], "unheld": ""}
-    assert registry.KINDS["service_start"].effect(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]
+    assert registry.KINDS["service_start"].after(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]
 
 
 def test_read_only_and_missing_mounts_exclude_the_node() -> None:

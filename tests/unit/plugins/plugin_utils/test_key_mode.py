@@ -10,7 +10,7 @@ from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import OpenKey, PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 KEY = "/etc/kubernetes/pki/etcd/server.key"
@@ -41,8 +41,7 @@ def test_who_needs_a_key_goes_on_reading_it(key: OpenKey, mode: str) -> None:
     (step,), refused = plan(cluster, (finding,))
     assert (step.kind, step.args["rows"], refused) == ("key_mode", [f"{key.mode}|{mode}|{KEY}"], ())
     assert f"{KEY} to {mode}" in step.title
-    after = KINDS["key_mode"].effect(cluster.node("m1"), step.args)
-    assert judge(replace(cluster, nodes=tuple(after if n.name == "m1" else n for n in cluster.nodes)))[0] == ()
+    assert judge(predict(cluster, [step]))[0] == ()
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,7 @@ from builders.judged import judge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step, facts_of
 
 HOUR = timedelta(hours=1)
@@ -41,12 +42,10 @@ def test_a_changed_host_name_is_restored() -> None:
     subject = changed(**RENAMED)
     answer = decided(subject, "kubelet.host_name_changed")
     assert answer is not None
-    ((step,), _) = answer
+    ((step, start), _) = answer
     assert step.args["name"] == "w1"
-    restart = decided(subject, "kubelet.restart_needed")
-    assert restart is not None
-    assert [s.kind for s in restart[0]] == ["kubelet_start"]
-    after = registry.KINDS[step.kind].effect(subject.node("w1"), step.args)
+    assert (start.kind, start.codes) == ("kubelet_start", ("kubelet.host_name_changed",))
+    after = registry.KINDS[step.kind].after(subject.node("w1"), step.args)
     assert not decided(replace(subject, nodes=(*subject.masters, after)), "kubelet.host_name_changed")
 
 
@@ -123,7 +122,7 @@ def test_a_node_whose_object_was_deleted_registers_again(host: str) -> None:
         alone = replace(subject, nodes=tuple(map(_without_workers, subject.masters)))
         (step,), _ = plan(alone, tuple(f for f in judge(alone)[0] if f.code == "node.object_missing"))
         assert "node-role.kubernetes.io/control-plane" in step.args["labels"]
-    predicted = replace(subject, predicted=frozenset(("node_register",)))
+    predicted = predict(subject, [step])
     assert "node.object_missing" not in {f.code for f in judge(predicted)[0]}
 
 

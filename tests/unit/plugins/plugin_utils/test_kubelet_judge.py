@@ -201,7 +201,7 @@ def test_a_kubelet_that_still_runs_on_an_expired_certificate_is_started_again() 
     worker = Records("w1")
     worker.pem(CURRENT, *CA.sign("system:node:w1", "system:nodes", days=-1), link=DATED)
     cluster = cluster_of(worker)
-    assert found(cluster)["kubelet.restart_needed"] == "kubelet.client_cert_expired"
+    assert found(cluster) == {"kubelet.client_cert_expired": ""}
     assert steps(cluster)[0] == ["kubelet_credential", "kubelet_start"]
 
 
@@ -343,7 +343,7 @@ def test_a_broken_state_file_is_moved_away_unless_claims_are_in_it() -> None:
     worker = Records("w1")
     worker.lists.append(("checkpoint", "/var/lib/kubelet/cpu_manager_state"))
     worker.file("/var/lib/kubelet/cpu_manager_state", state="nul")
-    assert "kubelet.restart_needed" in found(cluster_of(worker))
+    assert found(cluster_of(worker)) == {"kubelet.checkpoint_broken": ""}
     assert steps(cluster_of(worker))[0] == [
         "kubelet_checkpoint",
         "kubelet_start",
@@ -391,5 +391,5 @@ def test_the_effects_of_all_steps_leave_nothing_to_do() -> None:
     assert refused == ()
     node = cluster.nodes[-1]
     for step in planned:
-        node = KINDS[step.kind].effect(node, step.args)
+        node = KINDS[step.kind].after(node, step.args)
     assert found(replace(cluster, nodes=(*cluster.nodes[:-1], node))) == {}

@@ -87,7 +87,7 @@ def test_with_consent_the_old_address_is_added_and_nothing_is_wrong_any_more() -
     assert (step.kind, step.consent) == ("host_address", CODE)
     assert (step.args["address"], step.args["interface"]) == (OLD, "eth0")
     assert (step.args["askers"], step.args["members"]) == (["m1", "m2"], [HOSTS["m1"], HOSTS["m2"]])
-    after = registry.KINDS[step.kind].effect(subject.node("m3"), step.args)
+    after = registry.KINDS[step.kind].after(subject.node("m3"), step.args)
     nodes = tuple(after if n.name == "m3" else n for n in subject.nodes)
     assert CODE not in {each.code for each in judge(replace(subject, nodes=nodes))[0]}
 
@@ -146,7 +146,7 @@ def test_with_the_other_consent_the_node_is_moved_also_into_another_network() ->
     rows = [row.split("|") for row in step.args["certificates"]["rows"]]
     assert {row[0]: row[8] for row in rows} == dict.fromkeys(("apiserver", "etcd-server", "etcd-peer"), f"IP:{NEW}")
     assert {"/etc/kubernetes/scheduler.conf", "/etc/kubernetes/kubelet.conf"} < set(step.args["files"])
-    after = registry.KINDS[step.kind].effect(subject.node("m3"), step.args)
+    after = registry.KINDS[step.kind].after(subject.node("m3"), step.args)
     assert judge(replace(subject, nodes=tuple(after if n.name == "m3" else n for n in subject.nodes)))[0] == ()
 
 

@@ -10,13 +10,13 @@ from builders.etcd_nodes import facts as etcd_facts
 from builders.judged import judge
 from builders.pki_master import CAS, CONF, NOW, PAIRS, PKI, Authority, Master, after, decide
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.controllers import outdated
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller, ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, StepState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import outdated
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
 
 

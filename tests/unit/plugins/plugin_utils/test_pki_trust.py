@@ -37,7 +37,7 @@ def test_a_certificate_of_another_ca_of_the_same_name_is_renewed() -> None:
         assert [f.id for f in judge(cluster)[0] if not f.cause] == ["pki.cert_untrusted@m2"]
         ((step,), refused) = steps(cluster)
         assert (step.host, step.args["all"], refused) == ("m2", [name], "")
-        after = KINDS["certs_renew"].effect(cluster.node("m2"), step.args)
+        after = KINDS["certs_renew"].after(cluster.node("m2"), step.args)
         assert judge(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
     assert judge(changed("apiserver", signed_by="", issuer="CN=Company CA"))[0] == ()  # signed by a company
 
@@ -106,7 +106,7 @@ def test_a_name_that_clients_use_is_added(cert: str, name: str) -> None:
     assert step.title.endswith(f"with new names: {cert}: {name.partition(':')[2]}")
     assert (step.args["all"], step.args["names"], step.args["working"]) == ([cert], [], "yes")
     assert step.args["rows"][0].split("|")[8] == name
-    after = KINDS["certs_renew"].effect(cluster.node("m2"), step.args)
+    after = KINDS["certs_renew"].after(cluster.node("m2"), step.args)
     assert judge(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
 
 

@@ -66,7 +66,7 @@ def test_a_stopped_systemd_resolved_is_started() -> None:
     )
     (step,), refused = decided(subject, "kubelet.resolver_missing")
     assert (step.kind, step.args["start"], refused) == ("service_start", ["systemd-resolved"], ())
-    after = registry.KINDS[step.kind].effect(subject.node("w1"), step.args)
+    after = registry.KINDS[step.kind].after(subject.node("w1"), step.args)
     assert judge(replace(subject, nodes=(*subject.masters, after)))[0] == ()
 
 

@@ -24,7 +24,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import load
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import restart_at, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
@@ -263,11 +264,8 @@ def test_an_aggregated_api_that_does_not_answer() -> None:
 def test_check_mode_subtracts_what_would_be_done() -> None:
     load()
     broken = cluster(without(rbac_facts(), KCM, ADMINS))
-    after = {n.name: n for n in broken.nodes}
     steps = plan(broken, tuple(findings(broken).values()))[0]
-    for step in steps:
-        after[step.host] = KINDS[step.kind].effect(after[step.host], step.args)
-    assert findings(Cluster(tuple(after.values()), NOW, predicted=frozenset(step.kind for step in steps))) == {}
+    assert findings(predict(broken, steps)) == {}
 
 
 def test_an_answer_that_was_cut_off_is_no_answer() -> None:

@@ -10,8 +10,8 @@ from builders.controller_nodes import EPOCH, cluster
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Outcome, Step
 
@@ -31,9 +31,7 @@ def test_a_kubelet_from_before_the_restore_is_restarted() -> None:
     assert [f.host for f in findings] == ["w1"]
     (step,), refusals = plan(subject, findings)
     assert (step.kind, step.host, step.phase, refusals) == ("kubelet_relist", "w1", "controllers", ())
-    after = registry.KINDS[step.kind].effect(subject.node("w1"), step.args)
-    assert after.kubelet is not None
-    assert after.kubelet.active_for == 0
+    assert not set(findings) & set(judge(predict(subject, [step]))[0])
 
 
 @pytest.mark.parametrize(

@@ -118,7 +118,7 @@ def test_down_is_found_planned_and_healed_by_its_effect(change: dict[str, object
     got = found(down)
     assert [(f.code, f.severity, f.repair) for f in got] == [("runtime.down", "critical", "runtime_start")]
     steps, _ = plan(Cluster((down,), NOW), tuple(got))
-    assert found(registry.KINDS["runtime_start"].effect(down, steps[0].args)) == []
+    assert found(registry.KINDS["runtime_start"].after(down, steps[0].args)) == []
 
 
 def test_a_disabled_unit_is_the_cause_and_a_masked_one_is_left_alone() -> None:
@@ -144,7 +144,7 @@ def test_a_lost_configuration_comes_from_what_most_peers_have() -> None:
     steps, _ = plan(Cluster(nodes, NOW), tuple(got))
     assert steps[0].args["peer"] == "m2"
     assert steps[0].args["content"] == TOML
-    assert found(registry.KINDS["runtime_config"].effect(nodes[0], steps[0].args), *nodes[1:]) == []
+    assert found(registry.KINDS["runtime_config"].after(nodes[0], steps[0].args), *nodes[1:]) == []
 
 
 def test_a_configuration_for_other_hardware_is_not_copied_to_a_node_that_works() -> None:
@@ -173,7 +173,7 @@ def test_a_runtime_that_its_broken_configuration_stops_gets_one_step() -> None:
     ]
     steps, _ = plan(Cluster(nodes, NOW), tuple(got))
     assert [s.kind for s in steps] == ["runtime_config"]
-    assert found(registry.KINDS["runtime_config"].effect(nodes[0], steps[0].args), nodes[1]) == []
+    assert found(registry.KINDS["runtime_config"].after(nodes[0], steps[0].args), nodes[1]) == []
     alone = nodes[:1]
     steps, refusals = plan(Cluster(alone, NOW), tuple(found(*alone)))
     assert [s.kind for s in steps] == ["runtime_start"]
@@ -231,7 +231,7 @@ def test_of_cri_dockerd_and_docker_the_dead_one_is_started_and_no_docker_restart
     steps, _ = plan(Cluster((down,), NOW), tuple(got))
     assert [s.title for s in steps] == [title]
     assert steps[0].args["socket"] == ""  # Docker's own is not where kubelet asks
-    assert found(registry.KINDS["runtime_start"].effect(down, steps[0].args)) == []
+    assert found(registry.KINDS["runtime_start"].after(down, steps[0].args)) == []
 
 
 def test_a_cri_dockerd_that_serves_is_well_whatever_unit_it_has() -> None:

@@ -11,6 +11,7 @@ import pytest
 from builders.judged import judge
 from builders.plans import tried
 from builders.serving import NOW, OWN, asked, pem
+from builders.work import planned
 from cryptography import x509
 from cryptography.x509.oid import NameOID
 
@@ -23,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import (
     Expected,
@@ -328,15 +330,11 @@ def test_the_plan_and_what_check_predicts() -> None:
     args = steps["kubelet_serving_approve"]
     assert (args["asker"], args["names"], args["addresses"]) == ("m1", ["w1"], ["10.77.0.21"])
     assert args["api"]["ca_key"] == ""
-    after = KINDS["kubelet_serving_approve"].effect(cluster.node("w1"), args)
-    assert (
-        found(replace(cluster, nodes=(cluster.nodes[0], after), predicted=frozenset({"kubelet_serving_approve"}))) == {}
-    )
+    assert found(predict(cluster, [planned("kubelet_serving_approve", args, host="w1")])) == {}
     own = cluster_of(serving=cert(20, 345, "kubelet.crt"), serving_by="itself")
     steps, _ = _steps(own)
     assert steps["kubelet_serving"]["lives"] == 60 * 86400
-    after = KINDS["kubelet_serving"].effect(own.node("w1"), steps["kubelet_serving"])
-    assert found(replace(own, nodes=(own.nodes[0], after))) == {}
+    assert found(predict(own, [planned("kubelet_serving", steps["kubelet_serving"], host="w1")])) == {}
 
 
 @pytest.mark.parametrize(
