@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
@@ -138,6 +139,7 @@ register(
         answers=(Case("host.address_changed", when=lambda _, node, cluster: bool(moves_to(node, cluster))),),
         signs=True,
         leads_to=("apiserver", "controllers"),
+        undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
         doc="""Move the control plane of a node to its new IP address.
 
 For a node that cannot get its old address back. Needs the consent C(host.address_move=HOST:ADDRESS), and a quorum of the other etcd

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected
@@ -230,6 +231,7 @@ register(
         scripts=_RESTART,
         limit=1200,
         alone=True,
+        undo=Undoing("needless"),
         doc="""Restart kube-apiserver so that it serves the certificate on disk.
 
 Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one.
@@ -252,6 +254,7 @@ register(
         answers=("apiserver.crash_loop_backoff",),
         scripts=_RESET,
         alone=True,
+        undo=Undoing("needless"),
         doc="""Restart the kubelet to reset CrashLoopBackOff.
 
 The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
@@ -272,6 +275,7 @@ register(
         answers=("controllers.crash_loop_backoff",),
         scripts=_RESET,
         alone=True,
+        undo=Undoing("needless"),
         doc="""Restart the kubelet to reset the CrashLoopBackOff of controllers.
 
 The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running

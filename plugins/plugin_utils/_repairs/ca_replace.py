@@ -7,6 +7,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import unusable_cas
@@ -36,5 +37,6 @@ register(
         90,
         _plan_replace,
         answers=("pki.ca_expired", Case("pki.ca_missing", when=_ca_unusable)),
+        undo=Undoing("needless"),
     )
 )

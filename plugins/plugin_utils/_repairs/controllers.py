@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected, outdated
@@ -105,6 +106,7 @@ register(
         scripts="api.sh component_restart.sh",
         limit=1200,
         alone=True,
+        undo=Undoing("needless"),
         doc="""Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed.
 
 Both read their kubeconfig only at startup. After a renewal, they keep running with the expired certificate, and

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     critical,
     register,
 )
@@ -190,6 +191,7 @@ register(
         _plan_rewrite,
         answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
         alone=True,
+        undo=Undoing("never", "records in etcd were encrypted again with another key"),
         doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.
 
 First, all control plane nodes get a configuration with all keys. Then kube-apiserver rewrites all records that are
@@ -221,6 +223,7 @@ register(
             ),
         ),
         alone=True,
+        undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
         doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
 
 Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary

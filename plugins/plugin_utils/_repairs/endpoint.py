@@ -7,6 +7,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -46,6 +47,7 @@ register(
         5,
         _plan,
         answers=("kubelet.endpoint_unresolved",),
+        undo=Undoing("if_named", "the kubelet would not find the API server"),
         doc="""Add the API server's name to /etc/hosts.
 
 Uses the address that the other nodes have there. Refused if none of them has one, or if they differ.

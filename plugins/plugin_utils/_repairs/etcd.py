@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
@@ -293,6 +294,7 @@ register(
         scripts=_MEMBER,
         limit=900,
         holds=True,
+        undo=Undoing("needless"),
         doc="""Keep an etcd member from starting before it is replaced.
 
 Stops the kubelet, moves the manifests of etcd and kube-apiserver from the manifests directory to
@@ -316,6 +318,7 @@ register(
         answers=(Case("etcd.replacement_unfinished", when=_good_after_all),),
         scripts=_MEMBER,
         limit=900,
+        undo=Undoing("needless"),
         doc="""Let an etcd member start again that was kept from starting.
 
 Moves the unchanged manifests of etcd and kube-apiserver back to the manifests directory. For systemd units, removes
@@ -340,6 +343,10 @@ register(
             Case("etcd.member_data_lost", consent="etcd.member_data_lost", asks=_may_lose),
         ),
         limit=900,
+        undo=Undoing(
+            "never",
+            "the cluster does not accept the replaced member any more; its data is still in the backup directory",
+        ),
         doc="""Replace an etcd member that has lost its data, after verifying the quorum.
 
 Waits until the other members have a quorum, checks that there is enough disk space for the new data, and saves a

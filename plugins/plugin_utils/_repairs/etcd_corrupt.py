@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement
@@ -79,6 +80,7 @@ register(
         _plan,
         _effect,
         answers=("etcd.data_corrupt", "etcd.members_disagree"),
+        undo=Undoing("never", "the alarm would stop the cluster again"),
         doc="""Disarm the CORRUPT alarm of etcd.
 
 Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are replaced.

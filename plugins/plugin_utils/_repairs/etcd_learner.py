@@ -12,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
@@ -49,6 +50,7 @@ register(
         _plan_promote,
         _promoted,
         answers=(Case("etcd.learner_stuck", when=_runs_as_learner),),
+        undo=Undoing("never", "a voting member cannot become a learner again"),
         doc="""Promote an etcd learner to a voting member.
 
 Waits until it is in sync with the leader. A learner does not count for the quorum.

@@ -10,7 +10,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_log import Blocked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld_of_etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, StepKind, register
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Planned,
+    StepKind,
+    Undoing,
+    register,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -45,6 +50,7 @@ register(
         answers=("etcd.data_owner_wrong",),
         scripts="kubelet_lib.sh etcd_data_owner.sh",
         limit=300,
+        undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the backup directory"),
         doc="""Give the data of an etcd member to the user that etcd runs as.
 
 That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode 0700. The earlier owners

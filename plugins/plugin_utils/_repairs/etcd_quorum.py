@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
@@ -169,6 +170,10 @@ register(
         _plan,
         with_new_data,
         answers=("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
+        undo=Undoing(
+            "never",
+            "etcd has other data since then. The earlier data is in the backup directories: restore-etcd.yml can restore it",
+        ),
         doc="""Restore a lost etcd quorum from one surviving member.
 
 Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that

@@ -12,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import equals
@@ -78,6 +79,7 @@ register(
         _plan,
         _effect,
         answers=("etcd.no_space",),
+        undo=Undoing("never", "the history that it compacted is gone"),
         doc="""Compact and defragment etcd after its NOSPACE alarm.
 
 Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one

@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
@@ -74,6 +75,7 @@ register(
         _plan_stale,
         _removed,
         answers=(Case("etcd.member_stale_entry", consent="etcd.member_stale_entry", asks=_is_unexpected),),
+        undo=Undoing("never", "the entry that it removed had no host"),
         doc="""Remove entries without a host from the etcd member list.
 
 Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back.

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
@@ -74,6 +75,7 @@ register(
         answers=(Case("host.port_blocked", consent=_CONSENT), Case("host.kubelet_port_blocked", consent=_CONSENT)),
         scripts="firewall_open.sh",
         limit=900,
+        undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),
         doc="""Open the ports of Kubernetes on a node for the nodes of the cluster.
 
 Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and the

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected, unauthorized
@@ -187,6 +188,7 @@ register(
                 "Allows all anonymous requests again, not only health requests.",
             )
         },
+        undo=Undoing("never", "the kubelet would stop a healthy API server again"),
         doc="""Repair the kubelet's probes of a hardened kube-apiserver.
 
 Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only.

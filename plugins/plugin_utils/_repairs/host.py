@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
@@ -110,6 +111,7 @@ DISK_SPACE = register(
         answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
         scripts="ladder.sh disk_space.sh",
         limit=1200,
+        undo=Undoing("never", "the files that it removed have no backup"),
         doc="""Free space on a full disk.
 
 Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal
@@ -150,6 +152,7 @@ SWAP_OFF = register(
         answers=("host.swap_on",),
         scripts="swap_off.sh",
         limit=1800,
+        undo=Undoing("if_named", "the kubelet would not start after the next boot"),
         doc="""Disable swap, also after a reboot.
 
 Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that
@@ -176,6 +179,7 @@ register(
         answers=("host.ip_forward_off",),
         scripts="kernel_setting.sh",
         limit=60,
+        undo=Undoing("if_named", "pods of this node could not connect to anything"),
         doc="""Turn on IPv4 forwarding, also after a reboot.
 
 Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files there.
@@ -199,6 +203,7 @@ register(
         answers=("host.bridge_unfiltered",),
         scripts="kernel_setting.sh",
         limit=60,
+        undo=Undoing("if_named", "pods of this node could not connect to anything"),
         doc="""Pass the traffic of a bridge between pods to iptables.
 
 Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
@@ -310,6 +315,7 @@ SERVICE_START = register(
             Case("kubelet.resolver_missing", when=_resolver_stopped),
         ),
         scripts="service_start.sh",
+        undo=Undoing("if_named", "its services would not start after the next boot"),
         doc="""Enable and start disabled services.
 
 Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
@@ -100,6 +101,7 @@ register(
         answers=(Case("host.address_changed", when=lambda _, node, cluster: not moves_to(node, cluster)),),
         limit=120,
         alone=True,
+        undo=Undoing("if_named", "the control plane of this node would stop"),
         doc="""Give a node its old IP address back until the next boot.
 
 Adds the address that etcd, kube-apiserver or the kubelet are configured with to the interface that has another address

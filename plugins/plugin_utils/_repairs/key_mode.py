@@ -7,6 +7,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -69,6 +70,7 @@ register(
         answers=("pki.key_readable",),
         scripts="key_mode.sh",
         limit=60,
+        undo=Undoing("if_named", "every user of the node could read private keys again"),
         doc="""Take private keys from users who do not need them.
 
 Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them: those of its CAs, of

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within
@@ -100,6 +101,7 @@ register(
         scripts="kubelet_lib.sh kubelet_serving.sh",
         signs=True,
         moves=_own_pair,
+        undo=Undoing("never", "the earlier certificate was not valid"),
         doc="""Let a kubelet create a new self-signed serving certificate.
 
 The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file
@@ -122,6 +124,7 @@ register(
         _plan_approve,
         answers=("kubelet.serving_csr_pending",),
         signs=True,
+        undo=Undoing("never", "a signed certificate cannot be withdrawn"),
         doc="""Approve a kubelet's CSR for a serving certificate.
 
 Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS

@@ -46,6 +46,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     critical,
     guarded,
     register,
@@ -207,6 +208,7 @@ register(
         answers=("kubelet.flag_rejected",),
         scripts="kubelet_lib.sh kubelet_flags.sh",
         then="kubelet_start",
+        undo=Undoing("if_named", "the kubelet would not start"),
         doc="""Remove flags that a kubelet does not have any more.
 
 After an upgrade, a kubelet does not start with a flag that was removed. Those that had no effect any more, for example
@@ -227,6 +229,7 @@ register(
         answers=("kubelet.cgroup_outdated", Case("kubelet.cgroup_driver", when=_exits)),
         scripts="kubelet_lib.sh kubelet_driver.sh kubelet_setting.sh",
         then="kubelet_start",
+        undo=Undoing("if_named", "the kubelet would not start"),
         doc="""Let the kubelet run with the cgroups of the machine.
 
 On a machine with cgroup v1, sets C(failCgroupV1) to C(false) in its configuration file. Needs the consent
@@ -246,6 +249,7 @@ register(
         answers=("kubelet.host_name_changed",),
         scripts="kubelet_lib.sh host_name.sh",
         then="kubelet_start",
+        undo=Undoing("if_named", "the kubelet's certificate is for the present name"),
         doc="""Restore the host name under which a node joined the cluster.
 
 Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this name.
@@ -265,6 +269,7 @@ register(
         scripts="kubelet_lib.sh kubelet_config.sh",
         moves=_CONFIG,
         then="kubelet_start",
+        undo=Undoing("if_named", "the kubelet would not start"),
         doc="""Restore the kubelet's configuration file from another node.
 
 Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
@@ -287,6 +292,7 @@ register(
         scripts="kubelet_lib.sh kubelet_kubeconfig.sh",
         moves=_CONFIG,
         then="kubelet_start",
+        undo=Undoing("if_named", "the kubelet would not start"),
         doc="""Recreate the kubelet's kubeconfig.
 
 Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another
@@ -315,6 +321,7 @@ register(
         signs=True,
         moves=_by_credential,
         then="kubelet_start",
+        undo=Undoing("never", "the cluster did not accept the earlier credentials"),
         doc="""Issue a new client certificate for a kubelet.
 
 The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it is
@@ -334,6 +341,7 @@ register(
         answers=("kubelet.embedded_admin_credential",),
         scripts="kubelet_lib.sh kubelet_admin_credential.sh",
         moves=_CHECKPOINT,
+        undo=Undoing("never", "it removed an administrator's key from the files of a kubelet"),
         doc="""Move cluster-admin credentials out of the kubelet's files.
 
 Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate
@@ -354,6 +362,7 @@ register(
         scripts="kubelet_lib.sh kubelet_checkpoint.sh",
         moves=_CHECKPOINT,
         then="kubelet_start",
+        undo=Undoing("never", "the kubelet could not read the earlier file"),
         doc="""Move damaged state files of the kubelet away.
 
 The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or
@@ -374,6 +383,7 @@ register(
         answers=(Case("kubelet.down", when=_has_unit), "etcd.start_overdue"),
         scripts="api.sh kubelet_lib.sh kubelet_start.sh",
         alone=_ends_apiserver,
+        undo=Undoing("if_named", "the kubelet would not start after the next boot"),
         doc="""Enable and start the kubelet.
 
 Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy.

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     critical,
     register,
 )
@@ -163,6 +164,7 @@ register(
             Case("etcd.manifest_broken", when=critical),
             "controllers.manifest_broken",
         ),
+        undo=Undoing("never", "the kubelet would stop a component of the control plane"),
         doc="""Recreate static pod manifests of the control plane.
 
 Copies a missing, empty or damaged manifest from another control plane node, with the address and the name of this one. Refused for

@@ -9,9 +9,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    OF_API,
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import left_objects
@@ -55,6 +57,7 @@ register(
         answers=("node.object_missing",),
         scripts="api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh",
         limit=300,
+        undo=OF_API,
         doc="""Register a node again whose Node object was deleted.
 
 Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and
@@ -98,6 +101,7 @@ register(
         _plan_delete,
         answers=("node.gone",),
         limit=120,
+        undo=Undoing("never", "the object is in the backup directory; a kubelet creates its own when it starts"),
         doc="""Delete the Node object of a control plane node that will not come back.
 
 Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file in the backup
@@ -124,6 +128,7 @@ register(
         answers=("node.cache_outdated",),
         scripts="kubelet_lib.sh kubelet_again.sh",
         limit=300,
+        undo=Undoing("needless"),
         doc="""Restart a kubelet that has seen later revisions than a restored etcd had.
 
 It would wait for changes after these revisions, and not see new pods until then. Containers keep running.

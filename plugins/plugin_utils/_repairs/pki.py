@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import missing_names
@@ -307,6 +308,7 @@ register(
             ),
             "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
         },
+        undo=Undoing("always"),
         doc="""Renew and verify the certificates of a control plane node.
 
 Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file
@@ -343,6 +345,7 @@ register(
         answers=("pki.admin_kubeconfig_stale", Case("pki.user_kubeconfig_stale", when=_users_copies, consent=_USERS)),
         scripts="x509.sh kubeconfig_refresh.sh",
         moves=_copies,
+        undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
         doc="""Update the client certificate in old copies of admin.conf.
 
 Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
@@ -88,6 +89,7 @@ register(
         answers=("runtime.image_missing",),
         limit=600,
         alone=True,
+        undo=Undoing("never", "images are left in place"),
         doc="""Copy missing images of the control plane from another node.
 
 Exports an image that the kubelet cannot pull from the container runtime of another node, and imports it under the same name. Images
@@ -127,6 +129,7 @@ register(
         _plan_network,
         _effect_network,
         answers=("kubelet.network_plugin_missing",),
+        undo=Undoing("if_named", "new pods would get no network"),
         doc="""Copy missing programs of the network plugin from another node.
 
 Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the same
@@ -165,6 +168,7 @@ register(
         answers=("kubelet.pod_addresses_exhausted",),
         scripts="pod_addresses.sh",
         limit=120,
+        undo=Undoing("never", "other pods may have these addresses now"),
         doc="""Free IP addresses of pods that no longer exist.
 
 The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods stay. Files
@@ -205,6 +209,7 @@ register(
         _plan_files,
         _effect_files,
         answers=("kubelet.named_file_missing",),
+        undo=Undoing("if_named", "a component of the control plane would not start again"),
         doc="""Copy a missing configuration file from the other control plane nodes.
 
 For example the audit policy, or the certificate of a CA (never its key). Refused unless all other control plane nodes have the same
@@ -252,6 +257,7 @@ register(
         answers=("kubelet.resolver_missing",),
         scripts="kubelet_lib.sh kubelet_setting.sh",
         limit=180,
+        undo=Undoing("if_named", "no pod would start"),
         doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
 
 Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the kubelet.

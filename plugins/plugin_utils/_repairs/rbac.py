@@ -14,10 +14,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
+    OF_API,
     Case,
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     critical,
     register,
 )
@@ -169,6 +171,7 @@ register(
         scripts="api.sh x509.sh admin.sh rbac_autoupdate.sh component_restart.sh",
         limit=900,
         alone=True,
+        undo=OF_API,
         doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
 
 kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody
@@ -188,6 +191,7 @@ register(
         scripts="api.sh component_restart.sh",
         limit=900,
         alone=True,
+        undo=Undoing("needless"),
         doc="""Restart one kube-apiserver, which recreates the bootstrap roles and bindings.
 
 When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects. It
@@ -209,6 +213,7 @@ register(
         answers=("rbac.kubeadm_object_missing",),
         scripts="api.sh x509.sh admin.sh rbac_objects.sh",
         alone=True,
+        undo=OF_API,
         doc="""Recreate missing objects of kubeadm.
 
 Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
@@ -229,6 +234,7 @@ register(
         answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
         scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
         alone=True,
+        undo=OF_API,
         doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
 
 kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
@@ -245,6 +251,7 @@ register(
         _plan_kubeadm_config,
         answers=("rbac.kubeadm_config_missing",),
         alone=True,
+        undo=OF_API,
         doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.
 
 Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control plane

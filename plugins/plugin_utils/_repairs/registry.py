@@ -6,7 +6,7 @@ import importlib
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = [
     "KINDS",
     "LATER",
+    "OF_API",
     "PHASES",
     "Case",
     "Option",
@@ -21,6 +22,7 @@ __all__ = [
     "Planned",
     "Refuse",
     "StepKind",
+    "Undoing",
     "answered",
     "critical",
     "guarded",
@@ -93,6 +95,20 @@ class Option:
 
 
 @dataclass(frozen=True)
+class Undoing:
+    """Whether rollback.yml undoes a repair, by its journal.
+
+    if_named: only on request, because the node would lack something. needless: nothing lasts, it only starts or stops something.
+    """
+
+    when: Literal["always", "if_named", "never", "needless"]
+    why: str = ""  # for if_named and never
+
+
+OF_API = Undoing("never", "it changed objects of the Kubernetes API, which are not changed back")
+
+
+@dataclass(frozen=True)
 class StepKind:
     """One kind of repair."""
 
@@ -118,6 +134,7 @@ class StepKind:
     leads_to: tuple[str, ...] = ()  # later phases in which the host may need something because of it
     # (node, args) -> files that it moves, empties or overwrites: refused if another component uses one of them.
     moves: Callable[[Node, Mapping[str, Any]], Iterable[str]] | None = None
+    undo: Undoing = field(kw_only=True)
 
     options: Mapping[str, Option] = field(default_factory=dict)  # of the module, if it is called without a plan
     doc: str = ""  # the module's documentation: a line, and paragraphs in Ansible's markup (tests/generated.py)

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     critical,
     register,
 )
@@ -103,6 +104,7 @@ RUNTIME_CONFIG = register(
         _effect_config,
         answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
         scripts="runtime_lib.sh runtime_config.sh",
+        undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
         doc="""Restore the configuration of the container runtime from another node.
 
 Replaces an empty or invalid configuration with that of a node with the same container runtime. Restarts the runtime if
@@ -151,6 +153,7 @@ register(
         answers=("runtime.database_corrupted",),
         limit=900,
         alone=True,
+        undo=Undoing("never", "the containers of today are in the new databases"),
         doc="""Start containerd with new databases.
 
 Moves everything in the directory of containerd to a subdirectory, because its databases are corrupted, and starts it. Then copies the
@@ -221,6 +224,7 @@ RUNTIME_START = register(
         _effect_start,
         answers=(Case("runtime.down", when=_by_a_start),),
         scripts="runtime_lib.sh runtime_start.sh",
+        undo=Undoing("needless"),
         doc="""Start the container runtime.
 
 Starts containerd, Docker or CRI-O and waits until it answers on its socket.

@@ -23,70 +23,6 @@ __all__ = [
     "with_etcd",
 ]
 
-_API = "it changed objects of the Kubernetes API, which are not changed back"
-_KUBELET = "the kubelet would not start"
-_PODS = "pods of this node could not connect to anything"
-# Kinds of repair that are not undone, and why.
-_LASTING: dict[str, str] = {
-    "address_move": "the node does not have its old address, and the etcd member list has the new one",
-    "apiserver_probes": "the kubelet would stop a healthy API server again",
-    "auth_config_reset": _API,
-    "disk_space": "the files that it removed have no backup",
-    "encryption_config_sync": "an API server with the earlier configuration could not decrypt all records",
-    "encryption_rewrite": "records in etcd were encrypted again with another key",
-    "etcd_alarm_disarm": "the alarm would stop the cluster again",
-    "etcd_data_owner": "etcd would not start; the earlier owners are in etcd-owners in the backup directory",
-    "etcd_defragment": "the history that it compacted is gone",
-    "etcd_learner_promote": "a voting member cannot become a learner again",
-    "etcd_member_replace": "the cluster does not accept the replaced member any more; its data is still in the backup directory",
-    "etcd_quorum_restore": "etcd has other data since then. The earlier data is in the backup directories: restore-etcd.yml can restore it",
-    "etcd_stale_remove": "the entry that it removed had no host",
-    "firewall_open": "close the ports with the tool of the firewall: the journal lists them",
-    "image_copy": "images are left in place",
-    "kubeadm_config": _API,
-    "kubeconfig_refresh": "a user's own file is not written again: copy it from the backup directory",
-    "kubelet_admin_credential": "it removed an administrator's key from the files of a kubelet",
-    "kubelet_checkpoint": "the kubelet could not read the earlier file",
-    "kubelet_credential": "the cluster did not accept the earlier credentials",
-    "kubelet_serving": "the earlier certificate was not valid",
-    "kubelet_serving_approve": "a signed certificate cannot be withdrawn",
-    "manifest_restore": "the kubelet would stop a component of the control plane",
-    "node_delete": "the object is in the backup directory; a kubelet creates its own when it starts",
-    "node_register": _API,
-    "pod_addresses": "other pods may have these addresses now",
-    "rbac_autoupdate": _API,
-    "rbac_objects": _API,
-    "runtime_config": "the container runtime did not start with the earlier configuration",
-    "runtime_database": "the containers of today are in the new databases",
-    "webhook_ignore": _API,
-    "webhook_restore": _API,
-}
-# What the node would lack afterwards, or be open to: these are only undone if the operator names them.
-_NEEDED: dict[str, str] = {
-    "bridge_netfilter": _PODS,
-    "host_address": "the control plane of this node would stop",
-    "host_name": "the kubelet's certificate is for the present name",
-    "hosts_entry": "the kubelet would not find the API server",
-    "ip_forward": _PODS,
-    "key_mode": "every user of the node could read private keys again",
-    "kubelet_cgroup": _KUBELET,
-    "kubelet_config": _KUBELET,
-    "kubelet_flags": _KUBELET,
-    "kubelet_kubeconfig": _KUBELET,
-    "kubelet_resolver": "no pod would start",
-    "kubelet_start": f"{_KUBELET} after the next boot",
-    "named_file": "a component of the control plane would not start again",
-    "network_plugin": "new pods would get no network",
-    "service_start": "its services would not start after the next boot",
-    "swap_off": f"{_KUBELET} after the next boot",
-}
-# Nothing of these lasts: they start something again, or keep it from starting for a time.
-_PASSING = frozenset(
-    (
-        *("component_restart", "controller_backoff_reset", "controller_restart", "etcd_hold", "etcd_release"),
-        *("kubelet_backoff_reset", "kubelet_relist", "rbac_bootstrap", "runtime_start"),
-    )
-)
 _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|snapshot|left) ")
 _OPPOSITE = {"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"}  # words for systemctl
 CERTIFICATES = "certs_renew"
@@ -156,7 +92,7 @@ def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
 def undo_of(changes: Collection[Change], files: Mapping[str, FileChange], named: Collection[str] = ()) -> Undo:
     """files: by path, all that the journal names. named: repairs that are undone although the node would lack something."""
     registry.load()
-    kinds = [k for k in repairs_of(changes) if k not in _PASSING and (k in registry.KINDS or k == _AN_UNDO)]
+    kinds = [k for k in repairs_of(changes) if _undoing(k).when != "needless"]
     done = {kind: [change.text for change in changes if change.kind == kind] for kind in kinds}
     paths = {kind: [path for text in texts if (path := _path(text))] for kind, texts in done.items()}
     kept = {kind: why for kind in done if (why := _reason(kind, named) or _obstacle(done[kind], paths[kind], files))}
@@ -199,11 +135,18 @@ def with_etcd(undo: Undo, hosts: Iterable[str], why: str = "") -> Undo:
     return replace(undo, kept=kept, etcd=tuple(hosts))
 
 
+def _undoing(kind: str) -> registry.Undoing:
+    if kind in registry.KINDS:
+        return registry.KINDS[kind].undo
+    return registry.Undoing("always" if kind == _AN_UNDO else "needless")
+
+
 def _reason(kind: str, named: Collection[str]) -> str:
     """Why this kind of repair is not undone."""
-    if kind in _NEEDED and kind not in named and "all" not in named:
-        return f"{_NEEDED[kind]}; to undo it anyway, name {kind} in kuberevive_undo"
-    return _LASTING.get(kind, "")
+    undo = _undoing(kind)
+    if undo.when == "if_named" and kind not in named and "all" not in named:
+        return f"{undo.why}; to undo it anyway, name {kind} in kuberevive_undo"
+    return undo.why if undo.when == "never" else ""
 
 
 def _path(text: str) -> str:

@@ -9,6 +9,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import IGNORED, Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    OF_API,
     Case,
     Planned,
     StepKind,
@@ -76,6 +77,7 @@ register(
         answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
         scripts="api.sh x509.sh admin.sh api_patch.sh",
         limit=120,
+        undo=OF_API,
         doc="""Ignore admission webhooks that do not answer.
 
 Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration gets an annotation
@@ -94,6 +96,7 @@ register(
         answers=("apiserver.webhook_ignored",),
         scripts="api.sh x509.sh admin.sh api_patch.sh",
         limit=120,
+        undo=OF_API,
         doc="""Stop ignoring admission webhooks that answer again.
 
 Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.

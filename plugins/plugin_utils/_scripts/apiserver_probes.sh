@@ -4,6 +4,7 @@
 # KR_ARG_FILE, KR_ARG_SHA256 (as looked at), KR_ARG_CONTENT and KR_ARG_NEW_SHA256, KR_ARG_MODE, KR_ARG_OWNER;
 # KR_ARG_AUTHN_FILE, KR_ARG_AUTHN, KR_ARG_AUTHN_SHA256; KR_ARG_PATCH_FILE, KR_ARG_PATCH: contents in base64;
 # KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health. Needs api.sh.
+# Writes only: kube-apiserver's own manifest.
 
 kr_sha() {
   kr_hash=$(sha256sum <"$1" 2>/dev/null)

@@ -4,6 +4,7 @@
 # KR_ARG_EARLIER: a run whose copies of the files come back instead of new ones, see run_undo.
 # Rows: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster|days (see _repairs/pki.py). SANs: those that it
 # has to have beside its own.
+# Writes only: the same identity again, in the place that the flag names.
 
 # Not in files: a full disk must not make them look empty.
 KR_BAD='' KR_FILES='' KR_WRONGS='' KR_FAILED=''

@@ -3,6 +3,7 @@
 # behind unit_hold.sh. KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
 # KR_ARG_APISERVER_MANIFEST (where they belong), KR_ARG_HELD_DIR; instead of a manifest KR_ARG_UNIT and
 # KR_ARG_APISERVER_UNIT.
+# Writes only: etcd's own manifest and data.
 
 KR_MARK=$KR_ARG_HELD_DIR/etcd-readd
 KR_NOTE=$KR_ARG_HELD_DIR/etcd-why

@@ -2,6 +2,7 @@
 # Sets the quota of an etcd member in its static pod manifest, for which the kubelet restarts it. The old manifest
 # returns if no new etcd answers. KR_ARG_MANIFEST, KR_ARG_QUOTA (bytes); KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA,
 # KR_ARG_PEER_CERT, KR_ARG_PEER_KEY: of this member.
+# Writes only: etcd's own manifest.
 
 # Every other line stays as it is, byte for byte.
 kr_with_quota() {

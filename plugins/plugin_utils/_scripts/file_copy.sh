@@ -4,6 +4,7 @@
 # piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it
 # take    KR_ARG_DATA behind what lies in KR_ARG_STAGED; number 0 begins it again
 # place   what lies there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
+# Writes only: what is missing or empty, and named for a component of the same node.
 
 kr_file_seen() {
   [ -s "$KR_ARG_PATH" ] && [ -f "$KR_ARG_PATH" ] || return 0

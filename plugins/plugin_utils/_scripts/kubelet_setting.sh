@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Sets KR_ARG_KEY to KR_ARG_VALUE in KR_ARG_PATH, the kubelet's configuration. The kubelet is stopped for it, so that a
 # run cut short leaves it down (and found). KR_ARG_HEALTHZ: it is started here; without it, a later step does.
+# Writes only: the kubelet's own configuration.
 if grep -q "^$KR_ARG_KEY: *$KR_ARG_VALUE *\$" "$KR_ARG_PATH"; then
   kr_note "$KR_ARG_KEY is already $KR_ARG_VALUE in $KR_ARG_PATH"
 else

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Moves reservations of host-local away whose container does not exist: files in KR_ARG_DIRECTORIES, each called as its
 # address, with the id of the container in its first line.
+# Writes only: notes of a network plugin about containers that do not exist.
 
 # kr_containers: every container that there is, running or not.
 kr_containers() {

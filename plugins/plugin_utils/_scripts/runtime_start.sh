@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Starts the container runtime, and cri-dockerd (KR_ARG_SHIM) where kubelet speaks to Docker through it. Restarts a
 # runtime only where it runs, has not answered for half a minute, and its containers outlive that (KR_ARG_KEEPS).
+# Writes only: the runtime's own pid file.
 
 # A pid file that a dead Docker left (20.10 and older refuse to start over it).
 kr_stale_pid() {

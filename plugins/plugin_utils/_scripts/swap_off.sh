@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Switches off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them) and keeps it off: fstab, systemd units.
+# Writes only: /etc/fstab.
 
 kr_plain() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
 

@@ -3,6 +3,7 @@
 # that it also counts after a reboot, is seen by whoever asks systemctl, and is undone by the removal of one
 # file. (A mask does not work where the unit's own file lies in /etc, and who disables a unit must know
 # afterwards whether it was enabled.)
+# Writes only: a drop-in of ours.
 
 kr_hold_file() { echo "/etc/systemd/system/$1.service.d/90-kuberevive-hold.conf"; }
 # kr_unit_pid UNIT: fails where systemd does not say.

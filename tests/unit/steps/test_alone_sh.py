@@ -27,12 +27,14 @@ SCRIPTS = {
 }
 
 
-def test_these_are_all() -> None:
-    taking = {path.name for path in SH_FOLDER.glob("*.sh") if "kr_alone control_plane 300" in path.read_text()}
-    assert taking == {*SCRIPTS, "certs_renew.sh"}
+TAKING = {path.name for path in SH_FOLDER.glob("*.sh") if "kr_alone control_plane 300" in path.read_text()}
 
 
-@pytest.mark.parametrize("script", SCRIPTS)
+def test_they_take_the_lock() -> None:
+    assert {*SCRIPTS, "certs_renew.sh"} <= TAKING
+
+
+@pytest.mark.parametrize("script", sorted(TAKING - {"certs_renew.sh"}))
 def test_while_another_run_is_at_a_control_plane_nothing_of_it_is_changed(
     script: str, shell: list[str], tmp_path: Path
 ) -> None:
@@ -40,7 +42,7 @@ def test_while_another_run_is_at_a_control_plane_nothing_of_it_is_changed(
     (tmp_path / "run").mkdir()
     lock = ["flock", "-o", f"{tmp_path}/run/control_plane.lock", "sh", "-c", f"touch {tmp_path}/taken; exec sleep 30"]
     parts = [sh_file(name).read_text(encoding="utf-8") for name in ("lib.sh", script)]
-    head = f"KR_RUN=r KR_STEP=s {SCRIPTS[script].replace('@', str(tmp_path))}"
+    head = f"KR_RUN=r KR_STEP=s {SCRIPTS.get(script, '').replace('@', str(tmp_path))}"
     text = confined("\n".join([head, *parts]).replace("control_plane 300", "control_plane 1"), tmp_path)
     with subprocess.Popen(lock, start_new_session=True) as other:
         while not (tmp_path / "taken").exists():

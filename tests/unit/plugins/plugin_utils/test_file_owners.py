@@ -69,30 +69,8 @@ ARGS: dict[str, dict[str, Any]] = {
     "kubelet_serving": {"cert_dir": "/etc/kubernetes/pki"},
     "kubeconfig_refresh": {"paths": [X]},
 }
-# Scripts that write over files which only the component they repair is told to read, and why they need not ask.
-THEIR_OWN = {
-    "address_move": "the address of the node, in the settings of its own components",
-    "apiserver_probes": "kube-apiserver's own manifest",
-    "certs_renew": "the same identity again, in the place that the flag names",
-    "encryption_config": "what kube-apiserver is told to read",
-    "etcd_hold": "etcd's own manifest and data",
-    "etcd_member": "etcd's own manifest and data",
-    "file_copy": "what is missing or empty, and named for a component of the same node",
-    "hosts_entry": "a line in /etc/hosts",
-    "firewall_open": "the rules that are read at boot",
-    "host_name": "/etc/hostname",
-    "kernel_setting": "files of ours",
-    "kubelet_flags": "the kubelet's own flags",
-    "kubelet_setting": "the kubelet's own configuration",
-    "etcd_quota": "etcd's own manifest",
-    "kubelet_driver": "the kubelet's own configuration",
-    "manifest_restore": "a manifest that the kubelet cannot read",
-    "pod_addresses": "notes of a network plugin about containers that do not exist",
-    "runtime_config": "the runtime's own configuration",
-    "runtime_start": "the runtime's own pid file",
-    "swap_off": "/etc/fstab",
-    "unit_hold": "a drop-in of ours",
-}
+# Scripts that say in their header that they only write files of the component that they repair.
+THEIR_OWN = {path.stem for path in SH_FOLDER.glob("*.sh") if "\n# Writes only: " in path.read_text()}
 
 
 @pytest.mark.parametrize("kind", sorted(ARGS))
@@ -127,7 +105,7 @@ def _renamed(seen: Node, path: str) -> Node:
 
 def test_every_repair_that_moves_files_says_which() -> None:
     moving = {p.stem for p in SH_FOLDER.glob("*.sh") if re.search(r"kr_(move_away|put|unstage|backup) ", p.read_text())}
-    moving = {re.sub(r"_install$", "", name) for name in moving - {"lib", "kubelet_lib"}} - set(THEIR_OWN)
+    moving = {re.sub(r"_install$", "", name) for name in moving - {"lib", "kubelet_lib"}} - THEIR_OWN
     assert moving == set(ARGS) == {name for name, kind in registry.KINDS.items() if kind.moves}
 
 

@@ -114,17 +114,16 @@ def test_a_step_that_was_refused_changed_nothing() -> None:
     assert undo.repairs_of(changes) == ()
 
 
-def test_every_kind_of_the_lists_exists() -> None:
+def test_what_is_not_undone_says_why() -> None:
     registry.load()
-    lists = [*undo._LASTING, *undo._NEEDED, *undo._PASSING]
-    assert set(lists) - set(registry.KINDS) == set()
-    assert len(lists) == len(set(lists))
+    kinds = registry.KINDS.values()
+    assert [k.kind for k in kinds if bool(k.undo.why) != (k.undo.when in ("if_named", "never"))] == []
 
 
 def test_everything_else_changes_what_a_journal_names() -> None:
     """Otherwise it would be called undone although nothing was."""
-    known = {*undo._LASTING, *undo._NEEDED, *undo._PASSING, "ca_replace"}
-    assert set(registry.KINDS) - known == {"certs_renew"}
+    registry.load()
+    assert {k.kind for k in registry.KINDS.values() if k.undo.when == "always"} == {"certs_renew"}
 
 
 def test_the_mode_of_a_key_comes_back_where_it_is_named() -> None:
