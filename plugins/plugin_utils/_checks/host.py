@@ -307,7 +307,10 @@ def _services(node: Node, cluster: Cluster) -> Verdict:
     """
     if not facts_of(node, HostFacts).units_known:
         return CouldNotTell("systemctl did not answer")
-    return _one(Found(p.severity, p.summary, (p.unit.status,), refs=("H12",)) for p in unit_problems(node))
+    return _one(
+        Found("critical" if p.is_outage else "warning", p.summary, (p.unit.status,), refs=("H12",))
+        for p in unit_problems(node)
+    )
 
 
 def _used(disk: Disk) -> str:

@@ -10,7 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
     Unit,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import held_by
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node, Severity, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node, facts_of
 
 __all__ = ["TIME_UNITS", "UnitProblem", "failed_time_units", "plane_units", "startable", "unit_problems"]
 
@@ -22,7 +22,7 @@ class UnitProblem:
     """A unit that does not run, or would not run after a reboot."""
 
     unit: Unit
-    severity: Severity
+    is_outage: bool  # a component is down because of it
     summary: str
 
 
@@ -39,12 +39,12 @@ def unit_problems(node: Node) -> Iterator[UnitProblem]:
         if unit is not None and unit.load != "not-found" and (problem := _problem(unit)):
             yield problem
     for unit in failed_time_units(host):
-        yield UnitProblem(unit, "warning", f"{unit.name} has failed, so the clock is not synchronized")
+        yield UnitProblem(unit, False, f"{unit.name} has failed, so the clock is not synchronized")
     for unit in plane_units(node):  # nothing but systemd starts them
         if problem := _problem(unit):
             yield problem
         elif unit.active in ("inactive", "failed"):
-            yield UnitProblem(unit, "critical", f"{unit.name} is stopped and will not be restarted")
+            yield UnitProblem(unit, True, f"{unit.name} is stopped and will not be restarted")
 
 
 def failed_time_units(host: HostFacts) -> tuple[Unit, ...]:
@@ -64,12 +64,11 @@ def _problem(unit: Unit) -> UnitProblem | None:
     running = unit.active == "active"
     if unit.masked:
         summary = f"{unit.name} is masked and is therefore not changed (to allow it: systemctl unmask {unit.name})"
-        return UnitProblem(unit, "warning" if running else "critical", summary)
+        return UnitProblem(unit, not running, summary)
     if unit.enabled == "disabled":
         summary = f"{unit.name} is disabled: it " + ("will not start" if running else "did not start") + " at boot"
-        severity: Severity = "warning" if running else "critical"
-        return UnitProblem(unit, severity, summary)
+        return UnitProblem(unit, not running, summary)
     if unit.name == "kubelet" and unit.given_up:  # the runtime's own layer says why it failed, and starts it
         summary = f"{unit.name} failed too often, and systemd no longer restarts it"
-        return UnitProblem(unit, "critical", summary)
+        return UnitProblem(unit, True, summary)
     return None
