@@ -45,6 +45,7 @@ plugin_routing:
     kubelet_serving: {redirect: kuberevive.cluster.step}
     kubelet_serving_approve: {redirect: kuberevive.cluster.step}
     kubelet_start: {redirect: kuberevive.cluster.step}
+    manifest_copy_remove: {redirect: kuberevive.cluster.step}
     manifest_restore: {redirect: kuberevive.cluster.step}
     named_file: {redirect: kuberevive.cluster.step}
     network_plugin: {redirect: kuberevive.cluster.step}

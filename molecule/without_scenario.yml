@@ -49,7 +49,6 @@
     - apiserver.encryption_records_unreadable
     - apiserver.flag_rejected
     - host.named_twice
-    - kubelet.manifest_broken
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
     - node.missing
