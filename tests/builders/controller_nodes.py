@@ -6,30 +6,25 @@ from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import (
     Controller,
     ControllersFacts,
     Lease,
     NodeObject,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Outcome
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_controllers, parsed_kubelet, parsed_runtime
 
 NOW = datetime(2026, 11, 21, 12, 0, 0, tzinfo=timezone.utc)
 EPOCH = int(NOW.timestamp())
 BOTH = ("kube-controller-manager", "kube-scheduler")
 MANIFEST = FileFact("/etc/kubernetes/manifests/kube-apiserver.yaml", "ok", 4000)
-API = ApiserverFacts(
-    present=True,
+API = parsed_apiserver(
     manifest=MANIFEST,
-    parses=True,
     address="10.77.0.11",
     listening=True,
-    asked=True,
     readyz=200,
     now=EPOCH,
     started=EPOCH - 900,
@@ -66,12 +61,11 @@ def leases(ages: dict[str, float], holder: str = "m1") -> tuple[Lease, ...]:
 def controllers(**changes: Any) -> ControllersFacts:
     everything = leases(dict.fromkeys((*BOTH, "m1", "m2", "w1"), 5.0))
     objects = tuple(NodeObject(n, "True") for n in ("m1", "m2", "w1"))
-    plain = ControllersFacts(
-        tuple(controller(n) for n in BOTH),
-        True,
-        "",
-        everything,
-        objects,
+    plain = parsed_controllers(
+        controllers=tuple(controller(n) for n in BOTH),
+        api_answers=True,
+        leases=everything,
+        nodes=objects,
         workloads=(),
         now=EPOCH,
         kubelet_started=EPOCH - 1000,
@@ -82,10 +76,10 @@ def controllers(**changes: Any) -> ControllersFacts:
 def node(name: str, **facts: Any) -> Node:
     master = name.startswith("m")
     given: dict[str, Any] = {
-        "kubelet": KubeletFacts(node_name=name, running=True),
-        "runtime": RuntimeFacts("containerd", "/run/containerd/containerd.sock", True, "containerd"),
-        "controllers": controllers() if master else ControllersFacts(),
-        "apiserver": API if master else ApiserverFacts(present=False),
+        "kubelet": parsed_kubelet(node_name=name, running=True),
+        "runtime": parsed_runtime(),
+        "controllers": controllers() if master else parsed_controllers(),
+        "apiserver": API if master else parsed_apiserver(present=False),
         **facts,
     }
     return Node(name, ("masters" if master else "workers",), NOW, clock_skew=0.0, **given)

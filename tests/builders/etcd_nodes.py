@@ -11,12 +11,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Refusal, Step
+from builders.invariants import validated
 from builders.judged import judge
+from builders.parsed import parsed_etcd
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
 MANIFESTS = "/etc/kubernetes/manifests"
 HELD = "/etc/kubernetes/kuberevive-held"
-ROOT = Disk("/", "/dev/vda1", "ext4", 10**11, 10**11, 0, 0, False)
+ROOT = Disk("/", "/dev/vda1", "ext4", 10**11, 10**11, 0, 0, False, ("/",))
 REMOVED = '{"level":"error","msg":"server error","error":"the member has been permanently removed from the cluster"}'
 
 
@@ -34,14 +36,8 @@ def status(number: int, revision: int = 6000, **more: Any) -> Status:
 
 def facts(number: int, **more: Any) -> EtcdFacts:
     """A healthy member as kubeadm sets it up: m1 made the cluster, the others joined."""
-    basis = EtcdFacts(
-        present=True,
-        manifest=FileFact(f"{MANIFESTS}/etcd.yaml", "ok", 2400),
-        parses=True,
+    basis = parsed_etcd(
         name=f"m{number}",
-        data_dir="/var/lib/etcd",
-        data_flag="/var/lib/etcd",
-        wal_dir="/var/lib/etcd/member/wal",
         peer_urls=(url(number),),
         client_urls=(f"https://10.77.0.1{number}:2379",),
         initial_cluster=tuple(f"m{i}={url(i)}" for i in range(1, number + 1)),
@@ -62,7 +58,7 @@ def facts(number: int, **more: Any) -> EtcdFacts:
         manifests_dir=MANIFESTS,
         apiserver_manifest=f"{MANIFESTS}/kube-apiserver.yaml",
     )
-    return replace(basis, **more)
+    return validated(replace(basis, **more))
 
 
 SILENT: dict[str, Any] = {
@@ -73,6 +69,12 @@ SILENT: dict[str, Any] = {
     "ask_error": "curl: (7)",
 }
 EMPTY: dict[str, Any] = {**SILENT, "data_there": False, "wal_files": 0, "db_size": 0, "db_used": -1}
+ETCD_HELD: dict[str, Any] = {
+    "manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400),
+    "manifest_held": f"{HELD}/etcd.yaml",
+}
+API_HELD: dict[str, Any] = dict.fromkeys(("apiserver_manifest", "apiserver_held"), f"{HELD}/kube-apiserver.yaml")
+BOTH_HELD = {**ETCD_HELD, **API_HELD}
 STARTED_IN_VAIN: dict[str, Any] = {**SILENT, "wal_files": 0, "db_used": 20480}
 
 

@@ -6,10 +6,14 @@ from collections.abc import Iterable
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import findings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Outcome
+from builders.invariants import validate
 
 __all__ = ["judge"]
 
 
 def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Every finding, and what every check said of every node."""
+    if not cluster.predicted:  # predicted facts come from the effects of steps, not from a parser
+        for node in cluster.nodes:
+            validate(node)
     return findings_of(cluster, layers)

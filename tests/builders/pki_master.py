@@ -14,11 +14,11 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pki as pki_facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step
 from builders.judged import judge
+from builders.parsed import parsed_kubelet
 from builders.wire import read_probe
 
 NOW = dt.datetime(2026, 11, 20, 22, 0, tzinfo=dt.timezone.utc)
@@ -113,7 +113,7 @@ class Master:
             pki=facts,
             sections={"pki": section.state},
             clock_skew=0.0,
-            kubelet=KubeletFacts(node_name=self.host, kubeconfig_server="https://lb.example:6443"),
+            kubelet=parsed_kubelet(node_name=self.host, kubeconfig_server="https://lb.example:6443"),
         )
 
     def _cert(self, name: str, ca: str, cn: str, org: str = "") -> x509.Certificate:

@@ -7,19 +7,24 @@ from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, Lease
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Lease
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import (
     AuthConfig,
     RbacFacts,
     RbacObject,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import defaults_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 from builders.judged import judge
+from builders.parsed import (
+    parsed_apiserver,
+    parsed_controllers,
+    parsed_kubelet,
+    parsed_pki,
+    parsed_rbac,
+    parsed_runtime,
+)
 
 NOW = datetime(2026, 11, 21, 12, 0, 0, tzinfo=timezone.utc)
 EPOCH = int(NOW.timestamp())
@@ -31,7 +36,7 @@ def rbac_facts(minor: int = 36, **changes: Any) -> RbacFacts:
     """What a healthy cluster of that version shows."""
     defaults = defaults_of(minor)
     objects = {key: RbacObject(json.dumps(dict(m))) for key, m in {**defaults.bootstrap, **defaults.kubeadm}.items()}
-    facts = RbacFacts(
+    facts = parsed_rbac(
         source="api",
         version=f"1.{minor}.0",
         modes=("Node", "RBAC"),
@@ -54,13 +59,11 @@ def master(name: str, facts: RbacFacts, **changes: Any) -> Node:
         name,
         ("masters",),
         NOW,
-        kubelet=KubeletFacts(version="1.36.3", node_name=name, running=True),
-        runtime=RuntimeFacts("containerd", "/run/containerd/containerd.sock", True, "containerd"),
-        pki=PkiFacts("/etc/kubernetes/pki", (ca, proxy)),
-        apiserver=ApiserverFacts(
-            present=True, address="10.77.0.11", listening=True, asked=True, readyz=200, now=EPOCH, started=EPOCH - 900
-        ),
-        controllers=ControllersFacts(api_answers=True, leases=(holder,), now=EPOCH),
+        kubelet=parsed_kubelet(version="1.36.3", node_name=name, running=True),
+        runtime=parsed_runtime(),
+        pki=parsed_pki(certs=(ca, proxy)),
+        apiserver=parsed_apiserver(address="10.77.0.11", listening=True, readyz=200, now=EPOCH, started=EPOCH - 900),
+        controllers=parsed_controllers(api_answers=True, leases=(holder,), now=EPOCH),
         rbac=facts,
     )
     return replace(plain, **changes)

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from builders.etcd_nodes import cluster, facts, status
+from builders.etcd_nodes import ETCD_HELD, cluster, facts, status
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import etcd_undo, run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
@@ -74,7 +74,7 @@ def test_etcd_only_stays_stopped_once_data_has_moved(fails: str, released: list[
 def test_a_hold_of_an_earlier_attempt_is_not_ended() -> None:
     """The earlier data of m2 may have returned already."""
     subject = restored()
-    held = replace(subject.node("m2"), etcd=facts(2, manifest_held="/held/etcd.yaml"))
+    held = replace(subject.node("m2"), etcd=facts(2, **ETCD_HELD))
     subject = replace(subject, nodes=tuple(held if n.name == "m2" else n for n in subject.nodes))
     work: Any = Nodes(subject, fails="hold m3")
     with pytest.raises(StepRefused, match="it is gone"):

@@ -14,12 +14,11 @@ import yaml
 from ansible.errors import AnsibleError
 from ansible.playbook.task import Task
 from builders.confined import confined
+from builders.parsed import parsed_apiserver, parsed_pki
 from builders.sh_files import sh_file
 from builders.tls_api import Authority, serving
 
 from ansible_collections.kuberevive.cluster.plugins.action.kubeconfig_fetch import ActionModule
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
@@ -64,8 +63,8 @@ def fetch(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
 
     def run(port: int, check_mode: bool = False) -> dict[str, Any]:
         for name, folder in (("m1", tmp_path / "none"), ("m2", tmp_path)):
-            api = ApiserverFacts(True, address="127.0.0.1", port=port, listening=True)
-            store.put_node(Node(name, ("masters",), pki=PkiFacts(str(folder), conf_dir=str(folder)), apiserver=api))
+            api = parsed_apiserver(address="127.0.0.1", port=port, listening=True)
+            store.put_node(Node(name, ("masters",), pki=parsed_pki(str(folder), conf_dir=str(folder)), apiserver=api))
         task = Task()
         task.args, task.check_mode = {"path": str(tmp_path / "kube" / "production")}, check_mode
         action = ActionModule(task, SimpleNamespace(), SimpleNamespace(), None, None, None)

@@ -8,12 +8,10 @@ from typing import Any
 
 import pytest
 from ansible.playbook.task import Task
+from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet
 
 from ansible_collections.kuberevive.cluster.plugins.action.settle import ActionModule, _args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
@@ -27,9 +25,9 @@ def master(number: int, advertised: str, urls: tuple[str, ...], *addresses: str)
         f"m{number}",
         ("masters",),
         login=VIP,
-        apiserver=ApiserverFacts(True, address=advertised, listening=True, encryption=EncryptionFacts("/x")),
-        etcd=EtcdFacts(True, client_urls=urls),
-        kubelet=KubeletFacts(node_name=f"m{number}", addresses=seen),
+        apiserver=parsed_apiserver(address=advertised, listening=True, encryption=EncryptionFacts("/x")),
+        etcd=parsed_etcd(client_urls=urls),
+        kubelet=parsed_kubelet(node_name=f"m{number}", addresses=seen),
     )
 
 

@@ -22,6 +22,7 @@ from builders.controller_nodes import (
     unknown,
 )
 from builders.judged import judge
+from builders.parsed import parsed_kubelet, parsed_pki
 from builders.plans import tried
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
@@ -29,8 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     ControllersFacts,
     NodeObject,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, PkiFacts, Served
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, Served
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Planned, Refuse, load
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import backoff
@@ -53,7 +53,7 @@ def test_a_healthy_cluster_is_silent() -> None:
         ({"readyz": 0, "ask_error": "timed out"}, "apiserver.not_ready", "is listening, but does not answer"),
         ({"listening": False}, "apiserver.down", "does not answer at 10.77.0.11:6443"),
         (
-            {"manifest": replace(MANIFEST, state="empty"), "parses": False},
+            {"manifest": replace(MANIFEST, state="empty"), "parses": False, "parse_error": "the file is empty"},
             "apiserver.manifest_broken",
             "cannot be parsed",
         ),
@@ -219,7 +219,7 @@ def test_a_node_object_that_was_deleted_is_named_at_once(kubelet: dict[str, Any]
         nodes=(NodeObject("m1", "True"), NodeObject("m2", "True")),
         nodes_listed=True,
     )
-    w1 = {"kubelet": KubeletFacts(node_name="w1", **{"running": True, **kubelet})}
+    w1 = {"kubelet": parsed_kubelet(node_name="w1", **{"running": True, **kubelet})}
     finding = found(cluster(m1={"controllers": lost}, m2={"controllers": lost}, w1=w1))["node.object_missing@w1"]
     assert (finding.severity, finding.settling, finding.repair) == ("critical", settling, "node_register")
 
@@ -231,17 +231,19 @@ def test_where_nodes_could_not_be_listed_no_object_is_missing() -> None:
 
 
 def test_with_no_api_it_is_unknown() -> None:
-    dumb = controllers(api_answers=False, leases=(), nodes=())
+    dumb = controllers(api_answers=False, leases=(), nodes=(), workloads=None)
     given = cluster(m1={"controllers": dumb}, m2={"controllers": dumb})
     assert found(given) == {}
     reported = [(o.code, o.host) for o in unknown(given)]
     masters = [
-        ("controllers.unauthorized", "m1"),
-        ("controllers.unauthorized", "m2"),
+        *(("controllers.unauthorized", n) for n in ("m1", "m2")),
         ("controllers.lease_stale", "m1"),
         ("controllers.leader_unstable", "m1"),
     ]
-    assert reported == [*masters, *(("node.not_ready", n) for n in ("m1", "m2", "w1"))]
+    assert reported == [
+        *masters,
+        *((code, n) for code in ("node.missing", "node.not_ready") for n in ("m1", "m2", "w1")),
+    ]
 
 
 def test_controllers_held_back_are_let_go_when_the_apiserver_they_need_is_there() -> None:
@@ -327,7 +329,8 @@ def test_nodes_that_nobody_looked_at_are_counted_until_they_are_marked_as_gone(
 
 
 @pytest.mark.parametrize(
-    "facts", [is_rejected(leases=leases({BOTH[0]: 400.0})), is_rejected(api_answers=False, leases=(), nodes=())]
+    "facts",
+    [is_rejected(leases=leases({BOTH[0]: 400.0})), is_rejected(api_answers=False, leases=(), nodes=(), workloads=None)],
 )
 def test_check_names_the_condition_where_steps_before_it_were_only_recorded(facts: ControllersFacts) -> None:
     given = replace(
@@ -346,10 +349,8 @@ def test_while_another_one_leads_heartbeats_are_not_counted() -> None:
 
 def test_no_restart_while_the_kubeconfig_itself_has_run_out_or_kubelet_is_down() -> None:
     path = "/etc/kubernetes/scheduler.conf"
-    old = PkiFacts(
-        "/etc/kubernetes/pki", (Cert("scheduler.conf", path, "kubeconfig", "ok", not_after=NOW - timedelta(days=1)),)
-    )
-    for facts, phrase in (({"pki": old}, path), ({"kubelet": KubeletFacts(running=False)}, "kubelet is not running")):
+    old = parsed_pki(certs=(Cert("scheduler.conf", path, "kubeconfig", "ok", not_after=NOW - timedelta(days=1)),))
+    for facts, phrase in (({"pki": old}, path), ({"kubelet": parsed_kubelet(running=False)}, "kubelet is not running")):
         given = cluster(m1={"controllers": is_rejected(), **facts})
         decided = tried(KINDS["controller_restart"].plan, given.node("m1"), given)
         assert isinstance(decided, Refuse)
@@ -367,9 +368,7 @@ def test_a_component_that_does_not_run_says_its_last_word() -> None:
 
 def test_restarting_the_apiserver_is_seen_as_serving_the_file() -> None:
     cert = Cert("apiserver", "/etc/kubernetes/pki/apiserver.crt", "pair", "ok", sha256="new")
-    pki = PkiFacts(
-        "/etc/kubernetes/pki", (cert,), (Served("kube-apiserver", "10.77.0.11:6443", "old", None, "apiserver"),)
-    )
+    pki = parsed_pki(certs=(cert,), served=(Served("kube-apiserver", "10.77.0.11:6443", "old", None, "apiserver"),))
     given = cluster(m1={"pki": pki})
     decided = tried(KINDS["component_restart"].plan, given.node("m1"), given)
     assert isinstance(decided, Planned)

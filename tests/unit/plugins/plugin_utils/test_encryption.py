@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_apiserver
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import encryption
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -125,7 +125,7 @@ def found(*each: encryption.EncryptionFacts | None) -> dict[str, str]:
             ("masters",),
             now,
             sections={"apiserver": "ok"},
-            apiserver=ApiserverFacts(True, listening=True, asked=True, readyz=200, parses=True, encryption=e),
+            apiserver=parsed_apiserver(listening=True, readyz=200, encryption=e),
         )
         for i, e in enumerate(each, 1)
     )

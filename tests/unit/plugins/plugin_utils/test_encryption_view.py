@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet, parsed_runtime
 from builders.plans import tried
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
     Candidate,
     EncryptionFacts,
@@ -20,11 +20,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     Provider,
     Rule,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Status
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import order
@@ -50,18 +47,14 @@ def master(number: int, reported: tuple[Rule, ...] | None, **changes: Any) -> No
         else None
     )
     facts = replace(facts, **changes) if facts is not None else None
-    api = ApiserverFacts(
-        True,
+    api = parsed_apiserver(
         manifest=FileFact("/etc/kubernetes/manifests/kube-apiserver.yaml", "ok"),
-        parses=True,
         listening=True,
-        asked=True,
         readyz=200,
         encryption=facts,
         started=2000,
     )
-    etcd = EtcdFacts(
-        True,
+    etcd = parsed_etcd(
         name=f"m{number}",
         status=Status(str(number), "7", 100, 1, "1"),
         linearizable=True,
@@ -76,8 +69,8 @@ def master(number: int, reported: tuple[Rule, ...] | None, **changes: Any) -> No
         sections={"apiserver": "ok"},
         apiserver=api,
         etcd=etcd,
-        kubelet=KubeletFacts(running=True),
-        runtime=RuntimeFacts("containerd", "/run/containerd.sock", True, "containerd"),
+        kubelet=parsed_kubelet(running=True),
+        runtime=parsed_runtime(socket="/run/containerd.sock"),
     )
 
 

@@ -7,9 +7,9 @@ from typing import Any
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_kubelet
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.hosts_entry import apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -29,8 +29,8 @@ def cluster(*ways: str) -> Cluster:
                 ("masters",),
                 NOW,
                 sections={"kubelet": "ok"},
-                kubelet=KubeletFacts(endpoint=_way(way)),
-                apiserver=ApiserverFacts(True, address=f"10.0.0.{i}"),
+                kubelet=parsed_kubelet(kubeconfig_server="https://api.example:6443", endpoint=_way(way)),
+                apiserver=parsed_apiserver(address=f"10.0.0.{i}"),
             )
             for i, way in enumerate(ways, 1)
         ),

@@ -6,11 +6,12 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 import pytest
+from builders.parsed import parsed_host
 from builders.wire import observe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import link
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk, HostFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -47,7 +48,7 @@ def node(name: str, group: str = "masters", **facts: object) -> Node:
     return Node(name, (group,), NOW, **facts)  # type: ignore[arg-type]  # facts are checked by the dataclass's users
 
 
-HOST = HostFacts(node_time=NOW.timestamp())
+HOST = parsed_host(NOW.timestamp())
 
 
 def test_a_check_that_crashes_hides_no_other(checks: list[engine.Check]) -> None:
@@ -262,7 +263,7 @@ def test_what_a_step_leads_to_is_visited_too_and_leaders_last() -> None:
 
 def test_facts_survive_the_spool() -> None:
     disk = Disk("/", "/dev/vda", "ext4", 10, 1, 5, 2, False, ("/", "/var"))
-    before = node("m1", host=HostFacts(1.5, disks=(disk,)), sections={"host": "ok"}, clock_skew=0.0)
+    before = node("m1", host=parsed_host(1.5, disks=(disk,)), sections={"host": "ok"}, clock_skew=0.0)
     assert from_plain(Node, to_plain(before)) == before
 
 

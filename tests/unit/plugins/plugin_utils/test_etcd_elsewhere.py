@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 from builders.etcd_nodes import MANIFESTS, NOW, SILENT, cluster, codes, decide, facts, kinds, status
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
@@ -31,8 +31,8 @@ REMOTE = tuple(f"https://10.77.0.1{i}:2379" for i in (1, 2, 3))
 
 
 def without(number: int, servers: tuple[str, ...] = REMOTE, pki: PkiFacts | None = None) -> Node:
-    api = ApiserverFacts(present=True, address=f"10.77.0.1{number}", etcd_servers=servers, flags=FILES)
-    none = EtcdFacts(present=False)
+    api = parsed_apiserver(address=f"10.77.0.1{number}", etcd_servers=servers, flags=FILES)
+    none = parsed_etcd(present=False)
     return Node(f"m{number}", ("masters",), NOW, sections={"etcd": "ok"}, etcd=none, apiserver=api, pki=pki)
 
 
@@ -72,7 +72,7 @@ def test_external_etcd_leaves_nothing_open_and_its_old_files_are_nobodys() -> No
     old = Cert("etcd-server", "/pki/etcd/server.crt", "pair", "ok", sha256="x", not_after=over, signed_by="ca")
     api = replace(old, name="apiserver", path="/pki/apiserver.crt", not_after=NOW + timedelta(days=300))
     subject = cluster(
-        *(without(i, ("https://etcd.example:2379",), PkiFacts("/pki", certs=(old, api))) for i in (1, 2, 3))
+        *(without(i, ("https://etcd.example:2379",), parsed_pki("/pki", certs=(old, api))) for i in (1, 2, 3))
     )
     findings, outcomes = judge(subject, ("etcd",))
     assert findings == ()

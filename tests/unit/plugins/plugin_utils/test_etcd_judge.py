@@ -7,8 +7,9 @@ from typing import Any
 
 import pytest
 from builders.etcd_nodes import (
+    API_HELD,
     EMPTY,
-    HELD,
+    ETCD_HELD,
     MANIFESTS,
     NOW,
     REMOVED,
@@ -25,10 +26,10 @@ from builders.etcd_nodes import (
     url,
 )
 from builders.judged import judge
+from builders.parsed import parsed_controllers, parsed_etcd, parsed_host
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -57,7 +58,7 @@ def test_a_joined_member_without_data_is_held_back_and_replaced_without_consent(
 def test_the_data_comes_by_way_of_a_member_that_has_room_for_a_snapshot(short: tuple[str, ...], peer: str) -> None:
     subject = cluster(facts(1), facts(2, **EMPTY), facts(3))
     nodes = tuple(
-        replace(n, host=HostFacts(0, disks=(replace(ROOT, free=ROOT.size // 20 if n.name in short else ROOT.free),)))
+        replace(n, host=parsed_host(0, disks=(replace(ROOT, free=ROOT.size // 20 if n.name in short else ROOT.free),)))
         for n in subject.nodes
     )
     _, steps, _ = decide(replace(subject, nodes=nodes))
@@ -256,12 +257,7 @@ def test_one_master_alone_has_nothing_to_take_its_data_from() -> None:
 
 
 def test_what_an_earlier_run_left_is_continued() -> None:
-    held: dict[str, Any] = {
-        "manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400),
-        "manifest_held": f"{HELD}/etcd.yaml",
-        "apiserver_held": f"{HELD}/kube-apiserver.yaml",
-        "apiserver_manifest": f"{HELD}/kube-apiserver.yaml",
-    }
+    held: dict[str, Any] = {**ETCD_HELD, **API_HELD}
     findings, steps, _ = decide(cluster(facts(1), facts(2, **EMPTY, **held), facts(3)))
     assert codes(findings) == ["etcd.member_data_lost@m2", "etcd.replacement_unfinished@m2"]
     assert kinds(steps) == ["etcd_member_replace@m2"]
@@ -272,12 +268,12 @@ def test_what_an_earlier_run_left_is_continued() -> None:
     # A learner that was started and not promoted yet.
     learner = replace(members()[1], learner=True)
     listed = (members()[0], learner, members()[2])
-    begun = facts(2, apiserver_held=held["apiserver_held"], readd="2", members=listed, linearizable=False)
+    begun = facts(2, **API_HELD, readd="2", members=listed, linearizable=False)
     findings, steps, _ = decide(cluster(facts(1, members=listed), begun, facts(3, members=listed)))
     assert "etcd.replacement_unfinished@m2" in codes(findings)
     assert kinds(steps) == ["etcd_member_replace@m2"]
     # The same where its API server uses all members, and so was never held.
-    free = replace(begun, apiserver_held="")
+    free = replace(begun, apiserver_held="", apiserver_manifest=f"{MANIFESTS}/kube-apiserver.yaml")
     findings, steps, _ = decide(cluster(facts(1, members=listed), free, facts(3, members=listed)))
     assert "etcd.replacement_unfinished@m2" in codes(findings)
     assert kinds(steps) == ["etcd_member_replace@m2"]
@@ -285,9 +281,8 @@ def test_what_an_earlier_run_left_is_continued() -> None:
 
 def test_beside_a_cluster_of_one_no_member_is_released() -> None:
     """A restore from a snapshot was cut off before it could note that the others are not of it any more."""
-    held = {"manifest_held": f"{HELD}/etcd.yaml"}
     alone = facts(1, members=members()[:1], status=status(1, revision=10**9))
-    _, steps, refusals = decide(cluster(alone, facts(2, **SILENT, **held), facts(3, **SILENT, **held)))
+    _, steps, refusals = decide(cluster(alone, facts(2, **SILENT, **ETCD_HELD), facts(3, **SILENT, **ETCD_HELD)))
     assert "etcd_release" not in {s.kind for s in steps}
     assert any("answers as a cluster with one member" in r.reason for r in refusals)
 
@@ -331,7 +326,7 @@ def test_a_member_on_another_node_of_the_cluster_is_no_leftover() -> None:
         ((), (silent,), True),
     ):
         subject = cluster(facts(1), facts(2), *more, allow=("etcd.member_stale_entry",))
-        api = ControllersFacts(api_answers=True, nodes=there, workloads=())
+        api = parsed_controllers(api_answers=True, nodes=there, workloads=())
         subject = replace(
             subject, nodes=tuple(replace(n, controllers=api) if n.is_master else n for n in subject.nodes)
         )
@@ -372,7 +367,7 @@ def test_who_speaks_for_the_cluster() -> None:
     "broken", [FileFact(f"{MANIFESTS}/etcd.yaml", "empty"), FileFact(f"{MANIFESTS}/etcd.yaml", "ok", 9)]
 )
 def test_a_manifest_that_cannot_be_read_is_named_and_the_member_is_not_called_lost(broken: FileFact) -> None:
-    bad = facts(2, **{**EMPTY, "manifest": broken, "parses": False})
+    bad = parsed_etcd(manifest=broken, **EMPTY)
     findings, steps, _ = decide(cluster(facts(1), bad, facts(3)))
     assert codes(findings) == ["etcd.manifest_broken@m2"]
     assert steps == ()

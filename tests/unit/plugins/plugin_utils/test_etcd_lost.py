@@ -7,31 +7,30 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.etcd_nodes import EMPTY, HELD, NOW, ROOT, SILENT, cluster, facts, kinds, url
+from builders.etcd_nodes import API_HELD, BOTH_HELD, EMPTY, NOW, ROOT, SILENT, cluster, facts, kinds, url
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_host, parsed_kubelet, parsed_runtime
 from builders.plans import tried
 from builders.wire import read_probe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import host as host_facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Refusal, Step
 
-DOWN = KubeletFacts(load="loaded", active="inactive", enabled="enabled", config_kind_ok=True)
-HOST = HostFacts(node_time=NOW.timestamp(), disks=(replace(ROOT, holds=("/", "/etc/kubernetes")),), units_known=True)
-HELD_BACK: dict[str, Any] = {
-    "manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400),
-    "manifest_held": f"{HELD}/etcd.yaml",
-    "apiserver_held": f"{HELD}/kube-apiserver.yaml",
-}
+DOWN = parsed_kubelet(load="loaded", active="inactive", enabled="enabled")
+HOST = parsed_host(
+    NOW.timestamp(),
+    disks=(replace(ROOT, holds=("/", "/etc/kubernetes")),),
+    units=(Unit("containerd", "loaded", "active", "enabled"),),
+    units_known=True,
+)
 
 
 def master(number: int, etcd: EtcdFacts, host: HostFacts = HOST, kubelet: KubeletFacts = DOWN) -> Node:
@@ -70,8 +69,8 @@ def test_a_kubelet_is_started_only_behind_the_hold_of_its_lost_member() -> None:
 @pytest.mark.parametrize("kind", ["runtime_start", "runtime_config", "service_start"])
 def test_a_container_runtime_starts_only_behind_the_holds_as_a_kubelet_does(kind: str, kubelet: dict[str, Any]) -> None:
     """--tags runtime, --limit m1, free-disk-space.yml: the kubelet that lives starts etcd as soon as containers can run."""
-    dead = RuntimeFacts(
-        "containerd", "/c.sock", False, "containerd", FileFact("/c.toml", "empty"), config_problem="empty"
+    dead = parsed_runtime(
+        socket="/c.sock", socket_there=False, config=FileFact("/c.toml", "empty"), config_problem="empty"
     )
     good = replace(dead, config=FileFact("/c.toml", "ok", content="x"), config_problem="", config_sha256="x")
     host = replace(HOST, runtime_unit="containerd", units=(Unit("containerd", "loaded", "inactive", "disabled"),))
@@ -84,7 +83,7 @@ def test_a_container_runtime_starts_only_behind_the_holds_as_a_kubelet_does(kind
     plans = {n.name: tried(registry.KINDS[kind].plan, n, subject) for n in subject.masters}
     waits = {name: p.args["unheld"] for name, p in plans.items() if isinstance(p, registry.Planned)}
     assert waits == ({"m1": "m2 m3", "m2": "m2", "m3": "m3"} if kubelet else dict.fromkeys(("m1", "m2", "m3"), ""))
-    held = [replace(n, etcd=facts(i, **EMPTY, **HELD_BACK)) for i, n in enumerate(subject.masters, 1) if i > 1]
+    held = [replace(n, etcd=facts(i, **EMPTY, **BOTH_HELD)) for i, n in enumerate(subject.masters, 1) if i > 1]
     subject = replace(subject, nodes=(subject.nodes[0], *held, donor))
     again = [tried(registry.KINDS[kind].plan, n, subject) for n in subject.masters]
     assert [p.args["unheld"] for p in again if isinstance(p, registry.Planned)] == ["", "", ""]
@@ -95,7 +94,7 @@ def test_where_a_lost_member_cannot_be_held_neither_its_kubelet_nor_the_survivor
     disks = () if why == "no disk" else (replace(HOST.disks[0], free=0),)
     bad = replace(HOST, disks=disks)
     unheld = master(3, facts(3, **EMPTY), bad, replace(DOWN, running=True, active="active"))
-    subject = cluster(master(1, facts(1, **SILENT)), master(2, facts(2, **EMPTY, **HELD_BACK)), unheld)
+    subject = cluster(master(1, facts(1, **SILENT)), master(2, facts(2, **EMPTY, **BOTH_HELD)), unheld)
     plans = start(subject)
     refused = plans["m1"]
     assert isinstance(refused, registry.Refuse)
@@ -236,7 +235,7 @@ def test_a_wal_of_its_own_is_judged_and_its_member_is_held_but_not_moved() -> No
 
 def overdue(**more: int) -> Node:
     times: dict[str, Any] = {"now": 2000, "started": 1100, "kubelet_started": 1900, **more}
-    api = ApiserverFacts(present=True, etcd_servers=("https://127.0.0.1:2379",), **times)
+    api = parsed_apiserver(etcd_servers=("https://127.0.0.1:2379",), **times)
     runs = replace(DOWN, running=True, active="active", healthz="ok", load="loaded")
     return replace(master(1, facts(1, **SILENT), kubelet=runs), apiserver=api)
 
@@ -268,7 +267,7 @@ def test_a_kubelet_that_owes_nothing_is_left_alone(young: dict[str, int]) -> Non
 def test_an_api_server_that_has_other_members_to_ask_is_not_held_with_its_own() -> None:
     """As kubespray lays it out: it stays as well as the others are."""
     servers = tuple(f"https://10.77.0.1{i}:2379" for i in (1, 2, 3))
-    lives = ApiserverFacts(present=True, address="10.77.0.12", etcd_servers=servers, readyz=200)
+    lives = parsed_apiserver(address="10.77.0.12", etcd_servers=servers, readyz=200)
     subject = cluster(master(1, facts(1)), replace(master(2, facts(2, **EMPTY)), apiserver=lives), master(3, facts(3)))
     findings, steps, _ = decide(subject)
     assert kinds(steps) == ["etcd_hold@m2", "etcd_member_replace@m2"]
@@ -283,7 +282,7 @@ def test_an_api_server_that_has_other_members_to_ask_is_not_held_with_its_own() 
     assert "etcd.start_unsafe@m2" not in {f.id for f in findings}
     assert kinds(again) == ["etcd_member_replace@m2"]
     # One that an earlier run held comes back with the member.
-    both = replace(held, etcd=replace(held.etcd or facts(2), apiserver_held=f"{HELD}/kube-apiserver.yaml"))
+    both = replace(held, etcd=replace(held.etcd or facts(2), **API_HELD))
     _, last, _ = decide(replace(subject, nodes=(subject.nodes[0], both, subject.nodes[2])))
     assert last[0].args["apiserver_manifest"].endswith("kube-apiserver.yaml")
 

@@ -7,11 +7,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from builders.etcd_nodes import EMPTY, HELD, SILENT, cluster, codes, decide, facts, kinds
+from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, codes, decide, facts, kinds
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_log import Blocked, blocked, user_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 
@@ -69,7 +69,12 @@ def test_it_is_found_and_repaired_and_its_silence_follows() -> None:
 @pytest.mark.parametrize(("first", "unheld"), [({}, ""), ({**SILENT, "log_tail": (TORN,)}, "m1 m3")])
 def test_it_does_not_fill_an_empty_member_that_nobody_has_held(first: dict[str, Any], unheld: str) -> None:
     """With m3 it would be a quorum without what only m1 had."""
-    unit = {"unit": "etcd", "manifest": None, "service": Unit("etcd", "loaded", "activating", "enabled")}
+    unit = {
+        "unit": "etcd",
+        "manifest": None,
+        "rejoinable": False,
+        "service": Unit("etcd", "loaded", "activating", "enabled"),
+    }
     closed = Blocked(user="etcd", data=("/var/lib/etcd: root, drwx------",))
     second = facts(2, **SILENT, **unit, log_tail=(DENIED,), blocked=closed)
     _, steps, _ = decide(cluster(facts(1, **first, **unit), second, facts(3, **EMPTY, **unit)))
@@ -77,9 +82,8 @@ def test_it_does_not_fill_an_empty_member_that_nobody_has_held(first: dict[str, 
 
 
 def test_nor_does_one_that_is_let_start_again() -> None:
-    held = {"manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400), "manifest_held": f"{HELD}/etcd.yaml"}
-    for third, unheld in ((facts(3, **EMPTY), "m3"), (facts(3, **EMPTY, **held), "")):
-        _, steps, _ = decide(cluster(facts(1, **EMPTY, **held), facts(2, **SILENT, **held), third))
+    for third, unheld in ((facts(3, **EMPTY), "m3"), (facts(3, **EMPTY, **ETCD_HELD), "")):
+        _, steps, _ = decide(cluster(facts(1, **EMPTY, **ETCD_HELD), facts(2, **SILENT, **ETCD_HELD), third))
         assert next(s.args["unheld"] for s in steps if s.id == "etcd_release@m2") == unheld
 
 

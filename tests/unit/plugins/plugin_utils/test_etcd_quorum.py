@@ -6,11 +6,23 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.etcd_nodes import EMPTY, HELD, NOW, SILENT, cluster, codes, decide, facts, kinds, members, status, url
+from builders.etcd_nodes import (
+    BOTH_HELD,
+    EMPTY,
+    NOW,
+    SILENT,
+    cluster,
+    codes,
+    decide,
+    facts,
+    kinds,
+    members,
+    status,
+    url,
+)
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts, Snapshot
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
@@ -23,14 +35,7 @@ TORN: dict[str, Any] = {
     "db_used": -1,
     "log_tail": ('{"msg":"failed to open database","error":"file size too small"}',),
 }
-HELD_BACK: dict[str, Any] = {
-    **TORN,
-    "log_tail": (),
-    "manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400),
-    "manifest_held": f"{HELD}/etcd.yaml",
-    "apiserver_held": f"{HELD}/kube-apiserver.yaml",
-    "held_state": "unusable",
-}
+HELD_BACK: dict[str, Any] = {**TORN, **BOTH_HELD, "log_tail": (), "held_state": "unusable"}
 
 
 def test_the_survivor_that_is_named_becomes_the_only_member() -> None:

@@ -8,9 +8,8 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.etcd_nodes import HELD, SILENT, cluster, codes, decide, facts, kinds, members, status
+from builders.etcd_nodes import ETCD_HELD, SILENT, cluster, codes, decide, facts, kinds, members, status
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rolled_back import older_than_others
 
@@ -109,8 +108,7 @@ def test_one_that_may_be_running_is_not_judged_by_its_file(listens: bool | None)
 
 def test_what_a_restored_quorum_leaves_behind_has_been_decided() -> None:
     """The operator has agreed to the data of m1, which is older."""
-    held = {"manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400), "manifest_held": f"{HELD}/etcd.yaml"}
-    removed = {**SILENT, **held, "held_state": "removed", "held_line": "the quorum of etcd was restored"}
+    removed = {**SILENT, **ETCD_HELD, "held_state": "removed", "held_line": "the quorum of etcd was restored"}
     restored = facts(1, members=members(1), status=status(1, 5000))
     _, steps, refusals = decide(cluster(restored, *(facts(i, **removed, db_revision=9000) for i in (2, 3))))
     assert [s for s in kinds(steps) if "replace" in s] == ["etcd_member_replace@m2", "etcd_member_replace@m3"]

@@ -7,7 +7,21 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.etcd_nodes import EMPTY, HELD, REMOVED, SILENT, cluster, codes, decide, facts, kinds, members, status
+from builders.etcd_nodes import (
+    API_HELD,
+    EMPTY,
+    ETCD_HELD,
+    HELD,
+    REMOVED,
+    SILENT,
+    cluster,
+    codes,
+    decide,
+    facts,
+    kinds,
+    members,
+    status,
+)
 from builders.judged import judge
 from builders.plans import tried
 
@@ -87,7 +101,7 @@ def test_a_member_whose_url_was_changed_is_not_called_removed() -> None:
 def test_a_member_that_lost_its_data_again_gets_a_new_id() -> None:
     _, steps, _ = decide(cluster(facts(1), facts(2, **EMPTY, readd="2"), facts(3)))
     assert steps[-1].args["readd"] == ""
-    _, steps, _ = decide(cluster(facts(1), facts(2, readd="2", apiserver_held=f"{HELD}/kube-apiserver.yaml"), facts(3)))
+    _, steps, _ = decide(cluster(facts(1), facts(2, readd="2", **API_HELD), facts(3)))
     assert (kinds(steps), steps[-1].args["readd"]) == (["etcd_member_replace@m2"], "2")
 
 
@@ -114,7 +128,7 @@ def test_no_other_repair_starts_or_lets_in_an_empty_member(kind: str) -> None:
     assert seen.kubelet
     assert seen.etcd
     m2 = replace(seen, kubelet=replace(seen.kubelet, running=True))
-    held = replace(m2, etcd=replace(seen.etcd, manifest_held=f"{HELD}/etcd.yaml"))
+    held = replace(m2, etcd=replace(seen.etcd, **ETCD_HELD))
     for node, waits in ((m2, "m2"), (held, "")):
         planned = tried(KINDS[kind].plan, node, replace(lost, nodes=(lost.nodes[0], node, *lost.nodes[2:])))
         assert isinstance(planned, Planned)

@@ -6,10 +6,9 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.etcd_nodes import EMPTY, HELD, SILENT, cluster, decide, facts, members, status
+from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, decide, facts, members, status
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Snapshot
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
@@ -22,8 +21,7 @@ TORN: dict[str, Any] = {
 ALONE: dict[str, Any] = {"linearizable": False, "ask_error": "etcdserver: request timed out"}
 HELD_BACK: dict[str, Any] = {
     **SILENT,
-    "manifest": FileFact(f"{HELD}/etcd.yaml", "ok", 2400),
-    "manifest_held": f"{HELD}/etcd.yaml",
+    **ETCD_HELD,
 }
 
 

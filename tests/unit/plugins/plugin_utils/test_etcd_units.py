@@ -69,7 +69,7 @@ def test_how_it_joins_must_stand_in_one_file(reported: tuple[str, ...]) -> None:
 
 
 def test_a_unit_that_does_not_tell_what_it_runs_is_unknown_and_never_touched() -> None:
-    subject = cluster(member(1), member(2, **EMPTY, parses=False), member(3))
+    subject = cluster(member(1), member(2, **EMPTY, parses=False, initial_cluster=()), member(3))
     findings, steps, _ = decide(subject)
     assert steps == ()
     assert not any(code.startswith("etcd.member_data_lost") for code in codes(findings))

@@ -9,12 +9,12 @@ from functools import reduce
 
 import pytest
 from builders.captured import captured
+from builders.parsed import parsed_pki
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Calendar, Row, calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar_text import ending
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 NAMES = ("m1", "m2", "m3", "w1")
@@ -270,7 +270,7 @@ def test_a_copy_on_a_worker_is_listed(healthy: Cluster) -> None:
     assert master is not None
     copy = master.cert("/root/.kube/config")
     assert copy is not None
-    worker = with_node(healthy, "w1", lambda n: replace(n, pki=PkiFacts(PKI, certs=(copy,))))
+    worker = with_node(healthy, "w1", lambda n: replace(n, pki=parsed_pki(PKI, certs=(copy,))))
     row = of(calendar(worker, NAMES), "w1", "/root/.kube/config")
     assert (row.kind, row.renewed_by, row.state) == ("user_copy", "operator", "ok")
     assert "on control plane nodes" in row.because

@@ -10,16 +10,14 @@ from typing import Any
 import pytest
 from builders.captured import captured
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_controllers, parsed_etcd, parsed_kubelet, parsed_pki
 from builders.plans import tried
 from builders.sh_files import SH_FOLDER
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller, ControllersFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import (
     AdminCredential,
-    KubeletFacts,
     StaticPod,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mounts import mounts_of, paths_of
@@ -37,27 +35,29 @@ POD = StaticPod("/m/vip.yaml", "", "kube-system/kube-vip")
 
 
 def node(**layers: Any) -> Node:
-    return replace(Node("m1", ("masters",), kubelet=KubeletFacts()), **layers)
+    return replace(Node("m1", ("masters",), kubelet=parsed_kubelet()), **layers)
 
 
 def pki(*certs: Cert, **changes: Any) -> PkiFacts:
-    return PkiFacts("/etc/kubernetes/pki", certs, **changes)
+    return parsed_pki(certs=certs, **changes)
 
 
 NAMING: dict[str, Node] = {
-    "a flag of kube-apiserver": node(apiserver=ApiserverFacts(True, flags=(f"--kubelet-client-certificate={X}",))),
-    "one of several in a flag": node(apiserver=ApiserverFacts(True, flags=(f"--tls-sni-cert-key=/a.crt,{X}",))),
-    "etcd": node(etcd=EtcdFacts(True, key_file=X)),
-    "a controller's kubeconfig": node(controllers=ControllersFacts((Controller("kube-scheduler", kubeconfig=X),))),
+    "a flag of kube-apiserver": node(apiserver=parsed_apiserver(flags=(f"--kubelet-client-certificate={X}",))),
+    "one of several in a flag": node(apiserver=parsed_apiserver(flags=(f"--tls-sni-cert-key=/a.crt,{X}",))),
+    "etcd": node(etcd=parsed_etcd(key_file=X)),
+    "a controller's kubeconfig": node(
+        controllers=parsed_controllers(controllers=(Controller("kube-scheduler", kubeconfig=X),))
+    ),
     "a pair of the control plane": node(pki=pki(Cert("apiserver", X, "pair", "ok"))),
     "its key": node(pki=pki(Cert("apiserver", "/a.crt", "pair", "ok", key_path=X))),
     "admin.conf": node(pki=pki(Cert("admin.conf", X, "kubeconfig", "ok"))),
     "the certificate of a kubeconfig": node(pki=pki(Cert("admin.conf", "/a", "kubeconfig", "ok", cert_path=X))),
     "the key of a user's": node(pki=pki(Cert("/r", "/r", "user_kubeconfig", "ok", key_path=X))),
     "another flag": node(pki=pki(others=(Cert("etcd --x-file", X, "ca", "ok"),))),
-    "a mounted file": node(kubelet=KubeletFacts(pods=(replace(POD, mounts=(X,)),))),
-    "a mounted directory": node(kubelet=KubeletFacts(pods=(replace(POD, mounts=("/etc/kubernetes/pki/",)),))),
-    "a path in a pod": node(kubelet=KubeletFacts(pods=(replace(POD, paths=(X,)),))),
+    "a mounted file": node(kubelet=parsed_kubelet(pods=(replace(POD, mounts=(X,)),))),
+    "a mounted directory": node(kubelet=parsed_kubelet(pods=(replace(POD, mounts=("/etc/kubernetes/pki/",)),))),
+    "a path in a pod": node(kubelet=parsed_kubelet(pods=(replace(POD, paths=(X,)),))),
 }
 # Of each kind what its plan would say of that file.
 ARGS: dict[str, dict[str, Any]] = {
@@ -136,28 +136,28 @@ def test_the_credentials_of_a_control_plane_are_no_leaked_ones() -> None:
 def test_what_a_masters_flags_would_name_is_not_leaked_while_nobody_could_read_them() -> None:
     """A busy master of units: its sections ended without an answer, and its API server's own certificate was moved away."""
     own = AdminCredential(X, "O=system:masters,CN=kube-apiserver-kubelet-client")
-    kubelet = KubeletFacts(cert_dir="/etc/kubernetes/pki", admin_credentials=(own,))
+    kubelet = parsed_kubelet(cert_dir="/etc/kubernetes/pki", admin_credentials=(own,))
     read = {"pki": "ok", "apiserver": "ok"}
     for sections, unexpected in (
         (read, (own,)),
         ({**read, "pki": "timeout"}, ()),
         ({**read, "apiserver": "timeout"}, ()),
     ):
-        layers = {"pki": replace(pki(), directory="/elsewhere"), "apiserver": ApiserverFacts(True)}
+        layers = {"pki": replace(pki(), directory="/elsewhere"), "apiserver": parsed_apiserver()}
         seen = {layer: facts for layer, facts in layers.items() if sections[layer] == "ok"}
         assert leaked(node(kubelet=kubelet, sections=sections, **seen)) == unexpected
 
 
 def test_a_pod_that_mounts_a_whole_tree_names_no_single_file() -> None:
     for mount in ("/", "/etc", "/var/lib", "/var/lib/kubelet"):
-        agent = node(kubelet=KubeletFacts(pods=(replace(POD, mounts=(mount,)),)))
+        agent = node(kubelet=parsed_kubelet(pods=(replace(POD, mounts=(mount,)),)))
         assert named_by(agent, "/var/lib/kubelet/pki/kubelet-client-x.pem") == ""
 
 
 def test_kubelets_own_files_are_its_own_in_a_directory_that_pods_mount() -> None:
     own = "/etc/kubernetes/pki/kubelet-client-current.pem"
     assert named_by(NAMING["a mounted directory"], own) == ""
-    assert named_by(node(kubelet=KubeletFacts(pods=(replace(POD, mounts=(own,)),))), own) != ""
+    assert named_by(node(kubelet=parsed_kubelet(pods=(replace(POD, mounts=(own,)),))), own) != ""
 
 
 def test_a_pods_paths_are_those_of_the_node() -> None:

@@ -12,9 +12,9 @@ import yaml
 from builders.captured import captured
 from builders.controller_nodes import API, BOTH, NOW, cluster, controllers, leases
 from builders.judged import judge
+from builders.parsed import parsed_pki
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_delete import apply, without
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -32,7 +32,7 @@ def decided(
     objects = tuple(NodeObject(n, "True") for n in ("m1", "m2", "w1"))
     beats = leases({**dict.fromkeys((*BOTH, "m1", "m2", "w1"), 5.0), "m3": age})
     told = controllers(leases=beats, nodes=(*objects, *((there,) if there else ())), nodes_listed=True)
-    each = {"controllers": told, "pki": PkiFacts("/etc/kubernetes/pki", kubeadm="1.36.0"), **facts}
+    each = {"controllers": told, "pki": parsed_pki(kubeadm="1.36.0"), **facts}
     away = Node("m3", ("masters",), NOW, reachable=False, why="no route to host", login="10.77.0.13")
     known = cluster(m1=each, m2=each)
     subject: Cluster = replace(known, nodes=(*known.nodes, away), allow=frozenset(allow))
@@ -53,7 +53,7 @@ def test_what_is_left_of_a_gone_node_and_how_it_is_replaced_is_reported() -> Non
 
 
 def test_a_cluster_that_kubeadm_did_not_make_is_told_no_command_of_kubeadm() -> None:
-    for facts in ({"pki": PkiFacts("/etc/kubernetes/pki")}, {"apiserver": replace(API, unit="kube-apiserver")}):
+    for facts in ({"pki": parsed_pki()}, {"apiserver": replace(API, unit="kube-apiserver")}):
         (away, _), _, _ = decided(HOST, **facts)
         assert "kubeadm" not in " ".join(away.evidence)
 

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_etcd, parsed_host, parsed_kubelet
 from builders.wire import read_probe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import host as facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import (
     Disk,
     Freeable,
@@ -31,7 +31,7 @@ NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
 GIB = 1024**3
 ROOT = Disk("/", "/dev/vda1", "ext4", 40 * GIB, 20 * GIB, 2_000_000, 1_500_000, False, ("/", "/var/lib/kubelet"))
 UNITS = (Unit("kubelet", "loaded", "active", "enabled"), Unit("containerd", "loaded", "active", "enabled"))
-FINE = HostFacts(node_time=NOW.timestamp(), disks=(ROOT,), units=UNITS, runtime_unit="containerd", units_known=True)
+FINE = parsed_host(NOW.timestamp(), disks=(ROOT,), units=UNITS, runtime_unit="containerd", units_known=True)
 
 
 def node(host: HostFacts, name: str = "m1", skew: float | None = 0.0) -> Node:
@@ -126,7 +126,7 @@ def test_busybox_time_is_understood(time: str) -> None:
 
 def test_a_healthy_node_has_no_finding_and_a_silent_df_is_no_ok() -> None:
     assert found(node(FINE)) == []
-    silent = node(replace(FINE, disks=(), units_known=False))
+    silent = node(replace(FINE, disks=(), units=(), units_known=False))
     _, outcomes = judge(cluster(silent), layers=("host",))
     codes = {"disk_full", "inodes_exhausted", "readonly_root", "mount_missing", "swap_on", "service_disabled"}
     assert {o.code for o in outcomes if o.state == "could_not_tell"} == {f"host.{code}" for code in codes}
@@ -228,13 +228,13 @@ def test_swap_is_wrong_only_where_kubelet_refuses_it() -> None:
 
 @pytest.mark.parametrize(("urls", "wrong"), [(("https://10.0.0.1:2380",), True), (("https://[fd00::1]:2380",), False)])
 def test_forwarding_is_missed_only_where_pods_have_ipv4(urls: tuple[str, ...], wrong: bool) -> None:
-    off = replace(node(replace(FINE, ip_forward=False)), etcd=EtcdFacts(present=True, peer_urls=urls))
+    off = replace(node(replace(FINE, ip_forward=False)), etcd=parsed_etcd(peer_urls=urls))
     assert [f.code for f in found(off)] == (["host.ip_forward_off"] if wrong else [])
     assert found(replace(off, host=FINE)) == []
 
 
 SWAP_ON = replace(FINE, active_swaps=(facts.Swap("/swapfile", "file", GIB, 0),), swaps=("/swapfile",))
-KUBELET = KubeletFacts(running=True, healthz="ok", config_kind_ok=True)
+KUBELET = parsed_kubelet(running=True, healthz="ok")
 LOST = replace(KUBELET, running=False, healthz="", config_kind_ok=False)
 
 
@@ -253,7 +253,7 @@ def test_swap_with_which_kubelet_runs_well_is_harmless() -> None:
 
 def test_of_a_lost_configuration_nobody_knows_whether_it_allowed_swap() -> None:
     assert swap_states(LOST) == ["could_not_tell"]
-    assert swap_states(LOST, replace(KUBELET, fail_swap_on=False)) == ["could_not_tell"]
+    assert swap_states(LOST, replace(KUBELET, fail_swap_on=False, fail_swap_known=True)) == ["could_not_tell"]
     assert swap_states(LOST, KUBELET) == ["found"]  # its configuration comes from there
     assert swap_states(replace(LOST, fail_swap_known=True)) == ["found"]
     refused = "E1130 run.go:72] failed to run Kubelet: running with swap on is not supported, please disable swap"

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_pki
 from builders.wire import read_probe
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -17,7 +18,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from cryptography.x509.oid import NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import kubelet as kubelet_facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
@@ -145,9 +146,7 @@ def node_of(records: Records, master: bool = False) -> Node:
         ca = Cert(
             "ca", "/etc/kubernetes/pki/ca.crt", "ca", "ok", "/etc/kubernetes/pki/ca.key", "ok", public_sha256=CA_PUBLIC
         )
-        node = replace(
-            node, pki=PkiFacts("/etc/kubernetes/pki", (replace(ca, not_after=NOW + dt.timedelta(days=3000)),))
-        )
+        node = replace(node, pki=parsed_pki(certs=(replace(ca, not_after=NOW + dt.timedelta(days=3000)),)))
     return from_plain(Node, to_plain(node))  # as it comes back from the spool
 
 

@@ -149,7 +149,7 @@ def test_a_manifest_that_was_moved_away_needs_consent() -> None:
     assert m2.apiserver is not None
     assert m2.kubelet is not None
     there = tuple(pod for pod in m2.kubelet.pods if not pod.problem)
-    api = replace(m2.apiserver, manifest=None, expected=f"{PLACE}/kube-apiserver.yaml")
+    api = replace(m2.apiserver, manifest=None, parses=False, parse_error="", expected=f"{PLACE}/kube-apiserver.yaml")
     moved = replace(m2, apiserver=api, kubelet=replace(m2.kubelet, pods=there))
     subject = replace(subject, nodes=tuple(moved if n.name == "m2" else n for n in subject.nodes))
     steps, refusals = plan(subject, judge(subject)[0])

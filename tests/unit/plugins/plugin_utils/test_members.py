@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime, timezone
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts, Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from builders.parsed import parsed_controllers, parsed_etcd, parsed_kubelet
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.members import machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -25,11 +26,11 @@ def node(name: str, number: int, reachable: bool = True) -> Node:
         name,
         ("masters",),
         NOW,
-        etcd=EtcdFacts(True, members=members),
-        kubelet=KubeletFacts(
+        etcd=parsed_etcd(members=members),
+        kubelet=parsed_kubelet(
             node_name=f"m{number}", addresses=(("eth0", f"10.0.0.1{number}"), ("eth1", f"{ETCD}{number}"))
         ),
-        controllers=ControllersFacts(nodes=listed),
+        controllers=parsed_controllers(api_answers=True, nodes=listed),
     )
 
 

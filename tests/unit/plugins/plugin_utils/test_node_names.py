@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from builders.captured import captured
 from builders.judged import judge
+from builders.parsed import parsed_controllers, parsed_etcd, parsed_kubelet, parsed_pki
 from builders.plans import tried
 from builders.sh_files import sh_file
 
@@ -21,10 +22,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     NodeObject,
     parse,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts, Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.former_names import older_names
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Checkpoint, KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Checkpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.certificate_rows import own_name_problem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -49,14 +49,13 @@ def node(inventory: str, name: str = "", cert: bool = True, **changes: Any) -> N
     """A host that calls itself name. cert: with a certificate for it."""
     name = name or inventory
     sources = (f"client certificate={name}", f"hostname={name}") if cert else (f"hostname={name}",)
-    kubelet = KubeletFacts(
+    kubelet = parsed_kubelet(
         node_name=name,
         hostname=name,
         name_sources=sources,
         running=True,
         healthz="ok",
         load="loaded",
-        config_kind_ok=True,
         ca=Cert("ca", "/etc/kubernetes/pki/ca.crt", "ca", "ok"),
         ca_public=("ca-half",),
         kubeconfig_cert=CURRENT,
@@ -70,14 +69,14 @@ def node(inventory: str, name: str = "", cert: bool = True, **changes: Any) -> N
         ("masters" if master else "workers",),
         clock_skew=0.0,
         kubelet=replace(kubelet, **changes),
-        pki=PkiFacts("/etc/kubernetes/pki", (ca,)) if master else None,
+        pki=parsed_pki(certs=(ca,)) if master else None,
     )
 
 
 def node_objects(*objects: NodeObject, stale: tuple[str, ...] = ()) -> ControllersFacts:
     ages = {o.name: 5000 if o.name in stale else 5 for o in objects}
     leases = tuple(Lease("kube-node-lease", n, n, NOW - dt.timedelta(seconds=a)) for n, a in ages.items())
-    return ControllersFacts(api_answers=True, nodes=objects, leases=leases, now=int(NOW.timestamp()))
+    return parsed_controllers(api_answers=True, nodes=objects, leases=leases, now=int(NOW.timestamp()))
 
 
 def objects(*names: str) -> tuple[NodeObject, ...]:
@@ -117,9 +116,9 @@ def test_a_clone_gets_no_certificate_for_another_hosts_name(output: ControllersF
 @pytest.mark.parametrize(
     ("machine", "code"),
     [
-        ("boot-1 pid:[1]", "host.named_twice"),
-        ("boot-2 pid:[1]", "kubelet.node_name_taken"),  # a clone, by its own kernel
-        ("boot-1 pid:[2]", "kubelet.node_name_taken"),  # and as a container beside it
+        ("boot-1 pid:[1] 0a1b", "host.named_twice"),
+        ("boot-2 pid:[1] 0a1b", "kubelet.node_name_taken"),  # a clone, by its own kernel
+        ("boot-1 pid:[2] 0a1b", "kubelet.node_name_taken"),  # and as a container beside it
         ("", "kubelet.node_name_taken"),
     ],
 )
@@ -128,7 +127,7 @@ def test_one_machine_under_two_names_is_no_clone(machine: str, code: str) -> Non
     seen = healthy.node("m1")
     assert seen.host
     assert seen.kubelet
-    m1 = replace(seen, host=replace(seen.host, machine="boot-1 pid:[1]"))
+    m1 = replace(seen, host=replace(seen.host, machine="boot-1 pid:[1] 0a1b"))
     unhealthy = replace(seen.kubelet, config_kind_ok=False)
     other = replace(m1, name="old", groups=("workers",), host=replace(seen.host, machine=machine), kubelet=unhealthy)
     given = replace(healthy, nodes=(m1, *healthy.nodes[1:], other))
@@ -158,8 +157,8 @@ def test_the_node_that_was_lost_by_it_is_counted() -> None:
 
 
 def test_the_rightful_holder_is_signed_beside_a_clone() -> None:
-    broken = replace(node("m1", cert=False).kubelet or KubeletFacts())
-    m1 = replace(node("m1"), kubelet=broken, etcd=EtcdFacts(present=False))
+    broken = replace(node("m1", cert=False).kubelet or parsed_kubelet())
+    m1 = replace(node("m1"), kubelet=broken, etcd=parsed_etcd(present=False))
     given = cluster(m1, node("m2"), CLONE, output=node_objects(*ALL))
     decided = signed(given, "m1")
     assert isinstance(decided, Planned), decided
@@ -173,7 +172,7 @@ def test_a_whole_clone_with_certificate_is_found_and_not_started() -> None:
     started = tried(KINDS["kubelet_start"].plan, given.node("w1"), given)
     assert isinstance(started, Refuse)
     assert "the kubelet would register as m1" in started.reason
-    broken = replace(whole.kubelet or KubeletFacts(), checkpoints=(Checkpoint("/var/lib/kubelet/x", "nul"),))
+    broken = replace(whole.kubelet or parsed_kubelet(), checkpoints=(Checkpoint("/var/lib/kubelet/x", "nul"),))
     given = cluster(node("m1"), node("m2"), replace(whole, kubelet=broken), output=node_objects(*ALL))
     moved = tried(KINDS["kubelet_checkpoint"].plan, given.node("w1"), given)  # this would stop it
     assert isinstance(moved, Refuse)
@@ -184,7 +183,7 @@ def test_where_the_inventory_has_other_names_address_and_signature_tell_whose_it
     a, b = node("master-a", "node1"), node("worker-b", "node1", cert=False)
     assert taken(a, "node1", cluster(a, b)) == ""
     assert taken(b, "node1", cluster(a, b)) != ""
-    bare = replace(a, kubelet=replace(a.kubelet or KubeletFacts(), client=None))
+    bare = replace(a, kubelet=replace(a.kubelet or parsed_kubelet(), client=None))
     assert taken(bare, "node1", cluster(bare, b)) != ""  # cannot be determined: neither is signed
     assert taken(b, "node1", cluster(bare, b)) != ""
 
@@ -225,12 +224,12 @@ def test_the_node_object_at_its_own_address_says_what_it_is() -> None:
 def test_an_etcd_member_elsewhere_holds_its_name() -> None:
     stray = node("worker-c", "m3", cert=False, older_names=("/etc/kubernetes/kubelet.conf=m3",))
     member = Member("a1", "m3", ("https://10.77.0.13:2380",), (), False)
-    m1 = replace(node("m1"), etcd=EtcdFacts(True, members=(member,)))
+    m1 = replace(node("m1"), etcd=parsed_etcd(members=(member,)))
     assert "etcd member at 10.77.0.13" in name_to_sign(stray, Cluster((m1, stray), NOW))[1]
     by_name = replace(member, peer_urls=("https://m3.lab:2380",))
-    named = replace(m1, etcd=EtcdFacts(True, members=(by_name,)))
+    named = replace(m1, etcd=parsed_etcd(members=(by_name,)))
     assert name_to_sign(stray, Cluster((named, stray), NOW)) == ("m3", "")
-    itself = replace(stray, etcd=EtcdFacts(True, name="m3"))  # it is reached by an address that is not on it
+    itself = replace(stray, etcd=parsed_etcd(name="m3"))  # it is reached by an address that is not on it
     assert name_to_sign(itself, Cluster((m1, itself), NOW)) == ("m3", "")
 
 
@@ -238,7 +237,7 @@ def test_an_etcd_member_elsewhere_holds_its_name() -> None:
 def test_a_node_by_the_inventorys_name_is_signed_as_before(output: ControllersFacts | None) -> None:
     w1 = node("w1", cert=False)
     assert name_to_sign(w1, cluster(node("m1"), node("m2"), w1, output=output)) == ("w1", "")
-    moved = replace(w1, kubelet=replace(w1.kubelet or KubeletFacts(), addresses=(("eth0", "10.1.1.1"),)))
+    moved = replace(w1, kubelet=replace(w1.kubelet or parsed_kubelet(), addresses=(("eth0", "10.1.1.1"),)))
     gone = node_objects(*ALL, stale=("w1",)) if output is not None else None
     assert name_to_sign(moved, cluster(node("m1"), node("m2"), moved, output=gone)) == ("w1", "")
     if output is not None:  # a clone, or a copy that was restored: the node itself renews its lease elsewhere
@@ -303,7 +302,7 @@ def test_a_node_that_may_be_this_host_is_neither_missing_nor_there(unread: dict[
 def test_whether_an_etcd_member_is_this_host_may_be_unknown(unread: dict[str, Any]) -> None:
     stray = node("worker-c", "m3", cert=False, older_names=("/etc/kubernetes/kubelet.conf=m3",), **unread)
     member = Member("a1", "m3", ("https://10.77.0.13:2380",), (), False)
-    given = Cluster((replace(node("m1"), etcd=EtcdFacts(True, members=(member,))), stray), NOW)
+    given = Cluster((replace(node("m1"), etcd=parsed_etcd(members=(member,))), stray), NOW)
     assert "it is unknown whether it is the etcd member m3 at 10.77.0.13" in name_to_sign(stray, given)[1]
     assert outcomes(given)["kubelet.node_name_taken", "worker-c"] == "could_not_tell"
     assert "it is unknown whether" in own_name_problem(stray, given)

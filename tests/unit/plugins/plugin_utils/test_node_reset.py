@@ -7,12 +7,10 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_controllers, parsed_etcd
 from builders.plans import tried
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet import plan_kubeconfig
@@ -43,17 +41,24 @@ def reset(node: Node) -> Node:
         "client": GONE,
     }
     nothing: dict[str, tuple[object, ...]] = dict.fromkeys(("spare_clients", "pods", "ca_public"), ())
-    node = stopped(node, config_kind_ok=False, kubeconfig_cert="", **missing, **nothing)
+    node = stopped(node, config_kind_ok=False, kubeconfig_cert="", kubeconfig_server="", **missing, **nothing)
     if not node.is_master:
         return node
     assert node.pki
-    api = ApiserverFacts(False, address="127.0.0.1", expected="/etc/kubernetes/manifests/kube-apiserver.yaml")
+    api = parsed_apiserver(present=False, address="127.0.0.1", expected="/etc/kubernetes/manifests/kube-apiserver.yaml")
     controllers = replace(
-        node.controllers or ControllersFacts(), controllers=(), leases=(), nodes=(), api_answers=False
+        node.controllers or parsed_controllers(),
+        controllers=(),
+        leases=(),
+        nodes=(),
+        api_answers=False,
+        nodes_listed=None,
+        workloads=None,
+        requests=None,
     )
     return replace(
         node,
-        etcd=EtcdFacts(present=False),
+        etcd=parsed_etcd(present=False),
         apiserver=api,
         controllers=controllers,
         pki=replace(node.pki, certs=()),
@@ -81,7 +86,7 @@ def test_a_node_that_was_reset_is_named_as_that_and_nothing_is_built_on_it(profi
 @pytest.mark.parametrize(
     "left",
     [
-        {"kubeconfig": FileFact("/etc/kubernetes/kubelet.conf", "empty")},
+        {"kubeconfig": FileFact("/etc/kubernetes/kubelet.conf", "empty"), "kubeconfig_problem": "empty"},
         {"config": FileFact("/var/lib/kubelet/config.yaml", "ok", 9, content="kind: KubeletConfiguration\n")},
         {"ca": Cert("ca", "/etc/kubernetes/pki/ca.crt", "ca", "ok")},
         {"spare_clients": (replace(GONE, state="ok"),)},
@@ -102,6 +107,8 @@ def test_no_file_is_written_for_a_kubelet_that_could_not_start_with_it() -> None
     lost = {
         "config": FileFact("/var/lib/kubelet/config.yaml", "empty"),
         "kubeconfig": FileFact("/etc/kubernetes/kubelet.conf", "empty"),
+        "kubeconfig_server": "",
+        "kubeconfig_cert": "",
         "ca": Cert("ca", "/etc/kubernetes/pki/ca.crt", "ca", "missing"),
     }
     node = stopped(
@@ -146,7 +153,7 @@ def test_a_kubeconfig_names_an_api_server_that_is_there(there: bool, server: str
     assert node.apiserver
     address = node.apiserver.address
     if not there:
-        node = replace(node, apiserver=ApiserverFacts(False, address="127.0.0.1"))
+        node = replace(node, apiserver=parsed_apiserver(present=False, address="127.0.0.1"))
     found = server_of(with_node(bare, node), "m2")
     subnet = address.rpartition(".")[0]
     assert found == server.replace("10.77.0", subnet)

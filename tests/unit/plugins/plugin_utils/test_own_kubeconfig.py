@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from builders.parsed import parsed_pki
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -16,7 +17,6 @@ from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeconfig import expired_kubeconfigs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -49,7 +49,7 @@ def test_an_expired_certificate_for_this_cluster_is_told(
     tmp_path: Path, days: int, authority: x509.Certificate, count: int
 ) -> None:
     ca = Cert("ca", "/x", "ca", "ok", sha256=hashlib.sha256(CA.public_bytes(Encoding.DER)).hexdigest())
-    cluster = Cluster((Node("m1", ("masters",), NOW, pki=PkiFacts("/x", (ca,))),), NOW)
+    cluster = Cluster((Node("m1", ("masters",), NOW, pki=parsed_pki("/x", certs=(ca,))),), NOW)
     broken = tmp_path / "broken"
     broken.write_text("clusters: [", encoding="utf-8")
     path = written(tmp_path / "config", certificate(days), authority)

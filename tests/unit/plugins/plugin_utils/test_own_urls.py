@@ -5,9 +5,9 @@ from __future__ import annotations
 from datetime import datetime, timezone
 
 import pytest
+from builders.parsed import parsed_apiserver, parsed_pki
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import kubelet as kubelet_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -26,7 +26,7 @@ def test_the_server_in_a_kubeconfig_is_a_url_whatever_family_the_address_is_of(
     peers: str, own: str, server: str, written: str
 ) -> None:
     node, peer = (
-        Node(name, ("masters",), apiserver=ApiserverFacts(True, address=address, started=1))
+        Node(name, ("masters",), apiserver=parsed_apiserver(address=address, started=1))
         for name, address in (("m1", own), ("m2", peers))
     )
     assert kubelet_steps._server(node, peer, server, Cluster((node, peer), datetime.now(timezone.utc))) == written
@@ -39,7 +39,7 @@ def test_a_worker_does_not_look_for_the_api_server_at_home(group: str, written: 
     """kubespray's masters find theirs at 127.0.0.1, in kubelet.conf and admin.conf; after a power cut none answers yet."""
     local = "https://127.0.0.1:6443"
     admin = Cert("admin.conf", "/etc/kubernetes/admin.conf", "kubeconfig", "ok", server=local)
-    api = ApiserverFacts(True, address="10.0.0.2", unit="kube-apiserver")
-    peer = Node("m2", ("masters",), apiserver=api, pki=PkiFacts("/etc/kubernetes/ssl", (admin,)))
-    node = Node("n1", (group,), apiserver=ApiserverFacts(False))
+    api = parsed_apiserver(address="10.0.0.2", unit="kube-apiserver")
+    peer = Node("m2", ("masters",), apiserver=api, pki=parsed_pki("/etc/kubernetes/ssl", certs=(admin,)))
+    node = Node("n1", (group,), apiserver=parsed_apiserver(present=False))
     assert kubelet_steps._server(node, peer, local, Cluster((peer, node), datetime.now(timezone.utc))) == written

@@ -8,14 +8,13 @@ from dataclasses import replace
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_etcd, parsed_kubelet, parsed_pki
 from builders.pki_master import CAS, CONF, CONFS, NOW, PAIRS, PKI, USER, Authority, Master, after, decide
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pki as pki_facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert, cert_of_kubeconfig
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_template import template
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
@@ -40,7 +39,7 @@ def test_a_healthy_master_has_no_finding(master: Master) -> None:
 
 
 def test_a_worker_is_not_judged() -> None:
-    node = Node("w1", ("workers",), pki=pki_facts.PkiFacts(PKI), sections={"pki": "ok"})
+    node = Node("w1", ("workers",), pki=parsed_pki(PKI), sections={"pki": "ok"})
     assert decide(node) == ({}, (), ())
 
 
@@ -138,9 +137,11 @@ def test_a_lost_certificate_is_not_made_for_another_masters_address() -> None:
         cert = Cert(
             "etcd-peer", f"{PKI}/etcd/peer.crt", "pair", state, subject="CN=m", common_name=f"m{number}", sans=sans
         )
-        facts = pki_facts.PkiFacts(PKI, certs=(cert,), apiserver=f"203.0.113.{number}:6443")
-        etcd = EtcdFacts(present=True, peer_urls=(url,) if url else ())
-        return Node(f"m{number}", ("masters",), NOW, pki=facts, etcd=etcd, kubelet=KubeletFacts(node_name=f"m{number}"))
+        facts = parsed_pki(PKI, certs=(cert,), apiserver=f"203.0.113.{number}:6443")
+        etcd = parsed_etcd(peer_urls=(url,) if url else ())
+        return Node(
+            f"m{number}", ("masters",), NOW, pki=facts, etcd=etcd, kubelet=parsed_kubelet(node_name=f"m{number}")
+        )
 
     peer = behind_nat(1, "ok", "https://10.0.0.1:2380")
     for url, names in (("https://10.0.0.2:2380", "DNS:m2,IP:10.0.0.2,IP:127.0.0.1"), ("", None)):

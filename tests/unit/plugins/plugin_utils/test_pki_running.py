@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 from builders.etcd_nodes import facts as etcd_facts
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_controllers
 from builders.pki_master import CAS, CONF, NOW, PAIRS, PKI, Authority, Master, after, decide
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller, ControllersFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, StepState
@@ -51,7 +51,7 @@ def test_half_of_a_short_life_is_soon_enough(master: Master) -> None:
 
 def test_where_nothing_is_broken_yet_others_are_asked(master: Master) -> None:
     master.days = {"apiserver": 20}
-    api = ApiserverFacts(True, address="10.0.0.1", listening=True, readyz=200)
+    api = parsed_apiserver(address="10.0.0.1", listening=True, readyz=200)
     etcd = etcd_facts(1, client_urls=("https://10.0.0.1:2379",), ca_file="/ca", cert_file="/crt", key_file="/key")
     node = replace(master.node(), apiserver=api, etcd=etcd)
     other = replace(Master(master.cas, host="m2").node(), apiserver=replace(api, address="fd00::2"), etcd=etcd)
@@ -72,7 +72,7 @@ def test_where_nothing_is_broken_yet_others_are_asked(master: Master) -> None:
 def test_without_a_quorum_no_running_master_is_touched(master: Master) -> None:
     """No snapshot could be taken before."""
     master.days = {"apiserver": 20}
-    api = ApiserverFacts(True, address="10.0.0.1", listening=True, readyz=200)
+    api = parsed_apiserver(address="10.0.0.1", listening=True, readyz=200)
     _, steps, refused = decide(replace(master.node(), apiserver=api, etcd=etcd_facts(1, linearizable=False)))
     assert steps == ()
     assert "snapshot cannot be taken" in refused[0].reason
@@ -85,7 +85,7 @@ def test_without_a_quorum_no_running_master_is_touched(master: Master) -> None:
 def test_while_another_masters_clock_is_wrong_no_running_master_is_touched(master: Master) -> None:
     """What is signed here would not be valid there yet; where something is broken already, nobody waits for that clock."""
     master.days = {"apiserver": 20}
-    api = ApiserverFacts(True, address="10.0.0.1", listening=True, readyz=200)
+    api = parsed_apiserver(address="10.0.0.1", listening=True, readyz=200)
     others = [replace(Master(master.cas, host=f"m{n}").node(), apiserver=api) for n in (2, 3)]
     others[0] = replace(others[0], clock_skew=-7200.0)
     _, steps, refused = decide(replace(master.node(), apiserver=api), *others)
@@ -130,7 +130,7 @@ def test_check_predicts_the_restart_of_controllers(master: Master) -> None:
     manager = Controller(
         "kube-controller-manager", kubeconfig=f"{CONF}/controller-manager.conf", kubeconfig_state="ok", started=500
     )
-    node = replace(master.node(), controllers=ControllersFacts(controllers=(manager,), now=1000))
+    node = replace(master.node(), controllers=parsed_controllers(controllers=(manager,), now=1000))
     _, steps, _ = decide(node)
     then = after(node, steps).controllers
     assert then is not None
@@ -145,7 +145,10 @@ def test_check_predicts_the_restart_of_controllers(master: Master) -> None:
             {"asked": False, "ask_error": "there is no curl on the node to query it with"},
             "there is no curl on the node",
         ),
-        ({"asked": True, "tls_error": "unable to get local issuer certificate"}, "could not be verified on this node"),
+        (
+            {"asked": True, "ask_error": "", "tls_error": "unable to get local issuer certificate"},
+            "could not be verified on this node",
+        ),
         ({"asked": True, "ask_error": "Operation timed out after 3000 milliseconds"}, "Operation timed out"),
     ],
 )
@@ -153,7 +156,7 @@ def test_an_apiserver_that_nobody_could_ask_counts_as_living(
     master: Master, known: dict[str, object], why: str
 ) -> None:
     master.days = {"apiserver": 20}
-    api = replace(ApiserverFacts(True, address="10.0.0.1", listening=True), **known)  # type: ignore[arg-type]
+    api = replace(parsed_apiserver(address="10.0.0.1", listening=True), **known)  # type: ignore[arg-type]
     _, steps, refused = decide(replace(master.node(), apiserver=api))
     assert steps == ()
     assert why in refused[0].reason
@@ -163,13 +166,13 @@ def test_an_apiserver_that_nobody_could_ask_counts_as_living(
     master.days = {"apiserver": -1}
     assert decide(replace(master.node(), apiserver=api))[1][0].args["working"] == "", "what is broken is repaired"
     master.days = {"apiserver": 20}
-    gone = ApiserverFacts(True, address="10.0.0.1")
+    gone = parsed_apiserver(address="10.0.0.1")
     assert decide(replace(master.node(), apiserver=gone))[1][0].args["working"] == "", "nothing listens there"
 
 
 def test_masters_that_advertise_one_virtual_address_are_asked_where_each_of_them_listens(master: Master) -> None:
     master.days = {"apiserver": 20}
-    api = ApiserverFacts(True, address="10.0.0.100", at="127.0.0.1", listening=True, readyz=200)
+    api = parsed_apiserver(address="10.0.0.100", at="127.0.0.1", listening=True, readyz=200)
     first, second = (
         etcd_facts(n, client_urls=(f"https://10.0.0.{n}:2379",), ca_file="/ca", cert_file="/crt", key_file="/key")
         for n in (1, 2)

@@ -10,13 +10,12 @@ from typing import Any
 import pytest
 import yaml
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_kubelet
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import (
     anonymous_paths,
     parse_probes,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import manifest_edit as edit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -76,14 +75,11 @@ anonymous:
 def master(manifest: str = MANIFEST, configuration: str = "", **changes: Any) -> Node:
     flags = tuple(w for w in yaml.safe_load(manifest)["spec"]["containers"][0]["command"] if w.startswith("-"))
     given = dict(f.lstrip("-").split("=", 1) for f in flags)
-    api = ApiserverFacts(
-        present=True,
+    api = parsed_apiserver(
         manifest=FileFact(PATH, "ok", len(manifest), "600", "root:root", content=manifest),
-        parses=True,
         address="10.77.0.11",
         flags=flags,
         listening=True,
-        asked=True,
         readyz=200,
         anonymous=False,
         now=EPOCH,
@@ -94,7 +90,7 @@ def master(manifest: str = MANIFEST, configuration: str = "", **changes: Any) ->
         authn_path="/etc/authn.yaml" if configuration else "",
         authn_file=FileFact("/srv/authn.yaml", "ok", content=configuration) if configuration else None,
     )
-    kubelet = KubeletFacts(version="1.36.3", node_name="m1", running=True)
+    kubelet = parsed_kubelet(version="1.36.3", node_name="m1", running=True)
     return Node("m1", ("masters",), NOW, kubelet=kubelet, apiserver=replace(api, **changes))
 
 
@@ -235,7 +231,7 @@ def test_a_probe_of_a_port_that_is_not_served() -> None:
         .replace("--secure-port=6443", "--insecure-port=8080")
         .replace("{host: 10.77.0.11, path: /livez, port: probe-port, scheme: HTTPS}", "{path: /healthz, port: 8080}")
     )
-    node = master(manifest, listening=False, asked=False, started=0)
+    node = master(manifest, listening=False, asked=False, readyz=0, started=0)
     codes = found(node)
     assert {"apiserver.probe_misdirected", "apiserver.probe_unauthorized"} <= set(codes)
     args = planned(node)

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_rbac
 from builders.rbac_cluster import ADMINS, KCM, NOW, cluster, findings, rbac_facts, without
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import (
@@ -200,7 +201,9 @@ def test_the_binding_of_kube_proxy_is_expected_where_kube_proxy_is() -> None:
 
 def test_only_names_where_only_etcd_answers() -> None:
     names = {key: RbacObject() for key in rbac_facts().objects if key != KCM}
-    facts = rbac_facts(source="etcd", objects=names, why="kube-apiserver is not listening", version="")
+    facts = rbac_facts(
+        source="etcd", objects=names, why="kube-apiserver is not listening", version="", auth_config=None
+    )
     found, outcomes = judge(cluster(facts), ["rbac"])
     assert [f.code for f in found] == ["rbac.bootstrap_object_missing"]
     unknown = {o.code for o in outcomes if o.state == "could_not_tell"}
@@ -213,12 +216,12 @@ def test_only_names_where_only_etcd_answers() -> None:
 
 
 def test_the_master_that_may_read_everything_is_believed_first() -> None:
-    locked = rbac_facts(source="", objects={}, why="lets nobody read")
+    locked = parsed_rbac(why="lets nobody read")
     assert findings(cluster(locked, rbac_facts(), locked)) == {}
 
 
 def test_it_is_unknown() -> None:
-    locked = rbac_facts(source="", objects={}, why="kube-apiserver is not listening")
+    locked = parsed_rbac(why="kube-apiserver is not listening")
     found, outcomes = judge(cluster(locked), ["rbac"])
     assert found == ()
     assert any("is not listening" in o.why for o in outcomes if o.code == "rbac.bootstrap_object_missing")

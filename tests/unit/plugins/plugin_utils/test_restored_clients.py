@@ -8,8 +8,8 @@ import pytest
 from builders import etcd_nodes
 from builders.controller_nodes import EPOCH, cluster
 from builders.judged import judge
+from builders.parsed import parsed_kubelet
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import order
@@ -22,7 +22,7 @@ def given(rewound: int, **kubelet: Any) -> Cluster:
     """etcd of m1 was restored, and w1 has such a kubelet."""
     facts: dict[str, Any] = {"node_name": "w1", "running": True, "healthz": "ok", "active_for": 9000}
     facts |= {"config_named": False, **kubelet}
-    return cluster(m1={"etcd": etcd_nodes.facts(1, rewound=rewound)}, w1={"kubelet": KubeletFacts(**facts)})
+    return cluster(m1={"etcd": etcd_nodes.facts(1, rewound=rewound)}, w1={"kubelet": parsed_kubelet(**facts)})
 
 
 def test_a_kubelet_from_before_the_restore_is_restarted() -> None:

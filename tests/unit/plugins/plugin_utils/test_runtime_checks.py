@@ -8,6 +8,7 @@ from datetime import datetime, timezone
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_host, parsed_runtime
 from builders.wire import read_probe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime as facts
@@ -22,7 +23,7 @@ NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
 TOML = "version = 3\n"
 SOCKET = "/run/containerd/containerd.sock"
 CONFIG = FileFact("/etc/containerd/config.toml", "ok", len(TOML), "644", "root:root", 1, "", TOML)
-FINE = RuntimeFacts("containerd", SOCKET, True, "containerd", CONFIG, "abc", True, active="active")
+FINE = parsed_runtime(socket=SOCKET, config=CONFIG, config_sha256="abc", answers=True, active="active")
 IDS = ["a" * 64, "b" * 64, "c" * 64]
 
 
@@ -111,7 +112,12 @@ def test_a_healthy_runtime_is_silent_and_a_silent_one_is_no_ok() -> None:
 
 
 @pytest.mark.parametrize(
-    "change", [{"active": "failed", "socket_there": False}, {"socket_there": False}, {"answers": False}]
+    "change",
+    [
+        {"active": "failed", "socket_there": False, "answers": None},
+        {"socket_there": False, "answers": None},
+        {"answers": False},
+    ],
 )
 def test_down_is_found_planned_and_healed_by_its_effect(change: dict[str, object]) -> None:
     down = node(replace(FINE, **change))  # type: ignore[arg-type]  # the dataclass checks the names
@@ -122,8 +128,10 @@ def test_down_is_found_planned_and_healed_by_its_effect(change: dict[str, object
 
 
 def test_a_disabled_unit_is_the_cause_and_a_masked_one_is_left_alone() -> None:
-    down = replace(FINE, active="inactive", socket_there=False)
-    disabled = HostFacts(0.0, units=(Unit("containerd", "loaded", "inactive", "disabled"),), runtime_unit="containerd")
+    down = replace(FINE, active="inactive", socket_there=False, answers=None)
+    disabled = parsed_host(
+        0.0, units=(Unit("containerd", "loaded", "inactive", "disabled"),), units_known=True, runtime_unit="containerd"
+    )
     got = found(node(down, host=disabled))[0]
     assert (got.cause, got.repair) == ("host.service_disabled@w1", "service_start")
     masked = replace(disabled, units=(Unit("containerd", "masked", "inactive", "masked"),))
@@ -165,7 +173,7 @@ def test_a_configuration_for_other_hardware_is_not_copied_to_a_node_that_works()
 
 
 def test_a_runtime_that_its_broken_configuration_stops_gets_one_step() -> None:
-    nodes = (node(lost(active="failed", socket_there=False)), node(FINE, "m1", "masters"))
+    nodes = (node(lost(active="failed", socket_there=False, answers=None)), node(FINE, "m1", "masters"))
     got = found(*nodes)
     assert [(f.code, f.cause) for f in got] == [
         ("runtime.config_empty", ""),
@@ -193,11 +201,9 @@ def test_an_empty_configuration_that_everybody_has_is_no_fault() -> None:
 
 
 SHIM = "/run/cri-dockerd.sock"
-DOCKER = RuntimeFacts(
+DOCKER = parsed_runtime(
     "docker",
-    SHIM,
-    True,
-    "docker",
+    socket=SHIM,
     answers=True,
     active="active",
     shim="cri-docker",
@@ -214,10 +220,10 @@ def shim(state: str, **change: object) -> RuntimeFacts:
 @pytest.mark.parametrize(
     ("runtime", "title"),
     [
-        (shim("failed", socket_there=False), "start cri-docker"),
+        (shim("failed", socket_there=False, answers=None), "start cri-docker"),
         (shim("inactive"), "start cri-docker"),  # its socket unit holds the socket
         (shim("failed"), "start cri-docker"),
-        (shim("active", socket_there=False), "restart cri-docker"),
+        (shim("active", socket_there=False, answers=None), "restart cri-docker"),
         (shim("failed", active="failed", socket_there=False, answers=None), "start docker and start cri-docker"),
         (shim("active", active="inactive", answers=None), "start docker"),
     ],
@@ -238,7 +244,9 @@ def test_a_cri_dockerd_that_serves_is_well_whatever_unit_it_has() -> None:
     assert found(node(DOCKER)) == []
     assert found(node(replace(DOCKER, shim="none", shim_unit=None))) == []
     assert found(node(shim("inactive", shim="?"))) == []
-    masked = replace(shim("inactive", socket_there=False), shim_unit=Unit("cri-docker", "masked", "inactive", "masked"))
+    masked = replace(
+        shim("inactive", socket_there=False, answers=None), shim_unit=Unit("cri-docker", "masked", "inactive", "masked")
+    )
     assert [f.repair for f in found(node(masked))] == [""]
     gone = replace(DOCKER, shim="none", shim_unit=None, shim_runs=False, socket_there=False)
     assert [f.repair for f in found(node(gone))] == [""]
@@ -249,8 +257,8 @@ def test_a_cri_dockerd_that_serves_is_well_whatever_unit_it_has() -> None:
     [
         replace(DOCKER, shim="?", shim_unit=None, shim_runs=False),
         replace(DOCKER, shim_unit=None, shim_runs=False),
-        RuntimeFacts("unknown", "", False, ""),
-        RuntimeFacts("unknown", "/run/k3s/containerd/containerd.sock", True, ""),
+        parsed_runtime("unknown", socket="", socket_there=False, answers=None),
+        parsed_runtime("unknown", socket="/run/k3s/containerd/containerd.sock"),
     ],
 )
 def test_what_serves_kubelet_is_not_guessed(runtime: RuntimeFacts) -> None:
@@ -261,7 +269,9 @@ def test_what_serves_kubelet_is_not_guessed(runtime: RuntimeFacts) -> None:
 
 @pytest.mark.parametrize(("keeps", "planned"), [(True, ["restart docker"]), (False, [])])
 def test_a_docker_that_runs_is_restarted_only_where_its_containers_outlive_it(keeps: bool, planned: list[str]) -> None:
-    deaf = RuntimeFacts("docker", "/var/run/docker.sock", False, "docker", active="active", live_restore=keeps)
+    deaf = parsed_runtime(
+        "docker", socket="/var/run/docker.sock", socket_there=False, active="active", live_restore=keeps
+    )
     nodes = tuple(node(deaf, name, "masters") for name in ("m1", "m2", "m3"))
     findings, _ = judge(Cluster(nodes, NOW), layers=("runtime",))
     steps, refusals = plan(Cluster(nodes, NOW), findings)

@@ -9,20 +9,20 @@ from typing import Any
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_controllers, parsed_kubelet, parsed_pki
 from builders.plans import tried
 from builders.serving import NOW, OWN, asked, pem
 from builders.work import planned
 from cryptography import x509
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import (
     ServingRequest,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
@@ -46,14 +46,13 @@ def cert(days: float, age: float = 300, name: str = "kubelet-server-current.pem"
 
 
 def kubelet(name: str, address: str, **changes: Any) -> KubeletFacts:
-    bare = KubeletFacts(
+    bare = parsed_kubelet(
         node_name=name,
         hostname=name,
         running=True,
         healthz="ok",
         load="loaded",
         enabled="enabled",
-        config_kind_ok=True,
         name_sources=(f"client certificate={name}", f"hostname={name}"),
         addresses=(("eth0", address), ("cni0", "10.244.3.1"), ("kube-ipvs0", "10.96.0.1"), ("docker0", "172.17.0.1")),
         kubeconfig_server="https://10.77.0.10:6443",
@@ -66,7 +65,7 @@ def kubelet(name: str, address: str, **changes: Any) -> KubeletFacts:
 def cluster_of(*requests: ServingRequest, reported: bool = True, **changes: Any) -> Cluster:
     """m1 and w1; changes: of w1's kubelet."""
     nodes = (NodeObject("m1", "True", addresses=("10.77.0.11",)), NodeObject("w1", "True", addresses=("10.77.0.21",)))
-    controllers = ControllersFacts(
+    controllers = parsed_controllers(
         api_answers=reported,
         requests=requests if reported else None,
         nodes=nodes if reported else (),
@@ -77,10 +76,18 @@ def cluster_of(*requests: ServingRequest, reported: bool = True, **changes: Any)
         ("masters",),
         kubelet=kubelet("m1", "10.77.0.11", serving=cert(300), serving_by="configuration"),
         controllers=controllers,
-        apiserver=ApiserverFacts(True, address="10.77.0.11", listening=True),
+        apiserver=parsed_apiserver(address="10.77.0.11", listening=True),
     )
     w1 = Node("w1", ("workers",), kubelet=kubelet("w1", "10.77.0.21", **changes))
     return Cluster((m1, w1), NOW)
+
+
+def without_configs(cluster: Cluster) -> Cluster:
+    """No kubelet has a configuration, so none can be restored from a peer."""
+    lost: dict[str, Any] = {"config": FileFact("/var/lib/kubelet/config.yaml", "empty"), "config_kind_ok": False}
+    return replace(
+        cluster, nodes=tuple(replace(n, kubelet=replace(n.kubelet, **lost)) for n in cluster.nodes if n.kubelet)
+    )
 
 
 def found(cluster: Cluster) -> dict[tuple[str, str], str]:
@@ -139,7 +146,7 @@ def test_an_address_that_a_node_only_claims_is_not_approved(claimed: str, why: s
         m1,
         controllers=replace(m1.controllers, nodes=more),
         apiserver=replace(m1.apiserver, flags=SERVICES),
-        pki=PkiFacts("/etc/kubernetes/pki", (API,)),
+        pki=parsed_pki(certs=(API,)),
     )
     sans = ("DNS:w1", "IP:10.77.0.21", f"IP:{claimed}")
     old = cert(-1, common_name="system:node:w1", signed_by="ca" if certified else "", sans=sans)
@@ -168,7 +175,7 @@ def holder(
     kubelet_ = replace(m1.kubelet, addresses=(*m1.kubelet.addresses, ("eth0", VIP)), serving=old, serving_by="rotation")
     there = NodeObject("m1", "True", addresses=(node_object,))
     controllers = replace(m1.controllers, nodes=(there,) if reported else ())
-    api = ApiserverFacts(True, address=advertised, listening=True)
+    api = parsed_apiserver(address=advertised, listening=True)
     m1 = replace(m1, kubelet=replace(kubelet_, **changes), controllers=controllers, apiserver=api)
     return replace(plain, nodes=(m1, w1))
 
@@ -206,11 +213,11 @@ def test_an_old_certificate_alone_makes_no_advertised_address_a_masters_own() ->
     """Two masters advertise one address; and one alone whose Node object nobody tells."""
     given = holder(advertised=VIP)
     m1, w1 = given.nodes
-    m2 = Node("m2", ("masters",), kubelet=kubelet("m2", "10.77.0.12"), apiserver=ApiserverFacts(True, address=VIP))
+    m2 = Node("m2", ("masters",), kubelet=kubelet("m2", "10.77.0.12"), apiserver=parsed_apiserver(address=VIP))
     reported = expected(m1, replace(given, nodes=(m1, m2, w1)))
     assert isinstance(reported, Expected)
     assert reported.addresses == ("10.77.0.11",)
-    san = PkiFacts("/etc/kubernetes/pki", (replace(API, sans=(f"IP:{VIP}",)),))
+    san = parsed_pki(certs=(replace(API, sans=(f"IP:{VIP}",)),))
     silent = holder(reported=False, advertised=VIP, kubeconfig_server="https://api.example:6443")
     m1, w1 = silent.nodes
     assert w1.kubelet
@@ -343,7 +350,7 @@ def test_the_plan_and_what_check_predicts() -> None:
         (cluster_of(reported=False, serving=cert(-1)), "CSRs could not be read from any kube-apiserver"),
         (cluster_of(asked(), serving=cert(-1), addresses=()), "its addresses could not be read"),
         (cluster_of(asked(), serving=cert(-1), running=False), "is not healthy"),
-        (cluster_of(asked(), serving=cert(-1), config_kind_ok=False), "could not"),
+        (without_configs(cluster_of(asked(), serving=cert(-1))), "could not"),
     ],
 )
 def test_when_nothing_is_approved(cluster: Cluster, phrase: str) -> None:
@@ -353,7 +360,7 @@ def test_when_nothing_is_approved(cluster: Cluster, phrase: str) -> None:
 
 
 def test_a_kubelet_that_would_not_come_up_again_is_not_stopped() -> None:
-    cluster = cluster_of(serving=cert(20, 345, "kubelet.crt"), serving_by="itself", config_kind_ok=False)
+    cluster = without_configs(cluster_of(serving=cert(20, 345, "kubelet.crt"), serving_by="itself"))
     decided = tried(KINDS["kubelet_serving"].plan, cluster.node("w1"), cluster)
     assert isinstance(decided, Refuse)
     assert "could not start again" in decided.reason

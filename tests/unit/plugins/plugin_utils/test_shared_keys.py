@@ -10,13 +10,13 @@ from typing import Any
 
 import pytest
 from builders.judged import judge
+from builders.parsed import parsed_apiserver, parsed_kubelet, parsed_pki
 from builders.pki_master import CAS, NOW, Authority, Master
 from builders.plans import tried
 from builders.probe_functions import probe_section
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts, StaticPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import AccountKey, PkiFacts, parse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import StaticPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import AccountKey, parse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse, load
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -42,7 +42,7 @@ def test_who_loaded_a_file_before_it_was_renewed(mounts: tuple[str, ...], began:
     certs = tuple(replace(c, mtime=written) for c in node.pki.certs)
     start = 0 if began is None else written + began
     pod = StaticPod("/m/kube-vip.yaml", "", "kube-system/kube-vip", mounts, began=start)
-    given = replace(node, pki=replace(node.pki, certs=certs), kubelet=KubeletFacts(pods=(pod,)))
+    given = replace(node, pki=replace(node.pki, certs=certs), kubelet=parsed_kubelet(pods=(pod,)))
     findings, _ = judge(Cluster((given,), NOW), ("pki",))
     seen = {f.code: (f.severity, f.repair) for f in findings}
     assert seen == ({"pki.loaded_before_renewal": ("warning", "")} if found_ else {})
@@ -73,7 +73,7 @@ def keys(signs: str, *takes: str) -> tuple[AccountKey, ...]:
 
 
 def masters(*accounts: tuple[AccountKey, ...], **changes: Any) -> Cluster:
-    pki = PkiFacts("/etc/kubernetes/pki")
+    pki = parsed_pki()
     nodes = [Node(f"m{i}", ("masters",), pki=replace(pki, accounts=a, **changes)) for i, a in enumerate(accounts, 1)]
     return Cluster(tuple(nodes), NOW)
 
@@ -127,7 +127,7 @@ def test_a_ca_that_one_master_alone_has_is_named_and_not_repaired(name: str) -> 
     assert (finding.severity, finding.repair) == ("critical", "")
     assert name in finding.summary
     assert found(Cluster(tuple(nodes[:2]), NOW)) == {}
-    with_api = [replace(n, apiserver=ApiserverFacts(True, address="10.0.0.1", listening=True)) for n in nodes]
+    with_api = [replace(n, apiserver=parsed_apiserver(address="10.0.0.1", listening=True)) for n in nodes]
     reset = tried(KINDS["auth_config_reset"].plan, with_api[0], Cluster(tuple(with_api), NOW))
     assert isinstance(reset, Refuse)
     assert "pki.ca_differs" in reset.reason
