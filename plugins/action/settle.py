@@ -2,19 +2,15 @@
 
 from __future__ import annotations
 
-import re
-from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of, unelected
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
 
 __all__ = ["ActionModule"]
 
@@ -40,7 +36,9 @@ class ActionModule(StepBase):
             return {"changed": False, "settled": False, "waits": why, "msg": why}
         groups = variables.get("groups", {}) if node.is_master else {}  # a worker waits for its own kubelet only
         names = [*groups.get("masters", []), *groups.get("workers", [])]
-        args = _args(node, [n for name in names if (n := self.store.node(name)) is not None])
+        args = wait_args(
+            node, [n for name in names if (n := self.store.node(name)) is not None], datetime.now(timezone.utc)
+        )
         args["canary"] = f"kuberevive-canary-{names_of(node)[0].lower()}" if self._wants("canary", False) else ""
         args["leaders"] = self._wants("leaders", True)
         args["stuck"] = str(self._task.args.get("stuck") or "")
@@ -93,48 +91,3 @@ class ActionModule(StepBase):
         if canary:
             msg += f"; test objects written, read and deleted: {canary}"
         return {"changed": False, "settled": not waits, "waits": waits, "took": took, "canary": canary, "msg": msg}
-
-
-def _args(node: Node, nodes: list[Node]) -> dict[str, Any]:
-    api = node.apiserver if node.is_master and node.apiserver is not None and node.apiserver.present else None
-    where = node.pki.conf_dir if node.pki else "/etc/kubernetes"
-    encryption = api.encryption if api is not None else None
-    rules = encryption.rules if encryption is not None else ()
-    cluster = Cluster(tuple(nodes), datetime.now(timezone.utc))
-    others = [n for n in nodes if encryption and n.name != node.name and _serves(n)]
-    return {
-        "image": _image(api),
-        # A configuration that does not leave its node is assumed to cover Secrets, as nearly all do.
-        "covered": list(dict.fromkeys(_plain(name) for rule in rules for name in rule.resources))
-        or (["secrets"] if encryption is not None else []),
-        "peers": [url for n in others if (url := peer_url(n, cluster))],
-        "unasked": [n.name for n in others if not peer_url(n, cluster)],
-        "unelected": sorted(unelected(cluster)),
-        "healthz": node.kubelet.healthz_at if node.kubelet else "",
-        **asking_args(replace(node, apiserver=api)),
-        "confs": [f"{where}/admin.conf", f"{where}/super-admin.conf"],
-        "nodes": _object_names(nodes),
-    }
-
-
-def _image(api: ApiserverFacts | None) -> str:
-    """The image of the API server, which admission policies of this cluster allow. It is never pulled, because there are no replicas."""
-    content = api.manifest.content if api is not None and api.manifest is not None else ""
-    found = re.search(r"^[ -]*image: *[\"']?([^\s\"']+)", content, re.MULTILINE)
-    return found[1] if found else "registry.k8s.io/pause"
-
-
-def _plain(resource: str) -> str:
-    """For a wildcard, the most important resource."""
-    return "secrets" if "*" in resource else resource
-
-
-def _serves(node: Node) -> bool:
-    return node.reachable and node.is_master and node.apiserver is not None and node.apiserver.listening
-
-
-def _object_names(nodes: list[Node]) -> list[str]:
-    """The Node name of each reachable node, or the most likely one."""
-    known = {x.name for n in nodes if n.controllers is not None for x in n.controllers.nodes}
-    called = [names_of(n) for n in nodes if n.reachable]
-    return [next((name for name in names if name in known), names[0]) for names in called]

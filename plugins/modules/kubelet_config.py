@@ -11,7 +11,8 @@ description:
   - Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
     the same role.
   - A file with settings that are specific to its host is not copied.
-  - Stops the kubelet before the file is changed; M(kuberevive.cluster.kubelet_start) starts it again.
+  - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
+    M(kuberevive.cluster.kubelet_start).
 options:
   allow:
     description:

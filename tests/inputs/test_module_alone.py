@@ -57,6 +57,8 @@ def test_a_running_kubelet_is_not_left_stopped(tmp_path: Path) -> None:
     inventory = replayed(tmp_path, REPAIR, "healthy")
     answer = tmp_path / "nodes" / "w1.txt"
     answer.write_text(answer.read_text(encoding="utf-8").replace('{"policyName"', '["policyName"'), encoding="utf-8")
+    done, sent = play(tmp_path, "w1", {"kuberevive.cluster.kubelet_start": {}}, inventory=inventory)
+    assert ("run kubelet_checkpoint first" in " ".join(done.stdout.split()), sent) == (True, [])
     done, sent = play(tmp_path, "w1", {"kuberevive.cluster.kubelet_checkpoint": {}}, inventory=inventory)
     assert done.returncode == 0, done.stdout + done.stderr
     assert sent == ["kubelet_checkpoint@w1", "kubelet_start@w1"]

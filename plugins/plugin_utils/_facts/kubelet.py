@@ -148,7 +148,6 @@ class KubeletFacts:
 
 def parse(section: Section) -> KubeletFacts:
     """Typed facts from the section's records."""
-    unit = _unit(section)
     config = section.file(section.value("config_path"))
     settings = _settings(section, config)
     kubeconfig = section.file(section.value("kubeconfig_path"))
@@ -161,16 +160,12 @@ def parse(section: Section) -> KubeletFacts:
     names = _names(section, client, spares)
     pods = tuple(_begun(_static_pod(section.file(path)), section) for path in section.all("static_pod"))
     authority = _authority(section, authorities)
-    addresses = [parts for line in section.all("address") if len(parts := line.split()) > 1]
-    needs = parse_needs(section)
-    of_etcd = {each.address for each in needs.listens_at if each.component == "etcd"}  # no member has a virtual IP
     log = _log(section)
     serving, serving_by = _serving(section, settings, cert_dir, authorities)
-    return KubeletFacts(
+    return replace(
+        _running(section),
         version=_version(section),
         node_name=names[0].partition("=")[2] if names else "",
-        running=bool(section.value("pid")),
-        healthz=section.value("healthz").strip(),
         config=config,
         config_kind_ok=settings.get("kind") == "KubeletConfiguration",
         setting_names=_setting_names(section, settings),
@@ -190,11 +185,6 @@ def parse(section: Section) -> KubeletFacts:
         rotates=bool(settings.get("rotateCertificates")),
         log_tail=log,
         name_sources=names,
-        active=unit.get("ActiveState", ""),
-        enabled=unit.get("UnitFileState", ""),
-        load=unit.get("LoadState", ""),
-        active_for=_active_for(section, unit),
-        healthz_at=section.value("healthz_at", "127.0.0.1:10248"),
         kubeconfig_problem=_unusable(kubeconfig, login),
         pods=pods,
         checkpoints=checkpoints(section, log),
@@ -206,13 +196,30 @@ def parse(section: Section) -> KubeletFacts:
         ca_others=rest_of_bundle(authority, section.file(authority.path)) if authority else (),
         serving=serving,
         serving_by=serving_by,
+        older_names=older_names(section.files.values(), cert_dir, spares, kubeconfig),
+        endpoint=_endpoint(section.value("endpoint"), login.server if login else ""),
+    )
+
+
+def _running(section: Section) -> KubeletFacts:
+    """The facts that do not come from its files: the unit, the process and the network."""
+    unit = _unit(section)
+    addresses = [parts for line in section.all("address") if len(parts := line.split()) > 1]
+    needs = parse_needs(section)
+    of_etcd = {each.address for each in needs.listens_at if each.component == "etcd"}  # no member has a virtual IP
+    return KubeletFacts(
+        running=bool(section.value("pid")),
+        healthz=section.value("healthz").strip(),
+        active=unit.get("ActiveState", ""),
+        enabled=unit.get("UnitFileState", ""),
+        load=unit.get("LoadState", ""),
+        active_for=_active_for(section, unit),
+        healthz_at=section.value("healthz_at", "127.0.0.1:10248"),
         serving_at=section.value("serving_at", "127.0.0.1:10250"),
         addresses=tuple((parts[0], parts[1]) for parts in addresses),
         floating=tuple(parts[1] for parts in addresses if "floating" in parts[2:] and parts[1] not in of_etcd),
         addresses_cut=bool(section.value("addresses_cut")),
         hostname=section.value("hostname").strip().lower(),
-        older_names=older_names(section.files.values(), cert_dir, spares, kubeconfig),
-        endpoint=_endpoint(section.value("endpoint"), login.server if login else ""),
         unreached=unreached(section),
         cloud_provider=section.value("cloud_provider"),
         stray_container=section.value("stray_container"),

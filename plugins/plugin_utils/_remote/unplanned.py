@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Node, Step
 
 __all__ = ["repair"]
 
@@ -34,26 +34,38 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
         for name in dict.fromkeys([*groups["masters"], host]):
             look(work, name, task_vars, max_age=_AGE)
-        judgement, _ = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
+        judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings], **_diff(work, findings)}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
             consent = f" (consent: {refusal.consent})" if refusal.consent else ""
             return {"failed": True, "changed": False, "msg": f"refused: {refusal.reason}{consent}", **found}
         if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
+            if first := _needed_first(step, cluster.node(host), judgement):
+                why = f"it may restart the kubelet, which could not start again: run {', '.join(first)} first"
+                return {"failed": True, "changed": False, "msg": f"refused: {why}", **found}
             try:
-                return {**_apply(work, step, judgement, task_vars), **found}
+                return {**_apply(work, step, cluster.node(host), judgement, task_vars), **found}
             finally:
                 work.unlock()
         return {"changed": False, "lines": [], **_nothing(judgement, kind, host), **found}
 
 
-def _apply(work: StepBase, step: Step, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
+def _needed_first(step: Step, node: Node, judgement: Judgement) -> list[str]:
+    """Earlier steps that the plan relies on: they repair the files of a kubelet that still runs."""
+    if KINDS[step.kind].then or node.kubelet is None or not node.kubelet.running:
+        return []
+    critical = {f.repair for f in judgement.critical if f.host == step.host}
+    earlier = judgement.steps[: judgement.steps.index(step)]
+    return [each.kind for each in earlier if each.host == step.host and each.kind in critical and KINDS[each.kind].then]
+
+
+def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
     """The step, and the start of what it has stopped, also after a failure. What was down before is not started."""
     result, then = work.do(step, task_vars), KINDS[step.kind].then
     here = [each for each in judgement.steps if each.host == step.host and each is not step]
     start = next((each for each in here if each.kind == then), None)
-    if start is None or "refused" in result or any((f.host, f.repair) == (step.host, then) for f in judgement.findings):
+    if start is None or "refused" in result or node.kubelet is None or not node.kubelet.running:
         return result
     if first := [each.kind for each in here if KINDS[each.kind].then == then]:
         return {

@@ -1,9 +1,10 @@
-"""What certs_renew is told of each certificate, or why it cannot be renewed."""
+"""The arguments of certs_renew for each certificate, or why it cannot be renewed."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 from ipaddress import ip_address
+from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
@@ -30,6 +31,28 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["new_names", "own_name_problem", "replaceable", "rows_of", "rows_with_address"]
 
 
+class _Row(NamedTuple):
+    """One certificate, in the order in which certs_renew.sh reads the fields."""
+
+    name: str
+    kind: str
+    path: str
+    key: str
+    ca: str
+    ca_key: str
+    # Only set if the old certificate cannot be read; otherwise, sans are the names to add. Lists are separated by commas.
+    common_name: str = ""
+    organizations: str = ""
+    sans: str = ""
+    usages: str = ""
+    server: str = ""
+    cluster: str = ""
+
+    def line(self, within: int) -> str:
+        """within: it is renewed if it expires within that many days."""
+        return "|".join((*self, str(within)))
+
+
 def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, str]]:
     """For each certificate (by name), the arguments for its renewal, or why it cannot be renewed."""
     rows: dict[str, str] = {}
@@ -37,7 +60,7 @@ def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, str
     for cert in managed(node):
         try:
             row = _row(cert, node, cluster, facts_of(node, PkiFacts))
-            rows[cert.name] = f"{row}|{soon(cert, renew_within_on(node, cluster)).days}"
+            rows[cert.name] = row.line(soon(cert, renew_within_on(node, cluster)).days)
         except Refuse as no:
             refused[cert.name] = no.reason
     return rows, refused
@@ -52,14 +75,11 @@ def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple
         raise Refuse(unproven)
     if any(len(ca_keys(node, authority_of(cert))) > 1 for cert in certs):
         raise Refuse("a CA is being replaced, so other nodes may not trust new certificates: finish its rotation first")
-    return certs, [f"{_row(cert, node, cluster, facts_of(node, PkiFacts), f'IP:{new}')}|0" for cert in certs]
+    return certs, [_row(cert, node, cluster, facts_of(node, PkiFacts), f"IP:{new}").line(0) for cert in certs]
 
 
-def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> str:
-    """The arguments for its renewal but for its days: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster.
-
-    The last six are only set if the old certificate cannot be read; otherwise, SANs are names that it lacks, and more.
-    """
+def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
+    """more: names to add besides those that it lacks."""
     name, foreign = authority_of(cert), replaceable(cert, node)
     problem = authority_problem(facts, replace(cert, signed_by=name) if foreign else cert, cluster.now)
     ca = facts.cert(name)
@@ -69,10 +89,10 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
     unproven = ca_unproven(node, cluster, name) if foreign or missing else ""
     if unproven and (foreign or not needs_renewal(cert, facts, cluster.now, renew_within_on(node, cluster))):
         raise Refuse(unproven)
-    fields = [cert.name, cert.kind, cert.path, cert.key_path, ca.path, ca.key_path]
+    fields = (cert.name, cert.kind, cert.path, cert.key_path, ca.path, ca.key_path)
     if cert.state == "ok":
         names = (*new_names(cert, node, cluster), *more)
-        return "|".join([*fields, "", "", ",".join(map(_openssl_name, names)), "", "", ""])
+        return _Row(*fields, sans=",".join(map(_openssl_name, names)))
     if cert.kind == "pair" and (problem := own_name_problem(node, cluster)):
         raise Refuse(f"{broken(cert)}, and {problem}")
     values = template(cert, node, cluster)
@@ -83,7 +103,7 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
         )
     common, organizations, sans, *others = values
     sans = ",".join(_openssl_name(san) for san in sans.split(","))
-    return "|".join([*fields, common, organizations, sans, *others])
+    return _Row(*fields, common, organizations, sans, *others)
 
 
 def own_name_problem(node: Node, cluster: Cluster) -> str:

@@ -84,15 +84,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     silent = [n for n in count.good if not revision_known(facts_of(cluster.node(n), EtcdFacts))]
     if silent and len(count.good) > 1:
         raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data: {LATER}")
-    consent = _CONSENT.replace("HOST", node.name)
-    if best.kind == "snapshot":
-        consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
-    if consent not in cluster.allow:
-        known = "; ".join(line for f in findings for line in f.evidence)
-        kind: str = "newer" if best.kind == "database" and count.good else best.kind
-        kind = "has_quorum" if view.reference(cluster) and "etcd.restore_asked" in codes else kind
-        offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
-        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}). What is known: {known}", consent)
+    consent = _consent(best, cluster, findings)
     others = [n for n in cluster.masters if n.name != node.name and n.etcd is not None and n.etcd.here]
     held = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
     elsewhere = [n.name for n in cluster.masters if n.etcd is not None and not n.etcd.here and n.apiserver is not None]
@@ -121,6 +113,23 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if args["has_quorum"]:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
     return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
+
+
+def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
+    """The consent that names this source. Refuses without it, and says what would be lost."""
+    node = best.node
+    consent = _CONSENT.replace("HOST", node.name)
+    if best.kind == "snapshot":
+        consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
+    if consent not in cluster.allow:
+        known = "; ".join(line for f in findings for line in f.evidence)
+        kind: str = "newer" if best.kind == "database" and view.quorum(cluster).good else best.kind
+        kind = (
+            "has_quorum" if view.reference(cluster) and any(f.code == "etcd.restore_asked" for f in findings) else kind
+        )
+        offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
+        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}). What is known: {known}", consent)
+    return consent
 
 
 def _rolled_back(cluster: Cluster) -> str:

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import OpenKey, PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
@@ -27,7 +31,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("; ".join(problems.values()) or "no other user can read a key any more")
     changes = (f"{key.path} to {_closed(key)}" for key in keys if key.path not in problems)
     title = f"set the mode of {', '.join(changes)}"
-    return Planned(f"{title}, except: {'; '.join(problems.values())}" if problems else title, {"rows": rows})
+    return Planned(
+        f"{title}, except: {'; '.join(problems.values())}" if problems else title,
+        {"rows": rows, "left": list(problems)},
+    )
 
 
 def _others(key: OpenKey) -> list[list[str]]:
@@ -52,7 +59,7 @@ def _problem(key: OpenKey, own: frozenset[str]) -> str:
     if all(key.group in groups for groups in _others(key)) and (int(key.mode, 8) & 0o040 or not _others(key)):
         return ""
     users = ", ".join(sorted({reader.split()[0] for reader in key.readers} - {key.owner}))
-    return f"{key.path} is used by a process of user {users}, who could not read it any more: make him its owner first"
+    return f"{key.path} is used by a process of user {users}, who could not read it any more: make that user its owner first"
 
 
 def _closed(key: OpenKey) -> str:
@@ -61,12 +68,18 @@ def _closed(key: OpenKey) -> str:
     return f"{int(key.mode, 8) & kept & 0o666:o}"
 
 
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(node, PkiFacts)
+    return replace(node, pki=replace(facts, open_keys=tuple(k for k in facts.open_keys if k.path in args["left"])))
+
+
 register(
     StepKind(
         "key_mode",
         "pki",
         30,
         _plan,
+        _effect,
         answers=("pki.key_readable",),
         scripts="key_mode.sh",
         limit=60,

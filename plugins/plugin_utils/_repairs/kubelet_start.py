@@ -254,7 +254,7 @@ register(
 
 Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this name.
 
-Stops the kubelet first; M(kuberevive.cluster.kubelet_start) starts it again.
+Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
     )
 )
@@ -277,7 +277,8 @@ the same role.
 
 A file with settings that are specific to its host is not copied.
 
-Stops the kubelet before the file is changed; M(kuberevive.cluster.kubelet_start) starts it again.
+Stops the kubelet before the file is changed,
+and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
     )
 )
@@ -300,7 +301,8 @@ node, and the path of the node's own certificate.
 
 Refused if the other node has a different CA.
 
-Stops the kubelet before the file is changed; M(kuberevive.cluster.kubelet_start) starts it again.
+Stops the kubelet before the file is changed,
+and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
 """,
     )
 )

@@ -1,14 +1,21 @@
-"""Whether what is left can pass by itself. Pure."""
+"""What a run waits for after its repairs, and whether the remaining problems can pass by themselves. Pure."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable
+from dataclasses import replace
+from datetime import datetime
+from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of, unelected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
-__all__ = ["repaired", "stuck"]
+__all__ = ["repaired", "stuck", "wait_args"]
 
 
 def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()) -> str:
@@ -44,3 +51,49 @@ def _root(finding: Finding, known: dict[str, Finding]) -> Finding:
         seen.add(finding.cause)
         finding = known[finding.cause]
     return finding
+
+
+def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
+    """The arguments of settle.sh on that node. nodes: those that it waits for."""
+    api = node.apiserver if node.is_master and node.apiserver is not None and node.apiserver.present else None
+    where = node.pki.conf_dir if node.pki else "/etc/kubernetes"
+    encryption = api.encryption if api is not None else None
+    rules = encryption.rules if encryption is not None else ()
+    cluster = Cluster(tuple(nodes), now)
+    others = [n for n in nodes if encryption and n.name != node.name and _serves(n)]
+    return {
+        "image": _image(api),
+        # A configuration that does not leave its node is assumed to cover Secrets, as nearly all do.
+        "covered": list(dict.fromkeys(_plain(name) for rule in rules for name in rule.resources))
+        or (["secrets"] if encryption is not None else []),
+        "peers": [url for n in others if (url := peer_url(n, cluster))],
+        "unasked": [n.name for n in others if not peer_url(n, cluster)],
+        "unelected": sorted(unelected(cluster)),
+        "healthz": node.kubelet.healthz_at if node.kubelet else "",
+        **asking_args(replace(node, apiserver=api)),
+        "confs": [f"{where}/admin.conf", f"{where}/super-admin.conf"],
+        "nodes": _object_names(nodes),
+    }
+
+
+def _image(api: ApiserverFacts | None) -> str:
+    """The image of the API server, which admission policies of this cluster allow. It is never pulled, because there are no replicas."""
+    content = api.manifest.content if api is not None and api.manifest is not None else ""
+    found = re.search(r"^[ -]*image: *[\"']?([^\s\"']+)", content, re.MULTILINE)
+    return found[1] if found else "registry.k8s.io/pause"
+
+
+def _plain(resource: str) -> str:
+    """For a wildcard, the most important resource."""
+    return "secrets" if "*" in resource else resource
+
+
+def _serves(node: Node) -> bool:
+    return node.reachable and node.is_master and node.apiserver is not None and node.apiserver.listening
+
+
+def _object_names(nodes: list[Node]) -> list[str]:
+    """The Node name of each reachable node, or the most likely one."""
+    known = {x.name for n in nodes if n.controllers is not None for x in n.controllers.nodes}
+    called = [names_of(n) for n in nodes if n.reachable]
+    return [next((name for name in names if name in known), names[0]) for names in called]

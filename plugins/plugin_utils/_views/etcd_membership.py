@@ -329,7 +329,7 @@ def kubelet_is_running(node: Node) -> bool:
 def equals(cluster: Cluster, without: str = "") -> list[Node]:
     """The masters that read linearizably in the cluster that is believed: the biggest, at the highest revision."""
     if cluster.would("etcd_quorum_restore"):
-        return []  # all answers are from before
+        return [n for n in cluster.masters if n.name != without and cluster.would("etcd_quorum_restore", n.name)]
     clusters: dict[str, list[tuple[int, int, Node]]] = {}  # cluster ID -> members, revision and node of each that reads
     for node in cluster.masters:
         facts = node.etcd
@@ -348,6 +348,8 @@ def reference(cluster: Cluster, without: str = "") -> Node | None:
 
 def not_of_cluster(node: Node, cluster: Cluster) -> str:
     """Why this master's etcd does not speak for the cluster: it does not answer, or for another one. Empty: it does."""
+    if _would_be_new(node, cluster):
+        return ""
     if (known := reference(cluster)) is None or known.etcd is None or known.etcd.status is None:
         return "no etcd member reaches a quorum"
     if node.etcd is None or node.etcd.status is None or not node.etcd.linearizable:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime, timezone
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -10,9 +11,10 @@ import pytest
 from ansible.playbook.task import Task
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet
 
-from ansible_collections.kuberevive.cluster.plugins.action.settle import ActionModule, _args
+from ansible_collections.kuberevive.cluster.plugins.action.settle import ActionModule
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -47,7 +49,7 @@ def urls(*numbers: int) -> tuple[str, ...]:
     ],
 )
 def test_a_peer_is_asked_at_the_address_by_which_etcd_names_it(m1: Node, m2: Node, asked: dict[str, Any]) -> None:
-    args = _args(m1, [m1, m2])
+    args = wait_args(m1, [m1, m2], datetime.now(timezone.utc))
     assert {"peers": args["peers"], "unasked": args["unasked"]} == {"unasked": [], **asked}
 
 

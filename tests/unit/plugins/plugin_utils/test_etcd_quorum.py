@@ -162,6 +162,7 @@ def test_the_prediction_goes_on_from_the_restored_quorum(survivor: dict[str, Any
     _, steps, _ = decide(before)
     (restore,) = steps
     after = predict(before, [restore])
+    assert [o for o in judge(after, ("etcd",))[1] if "reaches a quorum" in o.why and o.state == "could_not_tell"] == []
     _, then, _ = decide(after)
     assert kinds(then) == ["etcd_member_replace@m2", "etcd_member_replace@m3"]
     _, last, _ = decide(predict(after, then[:1]))
