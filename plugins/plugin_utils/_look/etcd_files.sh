@@ -142,6 +142,11 @@ kr_etcd_snapshots() {
     /var/backups/*etcd*.db /var/backups/etcd*/*.db /var/backups/etcd*/*/*.db /opt/*etcd*.db /opt/*etcd*/*.db \
     /opt/*backup*/*etcd*.db /mnt/*etcd*.db /mnt/*backup*/*etcd*.db /backup*/*etcd*.db /backup*/*etcd*/*.db \
     /root/*etcd*.db /root/*snapshot*.db /root/*backup*/*etcd*.db
+  if [ "${kr_db_state:-}" = missing ]; then # a restore may have lost its power just before its data was in place
+    for kr_f in "$kr_dir"/kuberevive-restore*/member/restored-from; do
+      set -- "$@" "${kr_f%/*}/snap/db"
+    done
+  fi
   # shellcheck disable=SC2012 # by time
   kr_found=$(kr_limit 3 ls -1td "$@" 2>/dev/null | awk -v own="$kr_db" '$0 != own && !had[$0]++ && n++ < 5')
   kr_ifs=$IFS IFS=$NL

@@ -205,6 +205,8 @@ if [ "$KR_ARG_SOURCE" != member ]; then
 fi
 kr_need=$(kr_limit 60 du -Lsk "$kr_data" | cut -f1)
 kr_room "$KR_ARG_DATA_DIR" $((${kr_need:-0} + 131072)) "" "a copy of the etcd data"
+# After a power cut between the two renames, that is the proven data: the look offers it as a source.
+[ -e "$KR_ARG_DATA_DIR/member/snap/db" ] || [ ! -f "$KR_TRIAL/member/restored-from" ] || KR_TRIAL=$KR_TRIAL-$KR_RUN
 trap kr_end_trial EXIT
 rm -rf "$KR_TRIAL"
 mkdir "$KR_TRIAL" || kr_refuse no_room "could not create $KR_TRIAL"

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from builders.etcd_node import FIRST, MANIFEST, Node, etcd_node
+from builders.probe_functions import probe_section
 
 
 @pytest.fixture(params=[MANIFEST, FIRST], ids=["joined", "first"])
@@ -174,6 +175,23 @@ def test_what_is_not_restored(node: Node, shell: list[str], size: int, free: int
     assert said in done.stdout
     assert node.read("etcd/member/snap/db") == "old"
     assert (node.home / "manifests/etcd.yaml").exists()
+
+
+def test_proven_data_that_a_power_cut_left_is_a_source(node: Node, shell: list[str]) -> None:
+    survivor(node, "")
+    program(node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7))
+    assert node.run(shell, "hold", WHY="empty no data").returncode == 0
+    left = node.home / "etcd/kuberevive-restore/member"
+    left.parent.mkdir()
+    (node.home / "etcd/member").rename(left)
+    (left / "snap/db").write_bytes(b"x" * 4096)
+    look = f"kr_dir={node.home}/etcd kr_db=$kr_dir/member/snap/db kr_db_state=missing; kr_etcd_snapshots"
+    assert f"{left}/snap/db" not in probe_section(shell, look).all("snapshot"), "it may be half a copy"
+    (left / "restored-from").write_text("earlier")
+    assert f"{left}/snap/db" in probe_section(shell, look).all("snapshot")
+    answer = node.run(shell, "", **{**RESTORE, "SOURCE": "snapshot", "DATABASE": f"{left}/snap/db", "NAME": "m2"})
+    assert answer.returncode == 0, answer.stdout + answer.stderr
+    assert (node.read("etcd/member/snap/db"), (left / "snap/db").stat().st_size) == ("new\n", 4096)
 
 
 def test_without_a_tool_it_is_refused(node: Node, shell: list[str]) -> None:
