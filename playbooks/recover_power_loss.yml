@@ -26,7 +26,7 @@
         name: kuberevive.cluster.host
         rolespec_validate: false
 
-- name: "Keep etcd members from starting whose disk was full before"
+- name: "Keep etcd members on previously full disks from starting"
   hosts: "{{ groups['kr_etcd_hold'] | default([]) }}"
   gather_facts: false
   tags: [etcd]

@@ -37,7 +37,7 @@ class ActionModule(StepBase):
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         if not self._task.args["path"]:
-            raise AnsibleError("Say where to write the kubeconfig: -e kuberevive_kubeconfig=~/.kube/production")
+            raise AnsibleError("Specify where to write the kubeconfig: -e kuberevive_kubeconfig=~/.kube/production")
         path = Path(str(self._task.args["path"])).expanduser()
         names = variables.get("groups", {}).get("masters", ())
         masters = [node for name in names if (node := self.store.node(name)) is not None and node.reachable]

@@ -33,7 +33,7 @@ class ActionModule(StepBase):
         named = [str(name) for name in self._task.args.get("also") or ()]
         if not _RUN.fullmatch(run):
             raise AnsibleError(
-                f"{run!r} is no run: -e kuberevive_run=ID, with an id that playbooks/runs.yml lists, such as 20261220T031500Z-0a1b2c3d"
+                f"{run!r} is not a run: -e kuberevive_run=ID, with an id that playbooks/runs.yml lists, such as 20261220T031500Z-0a1b2c3d"
             )
         host = str(variables.get("inventory_hostname", ""))
         if not self._task.check_mode:

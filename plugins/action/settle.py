@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases i
 __all__ = ["ActionModule"]
 
 _MARGIN = 2  # the last request may take longer, because of curl's own time limits
-_PROGRESS = 20  # seconds after which the operator is told what the run still waits for
+_PROGRESS = 20  # seconds after which the run reports what it still waits for
 _PROOF = 600  # seconds for the canaries afterwards, and for reading all encrypted resources
 
 

@@ -1,4 +1,4 @@
-"""Documentation that the actions share that are no repairs."""
+"""Documentation shared by the actions that are not repairs."""
 
 from __future__ import annotations
 

@@ -63,7 +63,7 @@ def _pems(text: str) -> list[str]:
     current = cert_of_kubeconfig("", "kubeconfig", FileFact("", "ok", content=text), {})
     if current.cert_path:
         raise AnsibleFilterError(
-            f"the kubeconfig's certificate lies in a file of its own: give the content of {current.cert_path} instead"
+            f"the kubeconfig's certificate is in a file of its own: give the content of {current.cert_path} instead"
         )
     config = first_document(text)
     embedded = [(each.get(kind) or {}).get(key) for named, kind, key in _EMBEDDED for each in config.get(named) or []]

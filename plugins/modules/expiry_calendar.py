@@ -4,11 +4,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: expiry_calendar
-short_description: Make a calendar of every certificate that was seen
+short_description: List all inspected certificates by expiry date
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and touches no node.
   - Shows a table, next expiry first, with who renews each certificate, and writes it as JSON and CSV.
-  - Names every node, and every part of one, that could not be looked at.
+  - Names every node, and every part of one, that could not be inspected.
 options:
   report_dir:
     description: Directory on the controller to write C(certificates.json) and C(certificates.csv) into; none by default.
@@ -16,7 +16,7 @@ options:
   quiet:
     description:
       - For a run that ends with a report of its own, as M(kuberevive.cluster.judge) writes it.
-      - Shows no table, writes C(certificates.json) alone, and where that cannot be done warns instead of failing.
+      - Shows no table, writes C(certificates.json) only, and warns instead of failing if it cannot be written.
     type: bool
     default: false
 attributes:
@@ -27,11 +27,11 @@ author: The Kuberevive engineers (@kuberevive)
 """
 
 EXAMPLES = r"""
-- name: Look at the certificates of every node
+- name: Inspect the certificates of every node
   kuberevive.cluster.node_info:
     sections: [pki, kubelet]
 
-- name: Make the calendar
+- name: Report the certificates
   kuberevive.cluster.expiry_calendar:
     report_dir: /var/lib/calendar
   run_once: true
@@ -42,14 +42,14 @@ table:
   description: What was shown, or would have been without O(quiet).
   type: str
   returned: when the calendar could be made
-  sample: "ENDS (UTC) DAYS STATE NODE KIND FILE SUBJECT SIGNED BY RENEWED BY"
+  sample: "EXPIRES (UTC) DAYS STATE NODE KIND FILE SUBJECT SIGNED BY RENEWED BY"
 counts:
   description: Number of certificates in each state.
   type: dict
   returned: when the calendar could be made
   sample: {expired: 0, near: 2, not_yet_valid: 0, unreadable: 0, ok: 55}
 could_not_tell:
-  description: Nodes that could not be looked at, or not at all of it.
+  description: Nodes that could not be inspected, or only in part.
   type: list
   elements: str
   returned: when the calendar could be made
@@ -61,7 +61,7 @@ files:
   returned: always
   sample: [/var/lib/calendar/certificates.json, /var/lib/calendar/certificates.csv]
 ending:
-  description: Why the run has to end with rc 2, in one sentence, or empty.
+  description: Why the run must exit with rc 2, in one sentence, or empty.
   type: str
   returned: when the calendar could be made
   sample: ""

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: judge
-short_description: Judge what was observed and plan the repairs
+short_description: Evaluate the inspection results and plan the repairs
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and touches no node.
-  - In check mode it judges as if the steps recorded so far had been taken.
+  - In check mode, it evaluates the state predicted after the steps recorded so far.
 options:
   phases:
     description: Return only the steps of these phases of a run; all by default.
@@ -25,13 +25,13 @@ options:
     type: path
 attributes:
   check_mode:
-    description: Judges the predicted state in check mode.
+    description: Evaluates the predicted state in check mode.
     support: full
 author: The Kuberevive engineers (@kuberevive)
 """
 
 EXAMPLES = r"""
-- name: Judge what was seen
+- name: Evaluate the results
   kuberevive.cluster.judge:
     show: plan
   run_once: true
@@ -40,18 +40,18 @@ EXAMPLES = r"""
 
 RETURN = r"""
 steps:
-  description: Steps to take, by host, in order.
+  description: Steps to run, by host, in order.
   type: dict
   returned: always
   sample: {m1: [{kind: certs_renew, title: renew 9 certificates}]}
 kinds:
-  description: The kinds of these steps, in the order they are to be taken.
+  description: The kinds of these steps, in execution order.
   type: list
   elements: str
   returned: always
   sample: [certs_renew, kubeconfig_refresh]
 order:
-  description: Hosts that the play of each phase is to visit.
+  description: Hosts that the play of each phase runs on.
   type: dict
   returned: always
   sample: {pki: [m1, m2, m3]}
@@ -62,15 +62,15 @@ findings:
   returned: always
   sample: [{code: pki.cert_expired, host: m1, severity: critical}]
 state:
-  description: How the cluster is left, in a word of docs/report.md.
+  description: The resulting state of the cluster, as defined in docs/report.md.
   type: str
   returned: always
   sample: not_proven
 ending:
-  description: Why the run ends with rc 2, in one sentence; empty where it ends with 0.
+  description: Why the run exits with rc 2, in one sentence; empty if it exits with 0.
   type: str
   returned: always
-  sample: "not proven healthy: 2 vital checks could not tell (no curl on m1, m2). The report above says why."
+  sample: "not proven healthy: 2 vital checks without a result (no curl on m1, m2). The report above gives the reasons."
 critical:
   description: Number of critical findings.
   type: int

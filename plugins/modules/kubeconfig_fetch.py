@@ -13,7 +13,7 @@ description:
   - M(kuberevive.cluster.node_info) must have inspected the nodes in this run.
 options:
   path:
-    description: The file to write, readable for its owner only. An existing file with other content is moved away.
+    description: The file to write, readable by its owner only. An existing file with other content is moved away.
     type: path
     required: true
 attributes:

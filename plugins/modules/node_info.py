@@ -4,15 +4,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_info
-short_description: Look at a Kubernetes node over SSH without changing it
+short_description: Inspect a Kubernetes node over SSH without changing it
 description:
   - Pipes one POSIX sh probe over the connection and parses its answer on the controller.
-  - Needs no Python, no temporary file and no free byte on the node.
-  - An unreachable host is a fact of the result, not a failed task.
+  - Needs no Python, no temporary file and no free disk space on the node.
+  - An unreachable host is reported in the result; the task does not fail.
   - The facts stay in the run's private store for M(kuberevive.cluster.judge); the result is small.
 options:
   sections:
-    description: The layers to look at; all of them by default.
+    description: The layers to inspect; all of them by default.
     type: list
     elements: str
     choices: [host, runtime, pki, kubelet, etcd, apiserver, rbac, controllers]
@@ -21,9 +21,9 @@ options:
     type: str
   max_age:
     description:
-      - Seconds for which this run's last look at the node still serves, as long as no step was taken since on any node.
+      - Seconds for which this run's last inspection of the node is reused, unless a step ran since on any node.
       - An unreachable node is tried again, except in check mode, or if the consent C(host.gone=HOST) names it.
-      - V(0) always looks.
+      - V(0) always inspects the node.
     type: float
     default: 0
 attributes:
@@ -34,7 +34,7 @@ author: The Kuberevive engineers (@kuberevive)
 """
 
 EXAMPLES = r"""
-- name: Look at every node
+- name: Inspect every node
   kuberevive.cluster.node_info:
 """
 
@@ -50,7 +50,7 @@ why:
   returned: always
   sample: ""
 sections:
-  description: How each section ended, V(ok), V(timeout) or a reason.
+  description: The result of each section, V(ok), V(timeout) or a reason.
   type: dict
   returned: always
   sample: {host: ok, etcd: timeout}

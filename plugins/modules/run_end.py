@@ -5,17 +5,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: run_end
-short_description: Let other runs repair the cluster, and remove old backups
+short_description: Release the cluster lock and remove old backups
 version_added: 0.1.0
 description:
   - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run changes it at the
-    same time. This gives the lock back. Without it, the lock expires within minutes, and a run on the same machine ignores it as soon
+    same time. This module releases the lock. Without it, the lock expires within minutes, and a run on the same machine ignores it as soon
     as this run has ended.
   - On nodes that the run changed, the backups of old runs are removed, until they take at most 2 GiB and a tenth of the disk. This
     run, the five newest snapshots of etcd, data that was moved away and encryption keys are always kept.
 options:
   keep:
-    description: For how many runs backups are kept at most; V(0) keeps all.
+    description: Maximum number of runs whose backups are kept; V(0) keeps all.
     type: int
     default: 10
 attributes:

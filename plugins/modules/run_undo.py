@@ -9,12 +9,12 @@ short_description: Undo on a node what an earlier run changed there
 version_added: 0.1.0
 description:
   - Restores the files that the run overwrote, from its backups, with owner, mode and time; removes files that it created; disables
-    services that it enabled. The kubelet is restarted if it reads something of that only when it starts.
-  - A repair is undone whole or not at all. It is not undone if one of its files was changed since, or if the node would lack something
+    services that it enabled. The kubelet is restarted if it reads any of these files only at startup.
+  - A repair is undone completely or not at all. It is not undone if one of its files was changed since, or if the node would lack something
     that it needs. Repairs that changed objects of the API or data in etcd are not undone.
-  - If the run restored etcd, the earlier data returns on all control plane nodes together, and the data of today is moved away. If anything
+  - If the run restored etcd, the earlier data returns on all control plane nodes together, and the current data is moved away. If anything
     was written to etcd since, this must be named in O(also), as V(etcd_quorum_restore).
-  - The certificates of a control plane node are put back like new ones are installed by M(kuberevive.cluster.certs_renew). Before that,
+  - The certificates of a control plane node are restored the way new ones are installed by M(kuberevive.cluster.certs_renew). Before that,
     all components must be healthy; if a certificate is not valid for another day, or not served afterwards, nothing is changed.
   - What is replaced is backed up before, so that the undo can be undone. If it fails on one node, the other nodes are not changed.
 options:

@@ -5,18 +5,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: step
-short_description: Take one step of the plan
+short_description: Run one step of the plan
 version_added: 0.1.0
 description:
-  - Takes a step of any kind that is one piece of sh, as M(kuberevive.cluster.judge) planned it.
-  - What each kind does stands in the documentation of the module of its name, for example M(kuberevive.cluster.swap_off), which
-    does the same and takes steps of this one kind only.
+  - Runs a step of any kind that is a single shell script, as M(kuberevive.cluster.judge) planned it.
+  - Each kind is documented in the module of the same name, for example M(kuberevive.cluster.swap_off), which
+    does the same but only runs steps of that kind.
 extends_documentation_fragment:
   - kuberevive.cluster.step
 """
 
 EXAMPLES = r"""
-- name: Take the first step that is planned for this node
+- name: Run the first step that is planned for this node
   kuberevive.cluster.step:
     step: "{{ judgement.steps[inventory_hostname] | first }}"
 """
@@ -27,9 +27,9 @@ lines:
   returned: success
   type: list
   elements: str
-  sample: ["switched swap off: /swapfile"]
+  sample: ["disabled swap: /swapfile"]
 backup:
-  description: The directory on the node that keeps what was overwritten.
+  description: The directory on the node with the backups of overwritten files.
   returned: when something was overwritten
   type: str
   sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c

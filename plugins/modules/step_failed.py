@@ -4,9 +4,9 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: step_failed
-short_description: Keep what went wrong in a repair for the report
+short_description: Record a failed repair for the report
 description:
-  - Used in the rescue of every layer's role, so that the repairs of other nodes go on.
+  - Used in the rescue of every layer's role, so that the repairs of other nodes continue.
   - Reads C(ansible_failed_task) and C(ansible_failed_result), which a rescue has.
 options: {}
 attributes:
@@ -17,7 +17,7 @@ author: The Kuberevive engineers (@kuberevive)
 """
 
 EXAMPLES = r"""
-- name: Record what failed and leave the rest to the others
+- name: Record the failure and continue on the other nodes
   kuberevive.cluster.step_failed:
 """
 

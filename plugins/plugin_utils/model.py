@@ -46,7 +46,7 @@ LAYERS = ("host", "runtime", "pki", "kubelet", "etcd", "apiserver", "rbac", "con
 
 @dataclass(frozen=True)
 class Node:
-    """What one look at one node told. A layer is None where its section was not asked, cut off or unreadable."""
+    """The result of inspecting one node. A layer is None if its section was not requested, cut off or unreadable."""
 
     name: str  # inventory_hostname
     groups: tuple[str, ...]  # of masters, workers
@@ -55,8 +55,8 @@ class Node:
     why: str = ""  # why not reachable, or why incomplete: one sentence for the operator
     complete: bool = True  # the probe's end mark arrived
     sections: dict[str, str] = field(default_factory=dict)  # layer -> ok | timeout | missing | unparsable: <why>
-    login: str = ""  # ansible_host, where it is an address
-    outside: bool = False  # --limit leaves it out: it was looked at for the others' sake, and nothing may be done there
+    login: str = ""  # ansible_host, if it is an address
+    outside: bool = False  # --limit leaves it out: it was inspected for the others' sake, and nothing may be done there
     clock_skew: float | None = None  # seconds, node minus controller, round trip subtracted; None: not reported
     host: HostFacts | None = None
     runtime: RuntimeFacts | None = None
@@ -66,7 +66,7 @@ class Node:
     apiserver: ApiserverFacts | None = None
     rbac: RbacFacts | None = None
     controllers: ControllersFacts | None = None
-    distribution: str = ""  # whose node it is, where not one as kubeadm makes it: then nothing else is known of it
+    distribution: str = ""  # set if it is not a kubeadm node; nothing else is known about it then
 
     @property
     def is_master(self) -> bool:
@@ -76,7 +76,7 @@ class Node:
 
 @dataclass(frozen=True)
 class Cluster:
-    """All nodes of one look, with the moment of judging and the operator's settings as arguments."""
+    """All nodes of one inspection, with the moment of judging and the operator's settings as arguments."""
 
     nodes: tuple[Node, ...]
     now: datetime
@@ -86,7 +86,7 @@ class Cluster:
         default_factory=dict
     )  # host -> ok, or why a test write through its apiserver failed
     encryption: EncryptionProof | None = (
-        None  # which key opens which record; None: nothing is encrypted, or it was not inspected
+        None  # which key decrypts which record; None: nothing is encrypted, or it was not inspected
     )
     renew_all: frozenset[str] = (
         frozenset()
@@ -109,7 +109,7 @@ class Cluster:
 
     @cached_property
     def _known(self) -> dict[tuple[Any, ...], Any]:
-        """What was worked out of it (see once)."""
+        """Cached derived values (see once)."""
         return {}
 
     @cached_property
@@ -138,7 +138,7 @@ _LAYER_OF: dict[type, str] = {
 
 
 def facts_of(node: Node, kind: type[T]) -> T:
-    """A layer's facts, for what is only asked of nodes that have them: a check that needs that layer, and its repair."""
+    """A layer's facts, for callers that know the node has them: a check that needs that layer, and its repair."""
     layer = _LAYER_OF[kind]
     facts: T | None = getattr(node, layer)
     if facts is None:
@@ -147,7 +147,7 @@ def facts_of(node: Node, kind: type[T]) -> T:
 
 
 def once(function: Callable[Concatenate[Cluster, P], T]) -> Callable[Concatenate[Cluster, P], T]:
-    """For what follows from the whole cluster: worked out when first asked for, and kept as long as that Cluster."""
+    """Cache a value derived from the whole cluster: computed on first use, kept as long as that Cluster."""
 
     @wraps(function)
     def kept(cluster: Cluster, /, *args: P.args, **more: P.kwargs) -> T:
@@ -173,7 +173,7 @@ class Finding:
     repair: str = ""  # kind of the step that repairs it, or empty: _repairs fills it in
     consent: str = ""  # name that must be in kuberevive_allow, or empty: as above
     refs: tuple[str, ...] = ()
-    settling: bool = False  # may pass by itself within minutes (a probe not green yet, a lease not renewed yet)
+    settling: bool = False  # may resolve by itself within minutes (a probe not green yet, a lease not renewed yet)
 
     @property
     def id(self) -> str:
@@ -183,13 +183,13 @@ class Finding:
 
 @dataclass(frozen=True)
 class Outcome:
-    """What one check said of one node."""
+    """One check's result for one node."""
 
     code: str
     host: str
     state: State
     why: str = ""  # for not_applicable and could_not_tell
-    vital: str = ""  # of could_not_tell: why nobody may call the cluster healthy without this answer; empty: it is none
+    vital: str = ""  # for could_not_tell: why the cluster cannot be called healthy without it; empty: not vital
     lacks: str = ""  # of could_not_tell: the tool that is missing, or empty
     on: tuple[str, ...] = ()  # hosts on which that tool is missing
 
@@ -199,17 +199,17 @@ class Step:
     """One repair on one node. args are plain JSON values, none of them secret."""
 
     kind: str
-    phase: str  # one of _repairs.registry.PHASES: the play that takes it
+    phase: str  # one of _repairs.registry.PHASES: the play that runs it
     host: str
     title: str  # imperative, for the operator: "renew 9 certificates"
     codes: tuple[str, ...]  # the findings it repairs
     args: dict[str, Any] = field(default_factory=dict)
     consent: str = ""
-    seen_at: str = ""  # ISO 8601 of the look it rests on
+    seen_at: str = ""  # ISO 8601 time of the inspection behind it
 
     @classmethod
     def from_plain(cls, data: Mapping[str, Any]) -> Step:
-        """From what judge returned, which says more of it. Raises TypeError where something is missing."""
+        """From what judge returned, which has extra fields. Raises TypeError if something is missing."""
         return from_plain(cls, {f.name: data[f.name] for f in fields(cls) if f.name in data})
 
     @property
@@ -220,7 +220,7 @@ class Step:
 
 @dataclass(frozen=True)
 class Refusal:
-    """A repair that is known and not taken: no consent, no proof, no CA."""
+    """A known repair that is not run: no consent, no proof, no CA."""
 
     kind: str
     host: str
@@ -231,7 +231,7 @@ class Refusal:
 
 @dataclass(frozen=True)
 class Judgement:
-    """What is wrong, what will be done, what is refused, what nobody could tell."""
+    """What is wrong, what will be done, what is refused, what is unknown."""
 
     findings: tuple[Finding, ...]
     steps: tuple[Step, ...]

@@ -37,7 +37,7 @@ def observe(
     return looks.observe(name, groups, sent(text), asked, begun, received)
 
 
-def read_probe(text: str) -> records.Probe:
+def read_probe(text: str) -> records.ProbeAnswer:
     """The sections of this answer."""
     return records.read_probe(sent(text))
 

@@ -12,7 +12,7 @@ from scenarios.client import CLIENT
 from scenarios.pool import Pool
 from scenarios.story import Story, all_stories
 
-_DEAREST = pytest.StashKey[list[tuple[float, str]]]()
+_SLOWEST = pytest.StashKey[list[tuple[float, str]]]()
 
 
 def selected(items: Sequence[Any]) -> list[Story]:
@@ -35,12 +35,12 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     made = Pool(selected(request.session.items), labs)
     yield made
     made.stop()
-    request.config.stash[_DEAREST] = made.dearest[:10]
+    request.config.stash[_SLOWEST] = made.slowest[:10]
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
-    """The dearest ten, and what clients of the repaired clusters saw."""
-    for seconds, name in config.stash.get(_DEAREST, []):
+    """The slowest ten, and what clients of the repaired clusters saw."""
+    for seconds, name in config.stash.get(_SLOWEST, []):
         terminalreporter.write_line(f"{seconds:6.0f} s  {name}")
     ran = {report.nodeid for report in terminalreporter.stats.get("passed", [])}
     for story in all_stories():

@@ -24,7 +24,7 @@ _PAUSE = 0.2  # seconds between two questions whether it is time
 _DYING = 30  # seconds a killed process may take to be gone
 _MOMENTS = (3.0, 60.0)  # seconds after its begin, between which a renewal is killed at random
 _HARM = 30  # seconds after which nothing of a kill may be seen any more
-_WELL = """cd /etc/kubernetes/pki/etcd
+_HEALTHY = """cd /etc/kubernetes/pki/etcd
 [ "$(kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$(hostname -i | cut -d' ' -f1):6443" get --raw /readyz)" = ok ] &&
 curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key -d '{"key":"AA=="}' https://127.0.0.1:2379/v3/kv/range"""
 
@@ -75,7 +75,7 @@ def kill_at_random(story: Story) -> None:
 def _unharmed(story: Story, number: int) -> None:
     """Every API server is ready and every member of etcd reads with a quorum, now or within seconds."""
     deadline = time.monotonic() + _HARM
-    while left := [name for name in story.masters if not succeeds(story, name, _WELL)]:
+    while left := [name for name in story.masters if not succeeds(story, name, _HEALTHY)]:
         if time.monotonic() > deadline:
             raise SystemExit(f"scenario {story.name}: after kill {number} these are not well: {', '.join(left)}")
         time.sleep(1)

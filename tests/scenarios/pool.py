@@ -59,8 +59,8 @@ class Pool:
             Thread(target=self._work, daemon=True).start()
 
     @property
-    def dearest(self) -> list[tuple[float, str]]:
-        """Seconds and name of those that ended, the dearest first."""
+    def slowest(self) -> list[tuple[float, str]]:
+        """Seconds and name of those that ended, the slowest first."""
         ended = ((f.result().seconds, name) for name, f in self._futures.items() if f.done() and not f.exception())
         return sorted(ended, reverse=True)
 

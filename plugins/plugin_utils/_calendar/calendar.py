@@ -46,9 +46,9 @@ class Row:
     """One certificate in one place."""
 
     node: str
-    path: str  # the file it lies in; of one that is only shown in a handshake ip:port
+    path: str  # its file; ip:port if it is only seen in a handshake
     name: str  # kubeadm's name, kubelet-client, kubelet-serving, "<component> <flag>", or the path
-    subject: str  # RFC 4514; empty where nothing could be read
+    subject: str  # RFC 4514; empty if nothing could be read
     kind: Kind
     issuer: str  # RFC 4514
     signed_by: str  # name of the CA of this node that signed it, or empty
@@ -59,19 +59,19 @@ class Row:
     reason: str  # why it cannot be used or read; empty: it can
     renewed_by: str  # renew-certificates.yml | repair-kubelet.yml | kubelet | operator
     because: str  # why them
-    critical: bool  # the cluster relies on it, and it is over, not valid yet, or cannot be used or read
+    critical: bool  # the cluster relies on it, and it is expired, not valid yet, or cannot be used or read
     sha256: str  # of the DER certificate, hex
-    relied_on: bool  # whether anything of the cluster fails when it is over
+    relied_on: bool  # whether anything in the cluster fails when it expires
 
 
 @dataclass(frozen=True)
 class Unknown:
-    """What nobody could look at."""
+    """What could not be inspected."""
 
     node: str
     what: str
     why: str
-    critical: bool  # false where the operator left it out (--limit)
+    critical: bool  # false if the operator left it out (--limit)
 
 
 @dataclass(frozen=True)
@@ -86,7 +86,7 @@ class Calendar:
 
 
 def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
-    """Rows of every node that was looked at; what could not be looked at by name. inventory: all of its hosts."""
+    """Rows of every node that was inspected; what could not be inspected by name. inventory: all of its hosts."""
     within = renew_within(cluster)
     rows: dict[tuple[str, str, str], Row] = {}
     for node in cluster.nodes:
@@ -101,12 +101,12 @@ def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
 
 
 def days_left(ends: datetime, now: datetime) -> int:
-    """Whole days, rounded down: -1 is over since less than a day."""
+    """Whole days, rounded down: -1 means expired less than a day ago."""
     return math.floor((ends - now) / timedelta(days=1))
 
 
 def _when(row: Row) -> tuple[str, str, str]:
-    """What has no end that anybody knows comes first: it may be over."""
+    """Unknown expiry dates come first: they may have passed."""
     return (row.not_after.isoformat() if row.not_after else "", row.node, row.path)
 
 
@@ -175,7 +175,7 @@ def _kubelet(node: Node, cluster: Cluster) -> Iterator[_Place]:
     if kubelet.client is not None and (kubelet.kubeconfig_problem or kubelet.kubeconfig_cert):
         yield replace(kubelet.client, name="kubelet-client"), of_client(kubelet.client, kubelet, cluster), True
     if kubelet.serving is not None:
-        # Nobody verifies what a kubelet signed for itself.
+        # No client verifies a kubelet's self-signed certificate.
         yield kubelet.serving, of_serving(kubelet, cluster), kubelet.serving_by != "itself"
     if kubelet.ca is not None:
         yield kubelet.ca, of_ca(first=True), True
@@ -188,7 +188,7 @@ def _is_one(cert: Cert) -> bool:
 
 
 def _shown(facts: PkiFacts) -> Iterator[_Place]:
-    """Certificates that processes still show though another one lies in the file."""
+    """Certificates that processes still serve although the file has changed."""
     for served in facts.served:
         file = facts.cert(served.file)
         if file is None or not served.sha256 or not file.sha256 or served.sha256 == file.sha256:

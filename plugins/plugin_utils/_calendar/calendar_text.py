@@ -42,7 +42,7 @@ def ending(calendar: Calendar) -> str:
 
 
 def as_text(calendar: Calendar) -> str:
-    """A table, what could not be looked at, and one line that sums it up."""
+    """A table, what could not be inspected, and one line that sums it up."""
     cells = [_HEADS, *(_cells(row) for row in calendar.rows)]
     widths = [max(len(line[i]) for line in cells) for i in range(len(_HEADS))]
     lines = ["", _line(_HEADS, widths)]
@@ -73,7 +73,7 @@ def as_json(calendar: Calendar, run_id: str) -> str:
 
 
 def as_csv(calendar: Calendar) -> str:
-    """The rows, then a line for each thing that could not be looked at, with state could_not_tell."""
+    """The rows, then a line for each thing that could not be inspected, with state could_not_tell."""
     names = [field.name for field in fields(Row)]
     text = io.StringIO()
     writer = csv.DictWriter(text, names, restval="")
@@ -90,7 +90,7 @@ def _unknown_row(each: Unknown) -> dict[str, Any]:
 
 
 def _harmless(value: Any) -> Any:
-    """Text that a spreadsheet would compute is shown as text. A number of days is a number, also below nought."""
+    """Text that a spreadsheet would compute is shown as text. A number of days is a number, even if negative."""
     if isinstance(value, bool):
         return str(value).lower()
     return f"'{value}" if isinstance(value, str) and value.startswith(_FORMULA) else value

@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     admin_copies,
     authority_problem,
     broken,
-    ends_with_its_ca,
+    expires_with_its_ca,
     future,
     needs_renewal,
     renew_within,
@@ -56,7 +56,7 @@ class Owner:
 
 
 def unusable(cert: Cert) -> str:
-    """Why it cannot be used or nobody can say, in a few words; empty: it can. An absent key of a CA is no fault of the CA."""
+    """Why it cannot be used or checked, in a few words; empty: it can. An absent key of a CA is no fault of the CA."""
     if cert.state in _UNSEEN:
         return f"{cert.path} {_UNSEEN[cert.state]}"
     if cert.kind == "ca" and cert.key_state != "mismatch":
@@ -90,7 +90,7 @@ def of_managed(cert: Cert, node: Node, cluster: Cluster) -> Owner:
 
 
 def _as_long_as_its_ca(cert: Cert, facts: PkiFacts, now: datetime) -> str:
-    ca = None if cert.expired(now) else ends_with_its_ca(cert, facts)
+    ca = None if cert.expired(now) else expires_with_its_ca(cert, facts)
     return f"its CA {ca.path} does not expire later" if ca else ""
 
 
@@ -120,7 +120,7 @@ def of_other(cert: Cert) -> Owner:
 
 
 def of_shown(served: Served) -> Owner:
-    """What a process still shows though the file is another one."""
+    """What a process still serves although the file has changed."""
     still = f"{served.component} still serves it, although its file is newer"
     if served.component == "kube-apiserver":
         return Owner(RENEW, f"{still}: restart needed")
@@ -140,7 +140,7 @@ def of_client(cert: Cert, kubelet: KubeletFacts, cluster: Cluster) -> Owner:
 
 
 def of_serving(kubelet: KubeletFacts, cluster: Cluster) -> Owner:
-    """What the kubelet shows to API servers and to metrics-server."""
+    """What the kubelet serves to API servers and to metrics-server."""
     if kubelet.serving_by == "rotation":
         keyless = _no_signer(cluster)
         if keyless:

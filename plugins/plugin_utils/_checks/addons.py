@@ -1,4 +1,4 @@
-"""Checks of what all pods need beside the control plane: name resolution, services and the pods' network."""
+"""Checks of what all pods need besides the control plane: name resolution, services and the pods' network."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
-_STARTING = 300  # seconds in which pods may still be starting: the kubelet waits so long at most before it tries again
+_STARTING = 300  # seconds in which pods may still be starting: the kubelet's maximum back-off
 _ADDONS = {
     "coredns": "pods cannot resolve names",
     "kube-dns": "pods cannot resolve names",
@@ -29,7 +29,7 @@ _ADDONS = {
 
 _NO_PODS = ("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any")
 
-# What does the same work; the ConfigMap of kubeadm's own may have stayed behind. A cache or an autoscaler is no name server.
+# Equivalent add-ons; kubeadm's ConfigMap may be left over. A cache or an autoscaler is not a name server.
 _IN_PLACE_OF = {
     "coredns": re.compile(r"^(?!.*(?:autoscaler|external-?dns|node-?local-?dns)).*dns"),
     "kube-proxy": re.compile("kube-proxy|cilium|kube-router|antrea|ovn"),
@@ -65,7 +65,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """
     workloads = node.controllers.workloads if node.controllers is not None else None
     if heartbeats(cluster) is None:
-        yield NotApplicable("no API server can be asked")  # which is said elsewhere
+        yield NotApplicable("no API server can be asked")  # reported elsewhere
         return
     if workloads is None:
         yield CouldNotTell("Deployments and DaemonSets in kube-system could not be listed")
@@ -136,7 +136,7 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
 )
 def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server has changed:
-    services lead to pods that no longer exist.
+    services route to pods that no longer exist.
 
     Repair: reported only, with the commands.
     """
@@ -151,7 +151,7 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     others = [n for n in cluster.masters if n.controllers is not None and n.controllers.proxy_server]
     return Found(
         "critical" if all(n.controllers and n.controllers.unreached for n in others) else "warning",
-        f"kube-proxy cannot reach the API server at {facts.proxy_server}, so services lead to pods that no longer exist",
+        f"kube-proxy cannot reach the API server at {facts.proxy_server}, so services route to pods that no longer exist",
         (
             f"{node.name} to {failed[0].at}: {failed[0].how}",
             f"correct the server in it: kubectl -n kube-system edit configmap kube-proxy ({right})",

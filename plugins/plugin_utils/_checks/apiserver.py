@@ -23,11 +23,11 @@ _REASON = re.compile(
     r"command failed|^Error: |^panic: |^F\d{4}|authentication handshake failed|connection refused|context deadline|"
     r"x509|unable to|no such file",
 )
-_UNPROVEN = ("refused by policy: ", "could not be tried: ")  # as settle.sh words it
-# Whoever verifies it turns it away, whatever CA he believes.
-_OVER = re.compile(r"expired|not yet valid|expiration")
-_LATELY = 60  # seconds; systemd starts again what ends
-# The process ends at once because it does not know, or does not accept, what it was told.
+_UNPROVEN = ("refused by policy: ", "could not be tried: ")  # as settle.sh reports it
+# Every client that verifies it rejects it, whichever CA it trusts.
+_OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
+_RECENT = 60  # seconds; systemd restarts a process that exits
+# The process exits immediately because of an unknown or invalid flag.
 _FLAG = re.compile(
     r"unknown flag: \S+|unknown shorthand flag|unrecognized feature gate: \S+|invalid argument .* for .*flag|"
     r"invalid port value|is a required flag|flag cannot be set when|invalid value .*--\S+|unknown API version|"
@@ -109,7 +109,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         f"kube-apiserver rejects its command line and exits: {what}",
         (f"{facts.log_path}: {line[:400]}", f"restarts: {facts.restarts}"),
         refs=("A05",),
-        # The port was opened for the probes; who repairs these closes it again.
+        # The port was opened for the probes; repairing them closes it again.
         cause=f"apiserver.probe_misdirected@{node.name}" if "port value" in what and misdirected(facts) else "",
     )
 
@@ -163,8 +163,8 @@ def down(node: Node, cluster: Cluster) -> Verdict:
     if facts.service is not None:
         evidence.append(facts.service.status)
     evidence.append("its process is running" if facts.started else "no kube-apiserver process is running")
-    # Words from before this kubelet began tell of another time; so do those of a unit that nobody starts any more.
-    lately = facts.now - facts.log_written < _LATELY if facts.unit else 0 < facts.kubelet_started < facts.log_written
+    # Log lines from before this kubelet started are stale, as are those of a unit that is no longer restarted.
+    lately = facts.now - facts.log_written < _RECENT if facts.unit else 0 < facts.kubelet_started < facts.log_written
     log_lines = _last_log_lines(facts) if lately else ()
     return Found(
         "critical",
@@ -217,7 +217,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     where = f"https://{facts.endpoint}/readyz"
     if facts.at and facts.at != facts.address:
         where += f" (queried at {facts.at})"
-    if facts.tls_error and not _OVER.search(facts.tls_error):
+    if facts.tls_error and not _OUTSIDE_VALIDITY.search(facts.tls_error):
         return CouldNotTell(
             f"{where}: {facts.tls_error}; its certificate could not be verified against --client-ca-file, the chain in its "
             f"own file, the CA of admin.conf or the system's CAs"

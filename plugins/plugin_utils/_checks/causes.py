@@ -1,7 +1,7 @@
 """Names the cause of each finding, by what the checks declare, and puts root causes first.
 
 A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master) or "code@mount" (on the
-same node, where what is missing would lie on the disk that is not mounted). The first that is there wins, so the nearest stands first.
+same node, if the missing file belongs on the unmounted disk). The first match wins, so the most direct cause comes first.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ def _etcd_places(node: Node) -> tuple[str, ...]:
     return places(node.etcd) if node.etcd is not None else ()
 
 
-# What is missing on a node when the disk that it lies on is not mounted, and where that is.
+# Findings that an unmounted disk can explain, and the paths that they concern.
 _BELOW_A_MOUNT: dict[str, Callable[[Node], tuple[str, ...]]] = {
     "kubelet.config_missing": _kubelet_files,
     "kubelet.kubeconfig_missing": _kubelet_files,
@@ -91,7 +91,7 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
 
 
 def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
-    """Whether a file that the finding speaks of would lie in a file system that is not mounted on its node."""
+    """Whether a file of the finding belongs on a file system that is not mounted on its node."""
     node = next((n for n in cluster.nodes if n.name == finding.host), None)
     if node is None or node.host is None:
         return False

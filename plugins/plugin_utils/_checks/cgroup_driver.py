@@ -1,6 +1,6 @@
 """Checks of whether the kubelet and the container runtime use the same cgroup driver.
 
-Judged by what they say and do, not by their settings: since 1.31, a kubelet asks the runtime (containerd 2, CRI-O) and ignores its own.
+Judged by their logs and behaviour, not by their settings: since 1.31, a kubelet asks the runtime (containerd 2, CRI-O) and ignores its own.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
-# As runc, CRI-O and Docker say it of a group that the kubelet did not name for systemd.
+# The errors of runc, CRI-O and Docker for a cgroup name that is not in systemd's format.
 _NO_SLICE = re.compile(
     "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named"
 )
@@ -23,7 +23,7 @@ _NO_SLICE = re.compile(
 
 @check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))
 def _kubelet(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet uses another cgroup driver than the container runtime: with Docker, it exits immediately; otherwise, it is healthy, but
+    """The kubelet's cgroup driver differs from the container runtime's: with Docker, it exits immediately; otherwise, it is healthy, but
     no container starts.
 
     Repair: `kubelet_cgroup`: lets a kubelet that exits use the driver of Docker. A healthy one is reported only, with the setting, because
@@ -52,8 +52,8 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.cgroup_driver", needs=("kubelet", "runtime"))
 def _runtime(node: Node, cluster: Cluster) -> Verdict:
-    """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods are killed and created
-    again and again.
+    """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods are killed and recreated
+    repeatedly.
 
     Repair: reported only, with the line for containerd's configuration.
     """

@@ -1,4 +1,4 @@
-"""Checks of what stands between the nodes: firewalls, load balancers and virtual IPs."""
+"""Checks of the network between the nodes: firewalls, load balancers and virtual IPs."""
 
 from __future__ import annotations
 

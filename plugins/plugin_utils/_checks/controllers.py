@@ -1,4 +1,4 @@
-"""Checks of layer controllers: who leads, who is shut out, which node is alive. Judged by leases, never by the Ready column."""
+"""Checks of layer controllers: leaders, rejected credentials, node liveness. Judged by leases, never by the Ready column."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _unheard(cluster: Cluster) -> str:
-    """Nobody is refused while nobody answers: it shows when the API server is back."""
+    """A rejection only shows when the API server is back."""
     if heartbeats(cluster) is None:
         return unread(cluster)
     return "kube-apiserver on this node does not answer"
@@ -299,7 +299,7 @@ def lease_stale(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _reasons(name: str, cluster: Cluster) -> Iterator[str]:
-    """Of each master why the one there does not lead, in its own words."""
+    """Why each master's instance is not the leader, from its log."""
     for master in cluster.masters:
         each = master.controllers.controller(name) if master.controllers is not None else None
         if each is None:

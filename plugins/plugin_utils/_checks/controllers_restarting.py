@@ -1,4 +1,4 @@
-"""Controllers that are restarted or replaced as leaders again and again, although they run whenever somebody looks."""
+"""Controllers that repeatedly restart or lose leadership, although they are running at every inspection."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 _OFTEN = 3
-_LATELY = 2 * 3600  # seconds
+_RECENT = 2 * 3600  # seconds
 # Repairs, renewals and reboots restart API servers, and each time the controllers lose their election.
 _STEADY = 3 * 3600
 _UNSTEADY = "a kube-apiserver is down, or was restarted in the last three hours"
 _MANY = 10  # transitions of a lease
-_A_DAY = 4  # on average since the lease was created; less is what nightly reboots of all nodes make
+_A_DAY = 4  # on average since the lease was created; nightly reboots of all nodes cause fewer
 
 
 def _steady(node: Node) -> bool:
@@ -50,7 +50,7 @@ def restarting(node: Node, cluster: Cluster) -> Verdict:
     unstable = [
         c
         for c in facts.controllers
-        if c.started and c.restarts >= _OFTEN and c.lost_line and facts.now - c.run_before < _LATELY
+        if c.started and c.restarts >= _OFTEN and c.lost_line and facts.now - c.run_before < _RECENT
     ]
     if not unstable:
         return Ok()
@@ -79,7 +79,7 @@ def _minutes(seconds: int) -> int:
     explained_by=("etcd.leader_unstable@any", "etcd.disk_slow@any"),
 )
 def leader_unstable(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """kube-controller-manager or kube-scheduler changes its leader again and again, although each lease looks fresh: in the last two
+    """kube-controller-manager or kube-scheduler changes its leader frequently, although each lease looks fresh: in the last two
     hours without a restart of an API server, and more than four times a day since the cluster was created.
 
     Repair: reported only. Usually etcd, the network or a node is too slow.
@@ -95,7 +95,7 @@ def leader_unstable(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             yield NotApplicable(f"Lease kube-system/{name} does not say how often it changed hands")
             continue
         days = (cluster.now - lease.created) / timedelta(days=1)
-        lately = cluster.now - lease.acquired < timedelta(seconds=_LATELY)
+        lately = cluster.now - lease.acquired < timedelta(seconds=_RECENT)
         if not lately or lease.transitions < _MANY or lease.transitions <= _A_DAY * days:
             yield Ok()
         elif not all(_steady(master) for master in cluster.masters):
@@ -104,5 +104,5 @@ def leader_unstable(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             yield Found(
                 "warning",
                 f"{name} has changed its leader {lease.transitions} times since {lease.created:%Y-%m-%d %H:%M} UTC",
-                (f"Lease kube-system/{name}: {lease.holder} has it since {lease.acquired:%Y-%m-%d %H:%M:%S} UTC",),
+                (f"Lease kube-system/{name}: {lease.holder} has held it since {lease.acquired:%Y-%m-%d %H:%M:%S} UTC",),
             )

@@ -1,4 +1,4 @@
-"""Checks of encryption at rest: what each master's apiserver is configured to read, and what the records in etcd say to it."""
+"""Checks of encryption at rest: what each master's apiserver is configured to read, compared with the records in etcd."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import (
-    WAVER,
+    JITTER,
     encryption_of,
     holders,
     meaning,
@@ -81,7 +81,7 @@ def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
-    """An API server takes that, and tries both; but a record only says the name of its key. A rewrite of ours makes it so."""
+    """An API server accepts that and tries both, but a record only has its key's name. Our own rewrite causes this."""
     facts, proof = encryption_of(node), cluster.encryption
     if (
         facts is None
@@ -167,7 +167,7 @@ def not_loaded(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("no running API server has loaded an encryption configuration")
     if unfinished(cluster.encryption):
         return NotApplicable("the unfinished rewrite of the records restarts it")
-    if facts.reloads or facts.file.mtime <= _api_started(node) + WAVER:
+    if facts.reloads or facts.file.mtime <= _api_started(node) + JITTER:
         return Ok()
     late = facts.file.mtime - _api_started(node)
     return Found(
@@ -238,7 +238,7 @@ def unreadable(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _counted(proof: EncryptionProof | None) -> tuple[str, ...]:
-    """How many records each key opens, and where it is known."""
+    """How many records each key decrypts, and where it is known."""
     if proof is None:
         return ()
     lines = [

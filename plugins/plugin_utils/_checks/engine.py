@@ -27,7 +27,7 @@ __all__ = ["CHECKS", "CouldNotTell", "Found", "NotApplicable", "Ok", "Verdict", 
 
 @dataclass(frozen=True)
 class Ok:
-    """Looked, and nothing is wrong."""
+    """Checked, and nothing is wrong."""
 
 
 @dataclass(frozen=True)
@@ -39,22 +39,22 @@ class NotApplicable:
 
 @dataclass(frozen=True)
 class CouldNotTell:
-    """The facts do not say; never to be read as ok."""
+    """The facts are inconclusive; never treat this as ok."""
 
     why: str
 
 
 @dataclass(frozen=True)
 class Found:
-    """Something is wrong. See model.Finding for the fields; what repairs it is for _repairs to say."""
+    """Something is wrong. See model.Finding for the fields; _repairs chooses the repair."""
 
     severity: Severity
     summary: str
     evidence: tuple[str, ...] = ()
     refs: tuple[str, ...] = ()
     settling: bool = False
-    code: str = ""  # only where one check tells several codes apart
-    # "<code>@<host>", only where the check itself knows better than the table of causes; its own: none of them is its cause.
+    code: str = ""  # only if one check tells several codes apart
+    # "<code>@<host>", only if the check itself knows better than the table of causes; its own: none of them is its cause.
     cause: str = ""
 
 
@@ -70,15 +70,15 @@ class Check:
     function: CheckFunction
     on: str  # all | masters | workers
     needs: tuple[str, ...] = field(default_factory=tuple)  # layers of the node that must have been read
-    of: str = ""  # its layer, where the first word of its code is none
+    of: str = ""  # its layer, if its code does not start with one
     # Why the cluster cannot be called healthy while this is not answered; empty: the cluster serves whatever the answer is.
     vital: str = ""
     covered_by: str = ""  # code of another vital check whose ok of the same node answers this one as well
-    # Of what concerns the whole cluster: who alone reports it. It may return None: then each does.
+    # For cluster-wide checks: the one node that reports. If it returns None, every node does.
     reported_by: Callable[[Cluster], Node | None] | None = None
-    unseen: bool = False  # what others tell is enough for it, so it is asked of hosts outside --limit, too
+    unseen: bool = False  # needs only other nodes' facts, so it also runs for hosts outside --limit
     explained_by: tuple[str, ...] = ()  # what can be the cause of its finding (see causes.py)
-    also: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # other codes that it says -> their causes
+    also: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # other codes that it reports -> their causes
 
     @property
     def layer(self) -> str:
@@ -87,7 +87,7 @@ class Check:
 
 
 CHECKS: list[Check] = []
-# How every check and parser words it, with the host before it where it is another than the one judged.
+# The wording of every check and parser; prefixed with the host if that is not the one being checked.
 _TOOL = re.compile(r"(?:([\w.-]+): )?there is no ([a-z0-9]+) on (?:the|this) node")
 
 
@@ -118,7 +118,7 @@ def check(
 
 
 def load() -> None:
-    """Import every file of checks (again is harmless)."""
+    """Import every file of checks (idempotent)."""
     for path in sorted(Path(__file__).parent.glob("[a-z]*.py")):
         importlib.import_module(f"{__package__}.{path.stem}")
 
@@ -130,7 +130,7 @@ def causes() -> dict[str, tuple[str, ...]]:
 
 
 def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
-    """Every finding, root cause first, and what every check said of every node."""
+    """Every finding, root cause first, and every check's outcome for every node."""
     load()
     wanted = set(layers)
     findings: list[Finding] = []
@@ -156,7 +156,7 @@ def _rank(each: Check) -> tuple[int, str]:
 
 
 def _uncovered(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
-    """The outcomes; what another check has answered as well is no vital question any more."""
+    """The outcomes; one that another check covers is no longer vital."""
     cover = {each.code: each.covered_by for each in CHECKS}
     covering = set(cover.values())
     ok = {(o.code, o.host) for o in outcomes if o.state == "ok" and o.code in covering}
@@ -216,7 +216,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
 
 
 def _unreachable(node: Node, cluster: Cluster) -> Finding:
-    """The host cannot be reached over SSH, the login has no root rights, it is no Kubernetes node, or its answer is unusable.
+    """The host cannot be reached over SSH, the login has no root rights, it is not a Kubernetes node, or its answer is unusable.
     The evidence gives the reason.
 
     Repair: reported only; the other nodes are repaired as far as the etcd quorum allows.

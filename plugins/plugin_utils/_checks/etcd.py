@@ -1,4 +1,4 @@
-"""Checks of layer etcd: members judged by what lies on disk first, by what they answer second."""
+"""Checks of layer etcd: members judged by their data on disk first, by their responses second."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     also={"etcd.data_dir_empty": ("kubelet.node_reset", "host.mount_missing@mount"), "etcd.member_removed": ()},
 )
 def member_data(node: Node, cluster: Cluster) -> Verdict:
-    """The data directory of an etcd member is empty or unusable, or was rolled back: its disk was put back from a snapshot or backup.
+    """The data directory of an etcd member is empty or unusable, or was rolled back: its disk was restored from a snapshot or backup.
     Also if that happened to the other members, so that this one has changes that the quorum lacks.
 
     Repair: `etcd_member_replace`: verifies the quorum, then removes the member and adds it again; with consent if it
@@ -158,7 +158,7 @@ def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("its etcd can be started safely")
     api = f"unit {facts.apiserver_unit}" if facts.apiserver_unit else facts.apiserver_manifest
     if asks_others_too(node):
-        api = ""  # it is as well as they are
+        api = ""  # it is as healthy as they are
     if facts.manifest_held and (facts.apiserver_held or not api):
         return NotApplicable("it is already kept from starting")
     who = "systemd" if facts.unit else "the kubelet"
@@ -203,7 +203,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     said = obstacle(facts)
     if said is None or "permission denied" not in said.line or not facts.blocked.data:
         return Ok()
-    summary = f"etcd on {node.name} may not use its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
+    summary = f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
     return Found("critical", summary, (said.line, *facts.blocked.data[:5]), refs=("E19",))
 
 
@@ -242,8 +242,8 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
-    """An etcd member has its data, but does not answer. Usually the consequence of another finding, unless it says itself why it does
-    not start: another process uses its address or has locked its database, or its data is of a newer version of etcd.
+    """An etcd member has its data, but does not answer. Usually the consequence of another finding, unless its log shows why it does
+    not start: another process uses its address or has locked its database, or its data is from a newer version of etcd.
 
     Repair: repair its cause.
     """
@@ -332,7 +332,7 @@ def disk_slow(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _least_stable(cluster: Cluster) -> Node | None:
-    """The master whose etcd has seen the most changes of leader an hour: all see the same ones, each since it began."""
+    """The master whose etcd has seen the most leader changes per hour: each member counts them since its own start."""
     rates = {n.name: rate for n in cluster.masters if (rate := _changes_an_hour(n, cluster)) is not None}
     return cluster.node(max(rates, key=lambda name: rates[name])) if rates else None
 
@@ -352,7 +352,7 @@ def _changes_an_hour(node: Node, cluster: Cluster) -> float | None:
     explained_by=("etcd.disk_slow@any",),
 )
 def leader_unstable(node: Node, cluster: Cluster) -> Verdict:
-    """The etcd members elect a new leader again and again: more than once an hour since etcd was started, and at least ten times.
+    """The etcd members elect a new leader too often: more than once an hour since etcd was started, and at least ten times.
     Requests time out meanwhile. Usually a disk or the network is too slow, or a member has too little CPU.
 
     Repair: reported only.

@@ -36,7 +36,7 @@ _CORRUPT = re.compile(r"memberID:(\d+) alarm:CORRUPT")
 
 
 def _alarmed(cluster: Cluster, alarm: str = "NOSPACE") -> Node | None:
-    """The first master whose member tells of the alarm."""
+    """The first master whose member reports the alarm."""
     for node in cluster.masters:
         status = node.etcd.status if node.etcd is not None else None
         if status is not None and any(alarm in error for error in status.errors):
@@ -45,7 +45,7 @@ def _alarmed(cluster: Cluster, alarm: str = "NOSPACE") -> Node | None:
 
 
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
-    """The first master whose member tells of the alarm, else the first that answers."""
+    """The first master whose member reports the alarm, else the first that answers."""
     return _alarmed(cluster, alarm) or _first_that_answers(cluster)
 
 
@@ -111,7 +111,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _most_advanced(cluster: Cluster) -> Node | None:
-    """The master with the best data; None: nobody's could be looked at, and each says why."""
+    """The master with the best data; None: no data could be inspected, and each reports why."""
     count = view.quorum(cluster)
     if not count.good and len(count.unknown) == count.voters:
         return None
@@ -137,7 +137,7 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     if count.voters == 0:
         return NotApplicable("etcd does not run on the control plane nodes")
     if count.possible or view.reference(cluster) is not None:
-        return Ok()  # a linearizable read is the proof of a quorum, whoever could not be looked at
+        return Ok()  # a linearizable read proves a quorum, even if some nodes were not inspected
     if not count.good and len(count.unknown) == count.voters:
         return CouldNotTell("the data of the etcd members could not be inspected")
     answers = any(n.etcd is not None and n.etcd.status is not None for n in cluster.masters)
@@ -171,7 +171,7 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     Repair: `etcd_quorum_restore`, with consent: restores the snapshot that `kuberevive_etcd_snapshot` names.
     """
     if isinstance(roles := role_view(cluster), str):
-        return NotApplicable(roles)  # which the checks of layer rbac say
+        return NotApplicable(roles)  # reported by the checks of layer rbac
     since = started_empty(cluster)
     if since is None:
         return Ok()

@@ -1,4 +1,4 @@
-"""Checks of layer apiserver that are about kubelet's probes: a healthy API server that is ended because it may not be asked."""
+"""Checks of layer apiserver that are about kubelet's probes: a healthy API server that is killed because it rejects them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Checks of layer host: what the machine itself must give before anything of Kubernetes can live on it."""
+"""Checks of layer host: what the machine itself must provide before Kubernetes can run on it."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 MIB = 1024 * 1024
-_SWAP_REFUSED = "running with swap on is not supported"  # kubelet's own words
+_SWAP_REFUSED = "running with swap on is not supported"  # kubelet's message
 
 
 def _one(verdicts: Iterable[Verdict]) -> Verdict:
-    """One finding of a code is all a node has: the worst severity, every sentence and all evidence."""
+    """A node has one finding per code: the worst severity, every sentence and all evidence."""
     found = sorted((v for v in verdicts if isinstance(v, Found)), key=lambda v: v.severity != "critical")
     if not found:
         return Ok()
@@ -180,8 +180,8 @@ def _swap(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _swap_unknown(node: Node, cluster: Cluster) -> str:
-    """Why it is unknown whether kubelet tolerates swap: it was not read, or what would say so is lost, and neither it nor the nodes
-    like it say it.
+    """Why it is unknown whether kubelet tolerates swap: it was not read, or its configuration is lost, and neither it nor similar
+    nodes show it.
     """
     kubelet = node.kubelet
     if kubelet is None and node.sections.get("kubelet"):
@@ -204,9 +204,9 @@ def _none_takes_swap(cluster: Cluster) -> bool:
 
 @check("host.ip_forward_off", needs=("host",))
 def _forwarding(node: Node, cluster: Cluster) -> Verdict:
-    """IPv4 forwarding is off, often set by a hardening script: pods of this node reach no other node, and no service.
+    """IPv4 forwarding is off, often set by a hardening script: pods of this node cannot reach other nodes or services.
 
-    Repair: `ip_forward`: turns it on, also after a reboot.
+    Repair: `ip_forward`: enables it persistently.
     """
     forwards = facts_of(node, HostFacts).ip_forward
     if forwards is None:
@@ -222,12 +222,12 @@ def _bridge(node: Node, cluster: Cluster) -> Verdict:
     """Pods are connected by a bridge, but the kernel does not pass its packets to iptables, usually because the module
     br_netfilter was not loaded at boot: pods cannot use a service whose pod is on the same node.
 
-    Repair: `bridge_netfilter`: loads the module and turns it on, also after a reboot.
+    Repair: `bridge_netfilter`: loads the module and enables it persistently.
     """
     bridge = facts_of(node, HostFacts).unfiltered_bridge
     if not bridge:
         return Ok()
-    summary = f"iptables does not see the traffic between pods of {node.name}, so services fail whose pods are on the same node"
+    summary = f"iptables does not see the traffic between pods of {node.name}, so services fail if their pods are on the same node"
     return Found("warning", summary, (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",), refs=("H07",))
 
 

@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 _STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
-# What lies there to be a manifest. kubelet reads every other file as well, but whoever put a README there lost no pod.
+# Files meant as manifests. The kubelet reads all others too, but a README there is not a lost pod.
 _MANIFEST = re.compile(r"\.(ya?ml|json|manifest)$")
 _BOOTSTRAP = "unable to load bootstrap kubeconfig"
 
@@ -97,7 +97,7 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found(
             "critical",
             summary,
-            (f"{kubelet.config.path} ends in the middle of a line, and those of other nodes go on",),
+            (f"{kubelet.config.path} ends in the middle of a line, but those of other nodes continue",),
             refs=("H20",),
         )
     elif kubelet.flags_env and kubelet.flags_env.state == "torn":
@@ -142,7 +142,7 @@ def embedded_admin_credential(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _with_own_checks(node: Node) -> set[str]:
-    """Manifests of the control plane, of which the layers of their components speak."""
+    """Control plane manifests, which their components' layers check."""
     of = [x.manifest for x in (node.etcd, node.apiserver) if x is not None]
     of += [each.manifest for each in node.controllers.controllers] if node.controllers is not None else []
     return {file.path for file in of if file is not None} if node.is_master else set()

@@ -1,4 +1,4 @@
-"""Checks of layer kubelet: whether its version takes the flags and the machine that it is started with."""
+"""Checks of layer kubelet: whether its version accepts the flags and the machine that it is started with."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ __all__: list[str] = []
 
 @check("kubelet.cgroup_outdated", needs=("kubelet",))
 def _cgroup(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet exits immediately because the machine uses cgroup v1, which version 1.35 and newer only accept if they are told
+    """The kubelet exits immediately because the machine uses cgroup v1, which version 1.35 and newer only accept if configured
     to. Usually the kubelet was upgraded.
 
-    Repair: `kubelet_cgroup`, with consent: sets `failCgroupV1: false`. A future version will not support it, so better boot the
+    Repair: `kubelet_cgroup`, with consent: sets `failCgroupV1: false`. A future version will not support it, so preferably boot the
     machine with cgroup v2 (`systemd.unified_cgroup_hierarchy=1`).
     """
     kubelet = facts_of(node, KubeletFacts)

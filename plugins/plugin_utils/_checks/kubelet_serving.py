@@ -1,4 +1,4 @@
-"""Checks of layer kubelet: the certificate that a kubelet serves, whom it asks for it, and who asks for more than its own."""
+"""Checks of layer kubelet: its serving certificate, its CSRs, and CSRs that request too much."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
-_FRESH = timedelta(seconds=90)  # where something approves them, it does so within seconds
+_FRESH = timedelta(seconds=90)  # if something approves them, it does so within seconds
 _UNASKED = "certificate signing requests could not be read from any API server"
 
 
@@ -120,7 +120,7 @@ def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "critical" if severe else "warning",
         why + (": logs, exec and metrics of its pods fail" if severe else ""),
-        (f"{cert.path}: {_ends(cert, cluster)}", _pending(own, requests is not None)),
+        (f"{cert.path}: {_expiry(cert, cluster)}", _pending(own, requests is not None)),
         settling=fresh,
     )
 
@@ -143,7 +143,7 @@ def _unfit(cert: Cert, cluster: Cluster) -> tuple[str, bool]:
     return "", False
 
 
-def _ends(cert: Cert, cluster: Cluster) -> str:
+def _expiry(cert: Cert, cluster: Cluster) -> str:
     return broken(cert).removeprefix(f"{cert.path} ") or f"not after {age(cert.not_after, cluster.now)}"
 
 
@@ -190,7 +190,7 @@ def serving_csr_unknown_node(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield NotApplicable(_UNASKED)
         return
     unknown: list[Verdict] = [
-        _not_approved(request, f"{request.username or 'an unknown user'} is no inspected node of the inventory")
+        _not_approved(request, f"{request.username or 'an unknown user'} is not an inspected node of the inventory")
         for request in requests
         if request.username not in _users(cluster)
     ]

@@ -1,4 +1,4 @@
-"""Checks of who is which node: two hosts under one name, and a node that no host is any more."""
+"""Checks of node identity: two hosts with one name, and a Node object without a host."""
 
 from __future__ import annotations
 
@@ -81,9 +81,9 @@ def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
 @check("kubelet.host_name_changed", needs=("kubelet",), explained_by=("kubelet.node_name_taken",))
 def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
     """The host name has changed since the node joined the cluster, for example by DHCP or cloud-init. The API server rejects a
-    kubelet that registers under another name than its certificate has.
+    kubelet that registers under a name other than the one in its certificate.
 
-    Repair: `host_name`: restores the old name, also after a reboot.
+    Repair: `host_name`: restores the old name persistently.
     """
     kubelet = facts_of(node, KubeletFacts)
     names = certified(kubelet)
@@ -151,7 +151,7 @@ def _was(node: Node, there: NodeObject) -> bool | None:
 
 @once
 def _unclaimed(cluster: Cluster) -> frozenset[str]:
-    """The Node objects of which no host says that it is called so, nor the inventory where a host cannot be asked."""
+    """The Node objects whose name no host uses (for hosts that were not inspected: by the inventory)."""
     beats = heartbeats(cluster)
     return frozenset(name for name in (beats.nodes if beats is not None else ()) if not _claimed(name, cluster))
 
@@ -163,7 +163,7 @@ def _claimed(name: str, cluster: Cluster) -> bool:
 
 
 def _registers_as_another(node: Node, names: tuple[str, ...], beats: Heartbeats, cluster: Cluster) -> bool | None:
-    """It was given a new name and is a node of its own by it; None: its addresses could not be compared."""
+    """It was renamed and is a separate node now; None: its addresses could not be compared."""
     pulse = beats.pulses.get(("kube-node-lease", names[0]))
     there = beats.nodes.get(names[0])
     if len(names) != 1 or there is None or pulse is None or not pulse.fresh or may_be_taken(node, names[0], cluster):

@@ -116,7 +116,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
 
 @once
 def _nameless(cluster: Cluster) -> Verdict:
-    """Of a host outside --limit only the inventory's name is known. Where no node is called so it is one that no other host is."""
+    """Only the inventory name of a host outside --limit is known. If no node has it, it may be any unclaimed node."""
     beats = heartbeats(cluster) or Heartbeats({}, {})
     rest = [name for name in beats.names if not called(name, cluster)]
     ill = [name for name in rest if not beats.is_healthy(name)]
@@ -129,7 +129,7 @@ def _nameless(cluster: Cluster) -> Verdict:
 
 
 def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
-    """What its kubelet itself, which is alive, says of the node."""
+    """The node status that its running kubelet reports."""
     why = claimed.message or claimed.reason
     since = f" since {claimed.since}" if claimed.since else ""
     condition = f"Ready: {claimed.ready or 'unknown'}{since}" + (f", reason {claimed.reason}" if claimed.reason else "")
@@ -143,7 +143,7 @@ def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
 
 
 def _no_object(node: Node) -> Verdict:
-    """A kubelet makes its Node object when it starts, and never again."""
+    """A kubelet creates its Node object only at startup."""
     kubelet = node.kubelet
     starting = kubelet is not None and (
         not kubelet.healthy or (kubelet.active_for is not None and kubelet.active_for <= STALE)
@@ -202,7 +202,7 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
-    """What hangs on a node, that of the operator before the control plane's own."""
+    """What is bound to a node, the operator's workloads first."""
     if names is None:
         return (f"its {what} could not be listed",)
     known = sorted(names, key=lambda name: (name.startswith("kube-system/"), name))
@@ -227,7 +227,7 @@ def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
     if not since or not kubelet.running:
         return NotApplicable("etcd was not restored from older data" if not since else "the kubelet is not running")
     if kubelet.active_for is None or node.seen_at is None:
-        return CouldNotTell("systemd does not say since when the kubelet has been running")
+        return CouldNotTell("systemd does not report when the kubelet started")
     now = node.seen_at.timestamp()
     if now - kubelet.active_for > since or since > now:  # a clock was wrong then
         return Ok()

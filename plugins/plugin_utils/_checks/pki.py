@@ -32,13 +32,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity, facts_of
 
-_RELOADS = 60.0  # seconds after which a process has taken up a new file, if it ever does
+_RELOADS = 60.0  # seconds after which a process has loaded a new file, if it ever does
 
 __all__ = ["unless_seen"]
 
 
 def unless_seen(node: Node, certs: Sequence[object], kinds: Sequence[str] = MANAGED) -> Verdict:
-    """What to say when nothing was found: ok only when everything of those kinds was looked at."""
+    """What to say when nothing was found: ok only when everything of those kinds was inspected."""
     state = node.sections.get("pki", "ok")
     if state != "ok":
         return CouldNotTell(f"the inspection of the certificates did not finish: {state}")
@@ -154,7 +154,7 @@ def _copy(cert: Cert, cluster: Cluster) -> str:
 
 
 def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity, what: str) -> Verdict:
-    """What ends so soon. what: said behind their number."""
+    """Those expiring that soon. what: text after the count."""
     facts, certs = facts_of(node, PkiFacts), managed(node)
     near = [c for c in certs if near_expiry(c, facts, cluster.now, within)]
     if not near:
@@ -257,12 +257,12 @@ def ca_expired(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-_EARLY = timedelta(days=365)  # all nodes have to trust a new CA before the old one ends
+_EARLY = timedelta(days=365)  # all nodes have to trust a new CA before the old one expires
 
 
 @check("pki.ca_near_expiry", on="masters", needs=("pki",))
 def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
-    """A CA expires within a year, or within a tenth of its lifetime if that is shorter. No certificate that it signs can live longer.
+    """A CA expires within a year, or within a tenth of its lifetime if that is shorter. No certificate that it signs can outlast it.
 
     Repair: reported only, because every node has to trust a new CA first.
     """

@@ -1,4 +1,4 @@
-"""Checks of layer pki: certificates that are valid by their dates, and that others do not accept all the same."""
+"""Checks of layer pki: certificates that are valid by their dates, but that others still reject."""
 
 from __future__ import annotations
 

@@ -60,7 +60,7 @@ def _address(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _way_back(old: str, node: Node) -> str:
-    """The command for now, and where the address has to stand for the next boot."""
+    """The temporary fix, and where to configure the address for the next boot."""
     place = home(old, node)
     if place is None:
         return (
@@ -88,7 +88,7 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, needs.errors[-2:] or needs.stuck, refs=("R10", "R11"))
 
 
-# Words of the kubelet, and what to do.
+# Kubelet messages, and what to do.
 _STUCK = {
     "cni0": "delete the bridge, which has the addresses of an earlier network: ip link delete cni0",
     "flannel/subnet.env": "check the Flannel pod of this node, which has not written its configuration",
@@ -132,7 +132,7 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
 @check("kubelet.network_differs", needs=("kubelet",))
 def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because the one of the
-    cluster was lost: new pods reach no other node.
+    cluster was lost: new pods cannot reach other nodes.
 
     Repair: reported only: delete the pod of the network plugin on this node, which writes its configuration again.
     """
@@ -170,7 +170,7 @@ def _resolver(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _usual_places(node: Node) -> bool:
-    """Whether the runtime reads the network's configuration, and the programs, where everybody does."""
+    """Whether the runtime reads the CNI configuration and binaries from the default paths."""
     runtime = node.runtime
     if runtime is None or runtime.kind not in ("containerd", "docker") or runtime.shim or runtime.config_secret:
         return False
@@ -190,7 +190,7 @@ def _usual_places(node: Node) -> bool:
 
 @check("kubelet.network_plugin_missing", needs=("kubelet",))
 def _network(node: Node, cluster: Cluster) -> Verdict:
-    """Programs of the network plugin (CNI) that its configuration names are not installed any more, for example after an upgrade
+    """Binaries of the network plugin (CNI) that its configuration names are not installed any more, for example after an upgrade
     of the package kubernetes-cni: new pods stay in ContainerCreating.
 
     Repair: `network_plugin`: copies the reference plugins from another node; others are reported only.
@@ -214,7 +214,7 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.pod_addresses_exhausted", needs=("kubelet",))
 def _leases(node: Node, cluster: Cluster) -> Verdict:
-    """All IP addresses for pods of this node are reserved, often by pods that a power loss ended: new pods stay in
+    """All IP addresses for pods of this node are reserved, often by pods killed by a power loss: new pods stay in
     ContainerCreating.
 
     Repair: `pod_addresses`: frees the addresses of containers that no longer exist.

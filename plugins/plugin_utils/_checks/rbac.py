@@ -1,4 +1,4 @@
-"""Checks of layer rbac: what the cluster started with and lost. Said once, by one master."""
+"""Checks of layer rbac: default objects that are missing. Reported once, by one master."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def _uncertain(seen: RbacView) -> Verdict:
 
 
 def _opened(seen: RbacView) -> tuple[str, ...]:
-    """What a restart does beside the repair: nobody should learn it afterwards."""
+    """Side effects of a restart, reported in advance."""
     if not seen.opened:
         return ()
     return (f"also missing, and recreated by any restart of kube-apiserver: {some(seen.opened)} (anonymous requests)",)

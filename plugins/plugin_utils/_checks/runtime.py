@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import config_donors, is_off
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-# As bbolt says it.
+# bbolt's errors.
 _BOLT = re.compile(
     r"invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt"
     r"|invalid database|file size too small|checksum error"
@@ -80,7 +80,7 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.database_corrupted", needs=("runtime",), explained_by=("host.disk_full", "host.readonly_root"))
 def _database(node: Node, cluster: Cluster) -> Verdict:
-    """A database of containerd is corrupted, usually by a power loss: it ends whenever it reads it.
+    """A database of containerd is corrupted, usually by a power loss: containerd crashes on reading it.
 
     Repair: `runtime_database`: moves its databases away, and copies the images of kube-system from another node. Pods are created
     again by the kubelet.
@@ -141,7 +141,7 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
         usual = "the kubelet cannot start containers"
     others = (f"it is valid on {briefly([other.name for other in donors])}",) if donors else ()
     if not donors and facts.config.state == "empty" and facts.kind != "docker":
-        # Nobody has another one: an empty file may be how this cluster was made.
+        # No node has a different one: an empty file may be normal in this cluster.
         return Found("info", f"{facts.config.path} is empty on every node that could be compared", _config_state(facts))
     return Found(
         "critical",

@@ -1,4 +1,4 @@
-"""Checks of layer pki: who shares it: all masters the CAs and service accounts' keys, and other static pods a master's files."""
+"""Checks of layer pki: CAs and service account keys shared by all masters, and files shared with other static pods."""
 
 from __future__ import annotations
 

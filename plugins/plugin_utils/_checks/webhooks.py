@@ -51,7 +51,11 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
         f"no {some(blocked)} can be created or changed, because the admission webhook of {some(services)} does not answer",
         tuple(
             f"{each.configuration}: {each.name}, failurePolicy: Fail, "
-            + (f"its caBundle expired {each.ca_ended:%Y-%m-%d}" if each.ready else f"no pod of {each.service} is ready")
+            + (
+                f"its caBundle expired {each.ca_expires:%Y-%m-%d}"
+                if each.ready
+                else f"no pod of {each.service} is ready"
+            )
             for each in dead[:SHOWN]
         ),
         settling=True,

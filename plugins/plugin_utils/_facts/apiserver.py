@@ -30,11 +30,11 @@ __all__ = ["ApiserverFacts", "parse"]
 _CODE = re.compile(r"^@code=(\d+)$", re.MULTILINE)
 _FAILED = re.compile(r"^\[-\](\S+)", re.MULTILINE)
 _CURL = re.compile(r"^curl: \((\d+)\) (.*)$", re.MULTILINE)
-# The node's own curl is too old to be told where to ask.
+# The node's curl is too old to override the target address.
 _UNABLE = re.compile(r"^curl: (?:\([24]\) |option .*unknown).*$", re.MULTILINE)
-# What curl says where the certificate could not be verified.
+# What curl says if the certificate could not be verified.
 _TLS = frozenset(("51", "60", "77", "83", "90", "91"))
-_SIGNED_BY_ANOTHER = re.compile(r"asn1 enc|signature")  # behind 35: a CA of the same name has another key
+_SIGNED_BY_ANOTHER = re.compile(r"asn1 enc|signature")  # after code 35: a CA of the same name has another key
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class ApiserverFacts:
 
     present: bool
     manifest: FileFact | None = None  # with content
-    manifest_held: str = ""  # where a run put it aside (of a unit: by which drop-in it is kept from starting), or empty
+    manifest_held: str = ""  # where a run moved it (of a unit: by which drop-in it is kept from starting), or empty
     parses: bool = False
     address: str = ""  # --advertise-address
     at: str = ""  # where it is asked on this node itself; empty: at the address it advertises
@@ -56,16 +56,16 @@ class ApiserverFacts:
     readyz_failed: tuple[str, ...] = ()  # names of the checks that failed
     tls_error: str = ""  # why verification of its certificate failed, or empty
     log_tail: tuple[str, ...] = ()
-    unit: str = ""  # systemd unit, where it is no static pod
+    unit: str = ""  # systemd unit, if it is not a static pod
     service: Unit | None = None  # what systemd says of that unit
-    expected: str = ""  # where the manifest should lie, where there is none
-    parse_error: str = ""  # why the manifest is no Pod
+    expected: str = ""  # where the manifest should be, if there is none
+    parse_error: str = ""  # why the manifest is not a Pod
     client_ca: str = "/etc/kubernetes/pki/ca.crt"  # --client-ca-file
-    anonymous: bool = True  # asked without a certificate it answered something else than 401
+    anonymous: bool = True  # an anonymous request got a status other than 401
     asked: bool = False  # its health could be asked: it listens and there is a tool for it
-    ask_error: str = ""  # why there was no answer: curl's words
+    ask_error: str = ""  # why there was no answer: curl's message
     now: int = 0  # epoch seconds on the node when the section ran
-    started: int = 0  # epoch seconds the running process began; 0: none runs
+    started: int = 0  # epoch seconds the running process started; 0: none runs
     kubelet_started: int = 0
     log_path: str = ""
     log_written: int = 0  # epoch seconds of the last line
@@ -74,27 +74,25 @@ class ApiserverFacts:
     probes: tuple[Probe, ...] = ()  # of its manifest
     beside: tuple[int, ...] | None = None  # ports that other containers of its pod name; None: there is no other
     open_ports: tuple[int, ...] = ()  # of the ports that its manifest names, those where something listens
-    open_paths: tuple[str, ...] | None = (
-        None  # what it is configured to let everybody ask; None: everything (RBAC says what of it)
-    )
+    open_paths: tuple[str, ...] | None = None  # paths open to anonymous requests; None: all (subject to RBAC)
     authn_path: str = ""  # --authentication-config, as the process sees it
     authn_file: FileFact | None = None  # the same on the node, with content
     authn_error: str = ""  # why it cannot be understood
-    probe_events: tuple[str, ...] = ()  # kubelet's own words of probes that failed, newest last
+    probe_events: tuple[str, ...] = ()  # the kubelet's messages about failed probes, newest last
 
     @property
     def serves(self) -> bool:
-        """It is ready, or it answers and tells strangers nothing of its health."""
+        """It is ready, or it answers and rejects anonymous health requests."""
         return self.readyz in (200, 401, 403)
 
     @property
     def endpoint(self) -> str:
-        """ADDRESS:PORT, as it stands in a URL."""
+        """ADDRESS:PORT, as written in a URL."""
         return f"{f'[{self.address}]' if ':' in self.address else self.address}:{self.port}"
 
 
 def parse(section: Section) -> ApiserverFacts:
-    """Typed facts from the section's records. Raises ValueError where it was cut off before it said whether it listens."""
+    """Typed facts from the section's records. Raises ValueError if it was cut off before it said whether it listens."""
     if "listening" not in section.values:
         raise ValueError(f"the inspection took too long ({section.state})")
     path = section.value("manifest")
@@ -139,7 +137,7 @@ def parse(section: Section) -> ApiserverFacts:
 
 
 def _asking(section: Section, manifest: FileFact | None, flags: tuple[str, ...]) -> dict[str, Any]:
-    """Who asks it whether it is alive, and whom it lets ask."""
+    """Its probes, and which health requests it allows."""
     path = section.value("authn_path")
     place = section.value("authn_file")
     file = section.file(place) if place else None

@@ -44,7 +44,7 @@ _USAGES = {ExtendedKeyUsageOID.SERVER_AUTH: "serverAuth", ExtendedKeyUsageOID.CL
 class Cert:
     """One certificate with its key: a pair of files, or the inside of a kubeconfig, or a CA."""
 
-    name: str  # kubeadm's name: apiserver, etcd-server, admin.conf, ca … or the path where kubeadm has none
+    name: str  # kubeadm's name: apiserver, etcd-server, admin.conf, ca … or the path if kubeadm has none
     path: str
     kind: str  # pair | kubeconfig | ca | user_kubeconfig (a copy of admin.conf in a home directory)
     state: str  # ok | missing | empty | nul | unreadable | dangling | unparsable | withheld, in_image (not inspected)
@@ -63,15 +63,17 @@ class Cert:
     signed_by: str = ""  # name of the CA of this node whose key verifies the signature, or empty
     server: str = ""  # kubeconfig: server URL
     owner: str = ""
-    content_sha256: str = ""  # kubeconfig: of the embedded client certificate as it stands there, in base64
+    content_sha256: str = ""  # kubeconfig: of the embedded client certificate as written there, in base64
     cluster_name: str = ""  # kubeconfig: the cluster of its current context
     mtime: int = 0  # of the file, epoch seconds
     from_authority: bool | None = None  # kubeconfig: whether this cluster's CA signed it; None: no CA to try
-    cert_path: str = ""  # kubeconfig: the file of the certificate, where it names one
-    keeper: str = ""  # user_kubeconfig: root or the one user who alone can change or replace the file; empty: several, or not told
+    cert_path: str = ""  # kubeconfig: the file of the certificate, if it names one
+    keeper: str = (
+        ""  # user_kubeconfig: root or the one user who alone can change or replace the file; empty: several, or unknown
+    )
 
     def expired(self, now: datetime) -> bool:
-        """Whether it is over at that moment (False where nothing could be read)."""
+        """Whether it is expired at that moment (False if nothing could be read)."""
         return self.not_after is not None and self.not_after <= now
 
 
@@ -89,7 +91,7 @@ def load_pems(text: str) -> tuple[x509.Certificate, ...]:
 
 
 def fingerprints(text: str) -> tuple[str, ...]:
-    """sha256 of each certificate (DER); empty where there is none, or one that cannot be parsed."""
+    """sha256 of each certificate (DER); empty if there is none, or one that cannot be parsed."""
     found = load_pems(text)
     whole = len(found) == text.count("-----BEGIN CERTIFICATE-----")
     return tuple(hashlib.sha256(c.public_bytes(Encoding.DER)).hexdigest() for c in found) if whole else ()
@@ -141,9 +143,9 @@ def cert_of_kubeconfig(
     user: User | None = None,
     must: bool = True,
 ) -> Cert:
-    """A Cert from a kubeconfig's current user, or that one; files: where a certificate lies that is not embedded.
+    """A Cert from a kubeconfig's current user, or that one; files: where a certificate is that is not embedded.
 
-    must: whoever uses it has to log in, so a user without anything to do so with is broken.
+    must: credentials are required, so a user without any is broken.
     """
     bare = Cert(name, file.path, kind, file.state, file.path, owner=file.owner, mtime=file.mtime)
     if not file.usable:
@@ -173,7 +175,7 @@ def cert_of_kubeconfig(
 
 
 def with_key(cert: Cert, key: tuple[str, str] | None) -> Cert:
-    """The same with what is known of its private key: (state, sha256 of the public half), None: not looked at."""
+    """The same with what is known of its private key: (state, sha256 of the public half), None: not inspected."""
     if key is None or key[0] == "no_openssl" or not cert.sha256:
         return cert
     state, digest = key
@@ -187,7 +189,7 @@ def with_key(cert: Cert, key: tuple[str, str] | None) -> Cert:
 
 
 def described(cert: Cert, certificate: x509.Certificate) -> Cert:
-    """The same Cert with everything a certificate tells."""
+    """The same Cert with everything a certificate contains."""
     names = [str(a.value) for a in certificate.subject.get_attributes_for_oid(NameOID.COMMON_NAME)]
     organizations = certificate.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME)
     return replace(

@@ -29,7 +29,7 @@ _WHY = {
 }
 _OWN_TOOL = re.compile(
     r"curl: (\((2|4|51|58|60|77|83)\)|option )"
-)  # it could not ask, or does not know whom to believe
+)  # the request could not be made, or no CA is trusted
 _REFUSED = {401: "rejects", 403: "denies all requests with"}
 
 
@@ -42,9 +42,9 @@ class Controller:
     kubeconfig: str = ""
     unauthorized_at: datetime | None = None  # newest log line with Unauthorized
     log_tail: tuple[str, ...] = ()
-    held: str = ""  # where a run put the manifest aside, or empty
+    held: str = ""  # where a run moved the manifest, or empty
     listening: bool = False
-    started: int = 0  # epoch seconds the running process began; 0: none runs
+    started: int = 0  # epoch seconds the running process started; 0: none runs
     kubeconfig_state: str = ""
     kubeconfig_mtime: int = 0
     renewed: bool = False  # a run is known to have put another certificate into its kubeconfig since it began
@@ -57,7 +57,7 @@ class Controller:
     restarts: int = 0
     run_before: int = 0  # epoch seconds it began; 0: not reported
     lost_line: str = ""  # with which that run ended because it lost the leader election
-    unit: str = ""  # systemd unit, where it is no static pod
+    unit: str = ""  # systemd unit, if it is not a static pod
     service: Unit | None = None  # what systemd says of that unit
     elects: bool = True  # False: --leader-elect=false, it works without a lease
 
@@ -70,18 +70,18 @@ class Lease:
     name: str
     holder: str
     renewed: datetime | None
-    acquired: datetime | None = None  # by this holder; as the rest only of those for which several compete
+    acquired: datetime | None = None  # by this holder; like the rest, only for leader election leases
     transitions: int = 0  # how often it changed hands since it was created
     created: datetime | None = None
 
 
 @dataclass(frozen=True)
 class NodeObject:
-    """A Node object. While nobody leads, its column Ready goes on saying what was last written."""
+    """A Node object. Without a leader, its Ready column keeps the last value."""
 
     name: str
     ready: str  # True | False | Unknown | "" — as claimed
-    reason: str = ""  # of its condition Ready, where that is not True
+    reason: str = ""  # of its condition Ready, if that is not True
     message: str = ""
     since: str = ""  # when the condition became what it is
     addresses: tuple[str, ...] = ()  # its internal and its external one, as its kubelet or the cloud reported them
@@ -103,7 +103,7 @@ class Workload:
 
 @dataclass(frozen=True)
 class ControllersFacts:
-    """What this master's own apiserver tells of who leads and whose node is alive."""
+    """The leaders and node heartbeats that this master's own apiserver reports."""
 
     controllers: tuple[Controller, ...] = ()
     api_answers: bool | None = None  # leases could be read through this master; None: no kubectl or credential
@@ -111,7 +111,7 @@ class ControllersFacts:
     leases: tuple[Lease, ...] = ()
     nodes: tuple[NodeObject, ...] = ()
     nodes_listed: bool | None = None  # nodes are all that there are; None: they could not be listed
-    # Serving certificates that kubelets ask for, of each the three newest; None: this master could not be asked.
+    # Serving CSRs, the three newest of each kubelet; None: this master could not be queried.
     requests: tuple[ServingRequest, ...] | None = None
     workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
     now: int = 0  # epoch seconds on the node when the section ran
@@ -119,7 +119,7 @@ class ControllersFacts:
     proxy_server: str = (
         ""  # HOST:PORT of the API server in kube-proxy's ConfigMap; empty: there is none, or it was not read
     )
-    unreached: tuple[Unreached, ...] = ()  # that server, where the node has no connection to it and could make none
+    unreached: tuple[Unreached, ...] = ()  # that server, if the node has no connection to it and could make none
     kubelets: tuple[
         str, ...
     ] = ()  # addresses of nodes whose kubelet's port this one tried, as their API server uses it
@@ -135,7 +135,7 @@ class ControllersFacts:
 
 
 def parse(section: Section) -> ControllersFacts:
-    """Typed facts from the section's records. Raises ValueError where it was cut off before it came to the leases."""
+    """Typed facts from the section's records. Raises ValueError if it was cut off before it came to the leases."""
     if "api" not in section.values:
         raise ValueError(f"the inspection took too long ({section.state})")
     answers, error = _answered(section)
@@ -171,7 +171,7 @@ def rewritten(facts: ControllersFacts, paths: Collection[str]) -> ControllersFac
 
 
 def after_renewal(facts: ControllersFacts) -> ControllersFacts:
-    """The facts where this run has renewed the certificates of that master: what was written since a process began is another one."""
+    """The facts if this run has renewed the certificates of that master: what was written since a process started is another one."""
     known = tuple(
         replace(c, renewed=True) if c.started and c.kubeconfig_mtime > c.started else c for c in facts.controllers
     )
@@ -183,7 +183,7 @@ def _text(section: Section, name: str) -> str:
 
 
 def _answered(section: Section) -> tuple[bool | None, str]:
-    """Whether it let the leases be read; None where that is the fault of the node's own tools."""
+    """Whether it let the leases be read; None if that is the fault of the node's own tools."""
     state = section.value("api")
     if state != "asked" or "leases" not in section.outputs:
         return (False if state in ("not_listening", "asking") else None), _WHY.get(state, state)

@@ -1,4 +1,4 @@
-"""What kubelets ask to be signed as their serving certificates, as an API server tells it."""
+"""The kubelets' serving certificate requests, as an API server reports them."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class ServingRequest:
 
 
 def read_requests(text: str) -> tuple[ServingRequest, ...] | None:
-    """Newest first; None where the API server did not tell. text: what kr_requests of api.sh prints."""
+    """Newest first; None if the API server did not report it. text: what kr_requests of api.sh prints."""
     codes = _CODE.findall(text)
     if not codes or codes[-1] != "200":
         return None
@@ -49,7 +49,7 @@ def read_requests(text: str) -> tuple[ServingRequest, ...] | None:
 
 
 def read_request(line: str, api: str) -> ServingRequest | None:
-    """One of them, with whatever ends the list behind it; nothing where it is none that waits."""
+    """One of them, possibly followed by the end of the list; nothing unless it is pending."""
     try:
         data, _ = json.JSONDecoder().raw_decode(line)
         meta, spec = data["metadata"], data["spec"]

@@ -21,7 +21,7 @@ __all__ = [
     "EncryptionFacts",
     "EncryptionProof",
     "Key",
-    "Opened",
+    "KeyRecords",
     "Provider",
     "Rule",
     "parse",
@@ -77,7 +77,7 @@ class EncryptionFacts:
 
 @dataclass(frozen=True)
 class Candidate:
-    """A configuration that lies on a node: one that an apiserver is configured to read, or a copy beside it."""
+    """A configuration that is on a node: one that an apiserver is configured to read, or a copy beside it."""
 
     host: str
     path: str
@@ -88,8 +88,8 @@ class Candidate:
 
 
 @dataclass(frozen=True)
-class Opened:
-    """Records that one key opens."""
+class KeyRecords:
+    """Records that one key decrypts."""
 
     resource: str  # as the configurations name it
     provider: str
@@ -100,16 +100,16 @@ class Opened:
 
 @dataclass(frozen=True)
 class EncryptionProof:
-    """Which key opens how many of the records that etcd holds. No key and no content is in it."""
+    """Which key decrypts how many of the records that etcd holds. No key and no content is in it."""
 
     at: datetime
     why: str = ""  # why there is no proof; the rest is empty then
     read_at: str = ""  # the master whose etcd was read
     revision: str = ""
-    opened: tuple[Opened, ...] = ()
-    others: tuple[Opened, ...] = ()  # records that no local key is for: identity (plain text) and kms (by plugin)
+    opened: tuple[KeyRecords, ...] = ()
+    others: tuple[KeyRecords, ...] = ()  # records that no local key is for: identity (plain text) and kms (by plugin)
     kms: tuple[str, ...] = ()  # "<version> <plugin>[ key <id>]: <count> records"
-    closed: tuple[str, ...] = ()  # names of what no known key opens, the first of them
+    closed: tuple[str, ...] = ()  # names of what no known key decrypts, the first of them
     closed_count: int = 0
     unparsable: tuple[str, ...] = ()  # names of what is in no known format, the first of them
     unparsable_count: int = 0
@@ -119,7 +119,7 @@ class EncryptionProof:
 
     @property
     def encrypted(self) -> int:
-        """Records that a local key should open."""
+        """Records that a local key should decrypt."""
         return sum(o.count for o in self.opened) + self.closed_count
 
 
@@ -128,7 +128,7 @@ class ConfigRefused(Exception):
 
 
 def parse(section: Section) -> EncryptionFacts | None:
-    """None where no flag is set."""
+    """None if no flag is set."""
     path = section.value("encryption_path")
     if not path:
         return None

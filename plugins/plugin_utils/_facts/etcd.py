@@ -39,8 +39,8 @@ __all__ = ["EtcdFacts", "Member", "Snapshot", "Status", "parse"]
 _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as etcd_member.sh rewrites it
 _NO_PLACE = ": no hostPath"
 _QUOTA = 2 << 30  # etcd's default
-# Seconds after which one that cannot start has said so again (systemd waits for some, kubelet up to 300). Where a process runs, what
-# is older than that ended another one.
+# Seconds after which a failing member has logged it again (systemd waits for some, kubelet up to 300). If a process runs, any
+# older error is from an earlier process.
 _UNIT_AGAIN, _POD_AGAIN = 120, 600
 
 
@@ -58,10 +58,10 @@ class Snapshot:
 class EtcdFacts:
     """A stacked etcd member of this node."""
 
-    present: bool  # a manifest (or unit) for etcd is here, or was put aside by this project
+    present: bool  # a manifest (or unit) for etcd is here, or was moved away by this project
     manifest: FileFact | None = None  # with content (it holds no secret)
     manifest_held: str = (
-        ""  # where a run put the manifest aside (of a unit: the drop-in that keeps it from starting), or empty
+        ""  # where a run moved the manifest (of a unit: the drop-in that keeps it from starting), or empty
     )
     parses: bool = False  # the manifest is YAML of kind Pod
     name: str = ""  # --name
@@ -94,41 +94,41 @@ class EtcdFacts:
     log_tail: tuple[str, ...] = ()  # last lines of the newest container log
     asked_with: str = ""  # curl | "" (no tool: could not tell)
     endpoint: str = ""  # the client URL it was asked at
-    gateway_off: bool = False  # it answers, and knows no question in JSON
-    ask_error: str = ""  # why it did not answer: curl's words
-    data_unreadable: str = ""  # why the data directory could not be looked at (it may be full of data), or empty
+    gateway_off: bool = False  # it answers, but does not accept JSON requests
+    ask_error: str = ""  # why it did not answer: curl's message
+    data_unreadable: str = ""  # why the data directory could not be inspected (it may be full of data), or empty
     db_used: int = -1  # bytes of pages in use in snap/db (the file grows in steps of 16 MiB); -1: not reported
-    held_dir: str = ""  # where manifests are put aside on this node
+    held_dir: str = ""  # where manifests are held on this node
     manifests_dir: str = ""
-    apiserver_manifest: str = ""  # path, in the manifests directory or put aside
-    apiserver_held: str = ""  # where a run put kube-apiserver's manifest aside, or empty
+    apiserver_manifest: str = ""  # path, in the manifests directory or moved away
+    apiserver_held: str = ""  # where a run moved kube-apiserver's manifest, or empty
     readd: str = ""  # ID of the new member that a run has begun to start here, or empty
     held_state: str = (
-        ""  # what the member was judged to be when its manifest was put aside, while its data is still that
+        ""  # what the member was judged to be when its manifest was moved away, while its data is still that
     )
-    held_line: str = ""  # the evidence of then
-    unit: str = ""  # systemd unit, where etcd is no static pod
+    held_line: str = ""  # the evidence at that time
+    unit: str = ""  # systemd unit, if etcd is not a static pod
     service: Unit | None = None  # what systemd says of that unit
     join_files: tuple[str, ...] = ()  # of a unit: the files that say how it joins (--initial-cluster)
-    apiserver_unit: str = ""  # where kube-apiserver is no static pod
+    apiserver_unit: str = ""  # if kube-apiserver is not a static pod
     log_mtime: int = 0  # of the newest log, epoch seconds
-    log_previous: tuple[str, ...] = ()  # last lines of the log before it: only where the newest is short
-    blocked: Blocked = field(default_factory=Blocked)  # what its log says is in its way
+    log_previous: tuple[str, ...] = ()  # last lines of the log before it: only if the newest is short
+    blocked: Blocked = field(default_factory=Blocked)  # what blocks it, according to its log
     data_hash: str = ""  # of its own data; only asked under the CORRUPT alarm
-    hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader tells them, once a run
-    resources: tuple[Resource, ...] = ()  # the leader tells them, under the NOSPACE alarm
+    hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them, once a run
+    resources: tuple[Resource, ...] = ()  # the leader reports them, under the NOSPACE alarm
     quota: int = _QUOTA  # bytes that its database may not exceed
-    # Backups on this node, the newest first; only looked for where it does not read with a quorum.
+    # Backups on this node, the newest first; only looked for if it does not read with a quorum.
     snapshots: tuple[Snapshot, ...] = ()
     snapshot_named: bool = False  # it is the one that the operator named
     restored: str = ""  # of data that was made by etcd_restore.sh: the run, and the file from which
     rewound: int = 0  # epoch seconds of that, if clients may have seen later revisions than the data had
     unreached: tuple[Unreached, ...] = ()  # other members to which it has no connection, and none could be made
-    fsyncs: Fsyncs | None = None  # as the first look of a run found them; None: not reported
+    fsyncs: Fsyncs | None = None  # as the first inspection of a run found them; None: not reported
 
     @property
     def own_wal(self) -> bool:
-        """Whether the WAL lies outside the data directory (--wal-dir)."""
+        """Whether the WAL is outside the data directory (--wal-dir)."""
         return bool(self.wal_dir) and self.wal_dir != f"{self.data_dir}/member/wal"
 
     @property
@@ -192,7 +192,7 @@ def _snapshots(section: Section) -> tuple[Snapshot, ...]:
 
 
 def _damaged(section: Section, file: FileFact) -> bool:
-    """Whether a run tried to restore this very file in vain (etcd_restore.sh notes it)."""
+    """Whether a run failed to restore this exact file (etcd_restore.sh notes it)."""
     return _named(file) in section.all("damaged")
 
 
@@ -255,7 +255,7 @@ def _with_values(facts: EtcdFacts, flags: dict[str, str]) -> EtcdFacts:
 
 
 def _place(pod: dict[str, Any], container: dict[str, Any], path: str) -> str:
-    """Where a path of the container lies on the node; "…: no hostPath" where it lies in none of its directories."""
+    """Where a path of the container is on the node; "…: no hostPath" if it is in none of its directories."""
     sources = {v.get("name"): (v.get("hostPath") or {}).get("path", "") for v in pod["spec"].get("volumes") or []}
     mounts = {str(m.get("mountPath", "")).rstrip("/"): m for m in container.get("volumeMounts") or []}
     place = max((p for p in mounts if path and f"{path}/".startswith(f"{p}/")), key=len, default="")
@@ -335,7 +335,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
     )
     if facts.unit:
         log = last_log_lines(section, "etcd")
-        # A unit's journal goes on from process to process.
+        # A unit's journal spans processes.
         since = log.written - _UNIT_AGAIN if facts.listening else 0
         tail = once_each(line.text for line in log.lines if line.at is None or line.at.timestamp() >= since)
         facts = replace(facts, log_tail=tail, log_mtime=log.written, log_previous=())
@@ -364,7 +364,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
 
 
 def _healthy(section: Section) -> bool | None:
-    """What /health says, which reads with a quorum: asked only where the member knows no question in JSON."""
+    """What /health says, which reads with a quorum: asked only if the member rejects JSON requests."""
     reply = _reply(section, "health")
     said = str(reply.data.get("health", "")) if reply else ""
     return said == "true" if said else None

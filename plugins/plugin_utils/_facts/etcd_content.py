@@ -1,4 +1,4 @@
-"""What the members of etcd hold, as their leader was told (`_look/etcd_content.sh`)."""
+"""What the members of etcd hold, as collected by their leader (`_look/etcd_content.sh`)."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _PAGE = 4096  # bbolt's page on every machine that Kubernetes runs on
 
 @dataclass(frozen=True)
 class Resource:
-    """The objects of a resource, or all else that lies at one place in etcd."""
+    """The objects of a resource, or all else that is at one place in etcd."""
 
     path: str  # /registry/secrets, /registry/cert-manager.io/certificates
     objects: int

@@ -60,7 +60,7 @@ class Reply:
 
     @property
     def ok(self) -> bool:
-        """Whether the question was answered, not only heard."""
+        """Whether the request succeeded."""
         return self.http == 200
 
 
@@ -127,7 +127,7 @@ def _member(data: dict[str, Any]) -> Member:
 
 
 def status(answer: Reply) -> Status | None:
-    """None where the answer is no status."""
+    """None if the answer is not a status."""
     header = answer.data.get("header") or {}
     if not answer.ok or "cluster_id" not in header:
         return None
@@ -148,7 +148,7 @@ def status(answer: Reply) -> Status | None:
 
 
 def answered_by(answer: Reply) -> str:
-    """ID of the member that answered; empty where the answer does not say."""
+    """ID of the member that answered; empty if the answer does not say."""
     return str((answer.data.get("header") or {}).get("member_id") or "")
 
 
@@ -158,7 +158,7 @@ def content(answer: Reply) -> str:
 
 
 def count(answer: Reply) -> int | None:
-    """How many keys a range found; None where it was not answered."""
+    """How many keys a range found; None if it was not answered."""
     return _number(answer.data.get("count")) if answer.ok else None
 
 

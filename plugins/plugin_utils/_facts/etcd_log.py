@@ -1,4 +1,4 @@
-"""What etcd says in its log, and what it says is in its way: another process, or the owner of its data."""
+"""etcd's log, and what blocks etcd according to it: another process, or the owner of its data."""
 
 from __future__ import annotations
 
@@ -15,13 +15,11 @@ __all__ = ["Blocked", "blocked", "log_words", "once_each", "user_of"]
 
 @dataclass(frozen=True)
 class Blocked:
-    """Other processes that have what etcd needs, where its log says so: "NAME (PID N, UNIT)"."""
+    """Other processes that have what etcd needs, if its log says so: "NAME (PID N, UNIT)"."""
 
     port: str = ""  # has one of its ports
     lock: str = ""  # has locked its database
-    user: str = (
-        ""  # name or number of the user that etcd runs as; empty: root, who may read everything, or nobody knows
-    )
+    user: str = ""  # name or number of the user that etcd runs as; empty: root, who may read everything, or unknown
     data: tuple[str, ...] = ()  # what that user may not use of its data: "PATH: OWNER, MODE"
 
 
@@ -41,7 +39,7 @@ def blocked(section: Section, user: str = "") -> Blocked:
 
 
 def user_of(pod: Mapping[str, Any], container: Mapping[str, Any]) -> str:
-    """The user that a pod names for etcd. Of root only where it has lost the right to pass over owners and modes."""
+    """The user that a pod names for etcd. Root only if it has lost the capability to bypass file permissions."""
     own = container.get("securityContext") or {}
     user = own.get("runAsUser", (pod["spec"].get("securityContext") or {}).get("runAsUser"))
     dropped = {str(each).upper() for each in (own.get("capabilities") or {}).get("drop") or ()}
@@ -75,5 +73,5 @@ def log_words(output: Output | None) -> tuple[str, ...]:
 
 
 def once_each(lines: Iterable[str]) -> tuple[str, ...]:
-    """Each line at its last place: the probe tells what is fatal first, and then the end of the log again."""
+    """Each line at its last place: the probe sends fatal lines first, and then the end of the log again."""
     return tuple(reversed(dict.fromkeys(reversed(tuple(lines)))))

@@ -1,4 +1,4 @@
-"""What etcd's metrics say of its disk and its leaders since the process began."""
+"""What etcd's metrics say of its disk and its leaders since the process started."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ _BUCKET = re.compile(r'^etcd_disk_wal_fsync_duration_seconds_bucket\{le="([^"]+)
 _COMMITS = re.compile(_BUCKET.pattern.replace("wal_fsync", "backend_commit"), re.MULTILINE)
 _CHANGES = re.compile(r"^etcd_server_leader_changes_seen_total (\S+)$", re.MULTILINE)
 _STARTED = re.compile(r"^process_start_time_seconds (\S+)$", re.MULTILINE)
-_SLOW = "0.512"  # seconds, a border of the histogram: half of the time after which others elect a new leader
+_SLOW = "0.512"  # seconds, a bound of the histogram: half of the time after which others elect a new leader
 
 
 @dataclass(frozen=True)
@@ -20,15 +20,15 @@ class Fsyncs:
 
     count: int
     slow: int  # longer than half a second
-    p99: str  # seconds: the border of the bucket with the 99th percentile
+    p99: str  # seconds: the bound of the bucket with the 99th percentile
     leader_changes: int
-    started: int = 0  # epoch seconds the process began; 0: not reported
+    started: int = 0  # epoch seconds the process started; 0: not reported
     commits: int = 0  # of the database, which may be on another disk
     slow_commits: int = 0
 
 
 def read_fsyncs(text: str) -> Fsyncs | None:
-    """None where the lines are not there."""
+    """None if the lines are not there."""
     # A long number has an exponent.
     buckets, commits = ({border: int(float(n)) for border, n in each.findall(text)} for each in (_BUCKET, _COMMITS))
     if _SLOW not in buckets or "+Inf" not in buckets:

@@ -23,7 +23,7 @@ _COLLECTED = frozenset(
 
 
 def flags_of(arguments: Iterable[str]) -> tuple[str, ...]:
-    """Each as --name=value, in order; --name where it has no value."""
+    """Each as --name=value, in order; --name if it has no value."""
     found: list[str] = []
     open_flag = False  # whether the next word may be the last one's value
     for argument in arguments:
@@ -50,7 +50,7 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
 
 
 def flag_value(flags: Iterable[str], name: str) -> str:
-    """One of flag_values; empty where it is not given."""
+    """One of flag_values; empty if it is not given."""
     return flag_values(flags).get(name, "")
 
 

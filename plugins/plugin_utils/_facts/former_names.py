@@ -1,4 +1,4 @@
-"""What the kubelet's files of before say the node is called: certificates beside the one in use, and its kubeconfig."""
+"""The node names in the kubelet's earlier files: certificates beside the one in use, and its kubeconfig."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How kubelet asks a kube-apiserver whether it is alive, and whom that kube-apiserver lets ask: from manifest and configuration file."""
+"""The kubelet's probes of kube-apiserver, and which anonymous requests it allows: from manifest and configuration file."""
 
 from __future__ import annotations
 
@@ -45,12 +45,12 @@ class Probe:
 
     @property
     def kills(self) -> bool:
-        """Whether kubelet ends the container when it fails (a readiness probe only takes it out of services)."""
+        """Whether kubelet kills the container when it fails (a readiness probe only takes it out of services)."""
         return self.kind != "readiness"
 
 
 def parse_probes(manifest: str) -> tuple[Probe, ...]:
-    """The probes of kube-apiserver's container. Raises KeyError, TypeError, ValueError where it is no Pod that has one."""
+    """The probes of kube-apiserver's container. Raises KeyError, TypeError, ValueError if it is not a Pod that has one."""
     container = component_of(pod_of(manifest), "kube-apiserver")
     named = {port.get("name"): port.get("containerPort") for port in container.get("ports") or []}
     found = []
@@ -98,9 +98,9 @@ def _probe(kind: str, raw: dict[str, Any], named: dict[str, int]) -> Probe:
 
 
 def anonymous_paths(flag: str, configuration: str) -> tuple[str, ...] | None:
-    """Paths that may be asked without a name; None: all. flag: --anonymous-auth; configuration: AuthenticationConfiguration.
+    """Paths that allow anonymous requests; None: all. flag: --anonymous-auth; configuration: AuthenticationConfiguration.
 
-    Raises ValueError where the configuration cannot be understood.
+    Raises ValueError if the configuration cannot be understood.
     """
     anonymous: Any = None
     if configuration:

@@ -24,20 +24,20 @@ __all__ = [
 
 # Nothing can be written to these, or they are not of the node's own disks.
 _OTHER_TYPES = ("tmpfs", "ramfs", "devtmpfs", "squashfs", "erofs", "iso9660", "nfs", "nfs4", "cifs", "ceph", "fuse")
-# Of other types a read-only one is made so and always full: the image that the operating system comes in.
+# Other types, if read-only, are so by design and always full: operating system images.
 _DEVICE_TYPES = ("ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "reiserfs", "bcachefs", "zfs")
 
 
 @dataclass(frozen=True)
 class Disk:
-    """One mounted local file system that Kubernetes lives on."""
+    """One mounted local file system that Kubernetes uses."""
 
     mount: str
     device: str
     fstype: str
     size: int  # bytes
     free: int  # bytes a process without privileges may use
-    inodes: int  # 0 where the file system has no fixed number
+    inodes: int  # 0 if the file system has no fixed number
     inodes_free: int
     read_only: bool
     holds: tuple[str, ...] = ()  # paths of interest on it: /, /var/log, the etcd data dir …
@@ -61,10 +61,10 @@ class CrowdedDirectory:
 
 @dataclass(frozen=True)
 class Freeable:
-    """What one rung of the ladder of safe things would free on one nearly full file system."""
+    """What one cleanup level (rung, see ladder.sh) would free on one nearly full file system."""
 
     mount: str
-    rung: str  # rotated | journal | package | coredump | container | recent | system | mail; unfinished: not all was looked at
+    rung: str  # rotated | journal | package | coredump | container | recent | system | mail; unfinished: not all was inspected
     files: int
     size: int  # bytes
 
@@ -96,9 +96,9 @@ class HostFacts:
 
     node_time: float  # epoch seconds on the node when the probe ran
     hostname: str = ""
-    machine: str = ""  # what no other machine has, nor this one after its next boot
+    machine: str = ""  # unique to this machine and this boot
     disks: tuple[Disk, ...] = ()
-    large_files: tuple[LargeFile, ...] = ()  # only looked for where a disk is nearly full
+    large_files: tuple[LargeFile, ...] = ()  # only looked for if a disk is nearly full
     swaps: tuple[str, ...] = ()  # names in /proc/swaps
     fstab_swaps: tuple[str, ...] = ()  # swap lines of /etc/fstab that are not commented out
     swap_units: tuple[str, ...] = ()
@@ -107,9 +107,9 @@ class HostFacts:
     runtime_unit: str = ""  # the container runtime's systemd unit, without .service
     fail_swap_on: bool = True  # kubelet's failSwapOn
     active_swaps: tuple[Swap, ...] = ()
-    freeable: tuple[Freeable, ...] = ()  # only looked for where a disk is nearly full
-    audit_log: str = ""  # kube-apiserver's, as it lies on the node; only reported where a disk is nearly full
-    crowded_directories: tuple[CrowdedDirectory, ...] = ()  # only looked for where inodes are nearly used up
+    freeable: tuple[Freeable, ...] = ()  # only looked for if a disk is nearly full
+    audit_log: str = ""  # kube-apiserver's, as it is on the node; only reported if a disk is nearly full
+    crowded_directories: tuple[CrowdedDirectory, ...] = ()  # only looked for if inodes are nearly used up
     absent_mounts: tuple[MissingMount, ...] = ()
     mount_hints: tuple[
         MissingMount, ...
@@ -119,10 +119,10 @@ class HostFacts:
     plane_units: tuple[str, ...] = ()  # what of the control plane is a unit here, etcd first
     ip_forward: bool | None = None  # the kernel forwards IPv4 packets; None: it has no IPv4
     locked_by: Holder | None = None  # the run that is repairing the cluster
-    unfiltered_bridge: str = ""  # the bridge of the pods, where iptables does not see what passes it
+    unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
 
     def unit(self, name: str) -> Unit | None:
-        """The unit of that name (without .service), or None where it was not asked for."""
+        """The unit of that name (without .service), or None if it was not asked for."""
         return next((u for u in self.units if u.name == name), None)
 
 
@@ -206,7 +206,7 @@ def _missing(line: str) -> MissingMount:
     return MissingMount(mount, device, fstype, needed == "needed")
 
 
-# Where what a mount unit or a dataset would mount is data of Kubernetes; of other places fstab alone is asked.
+# Mount units and datasets count only for paths with Kubernetes data; for other paths only fstab does.
 _DATA = (
     "/etc/kubernetes",
     "/var/lib/etcd",
@@ -217,12 +217,12 @@ _DATA = (
 )
 
 
-# Looked at for its room alone. Red Hat's tmp.mount is loaded and mounted nowhere.
+# Only checked for free space. Red Hat's tmp.mount is loaded and mounted nowhere.
 TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 
 
 def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
-    """By whoever says that it should be mounted; each place once."""
+    """From all sources that expect a mount; each path once."""
     absent = [_missing(line) for line in section.all("fstab_missing")]
     absent += [MissingMount(*_pair(line), "zfs", True, "its dataset") for line in section.all("dataset_missing")]
     absent += [MissingMount(*_pair(line), "", True, "its own superblock") for line in section.all("last_mounted")]

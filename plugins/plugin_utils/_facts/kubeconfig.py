@@ -24,8 +24,8 @@ class User:
     """How a kubeconfig logs in. Without a certificate and another way: not at all."""
 
     name: str = ""
-    embedded: str | None = None  # its certificate in base64, as it stands there; empty: what stands there is none
-    path: str = ""  # of its certificate, where that is a file of its own
+    embedded: str | None = None  # its certificate in base64, verbatim; empty: the value is not a certificate
+    path: str = ""  # of its certificate, if that is a file of its own
     key_path: str = ""  # empty: the key is embedded, or there is none
     other_way: bool = False  # by token, plugin or password
 
@@ -42,7 +42,7 @@ class User:
 
 @dataclass(frozen=True)
 class Kubeconfig:
-    """A kubeconfig as its current context has it. Where that names nothing that is there: with the only entry there is."""
+    """A kubeconfig, resolved by its current context. If that names no existing entry, the only entry is used."""
 
     context: bool = False  # whether its current context is there
     cluster: str = ""
@@ -54,7 +54,7 @@ class Kubeconfig:
 
 
 def read_kubeconfig(file: FileFact, context_name: str = "") -> Kubeconfig | None:
-    """context_name: instead of the current one. None: it is no kubeconfig."""
+    """context_name: instead of the current one. None: it is not a kubeconfig."""
     data = _loaded(file.content) if file.usable else None
     if not isinstance(data, dict) or "users" not in data:
         return None
@@ -83,7 +83,7 @@ def _loaded(text: str) -> Any:
 
 
 def decoded(text: str) -> str:
-    """What is embedded as base64; empty where it is none."""
+    """What is embedded as base64; empty if it is none."""
     try:
         return base64.b64decode(text).decode("utf-8", errors="replace")
     except (binascii.Error, ValueError):
@@ -110,8 +110,8 @@ def _named(entries: list[tuple[str, dict[str, Any]]], wanted: str) -> dict[str, 
 
 
 def _user(name: str, entry: dict[str, Any], path: str) -> User:
-    folder = posixpath.dirname(path)  # a path in a kubeconfig is relative to where the kubeconfig lies
-    embedded = entry.get("client-certificate-data")  # counts more than a path
+    folder = posixpath.dirname(path)  # a path in a kubeconfig is relative to where the kubeconfig is
+    embedded = entry.get("client-certificate-data")  # takes precedence over a path
     certificate = _text(entry, "client-certificate") if embedded is None else ""
     key = _text(entry, "client-key") if not entry.get("client-key-data") else ""
     key = key or certificate

@@ -51,7 +51,7 @@ def last_log_lines(section: Section, component: str) -> LogTail:
 
 
 def lines(text: str) -> tuple[Line, ...]:
-    """Every line that is not empty; what is in neither format is kept as it stands."""
+    """Every line that is not empty; what is in neither format is kept as is."""
     found = (_line(raw) for raw in text.splitlines() if raw.strip("\0 \t"))
     return tuple(line for line in found if line.text)
 

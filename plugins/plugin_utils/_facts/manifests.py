@@ -34,7 +34,7 @@ def first_document(text: str) -> Any:
 
 
 def pod_of(text: str) -> dict[str, Any]:
-    """The pod. Raises ManifestUnreadable where it is no Pod with containers."""
+    """The pod. Raises ManifestUnreadable if it is not a Pod with containers."""
     pod = first_document(text)
     if not isinstance(pod, dict) or pod.get("kind") != "Pod":
         raise ManifestUnreadable("it is not a Pod")
@@ -79,7 +79,7 @@ def component_of(pod: Mapping[str, Any], component: str) -> Any:
 
 
 def command_line(container: Mapping[str, Any]) -> list[str]:
-    """Command and arguments; of a shell's script its words. Raises ManifestUnreadable where they are no lists."""
+    """Command and arguments; of a shell's script its words. Raises ManifestUnreadable if they are no lists."""
     lists = [container.get(key) or [] for key in ("command", "args")]
     if not all(isinstance(each, list) for each in lists):
         raise ManifestUnreadable("its command is not a list of strings")

@@ -1,4 +1,4 @@
-"""Which files of the node a pod's manifest names: by its mounts, and by paths in its commands as they lie on the node."""
+"""Which files of the node a pod's manifest names: by its mounts, and by paths in its commands as they are on the node."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def mounts_of(pod: dict[str, Any]) -> tuple[str, ...]:
 
 
 def paths_of(pod: dict[str, Any]) -> tuple[str, ...]:
-    """Absolute paths in its containers' commands, arguments and variables that lie in one of its mounts, as the node has them."""
+    """Absolute paths in its containers' commands, arguments and variables that are in one of its mounts, as the node has them."""
     mounts = sorted(_mounts(pod), key=lambda pair: -len(pair[0]))
     found: dict[str, None] = {}
     for container in _containers(pod):

@@ -1,4 +1,4 @@
-"""Facts of layer pki: every certificate of the control plane as it lies on disk and as it is served."""
+"""Facts of layer pki: every certificate of the control plane as it is on disk and as it is served."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ __all__ = ["AccountKey", "Cert", "OpenKey", "PkiFacts", "Served", "parse"]
 
 @dataclass(frozen=True)
 class Served:
-    """The certificate a process shows in a TLS handshake on this node."""
+    """The certificate a process serves in a TLS handshake on this node."""
 
     component: str  # kube-apiserver | etcd | etcd-peer | kube-controller-manager | kube-scheduler | kubelet
     address: str  # ip:port
-    sha256: str = ""  # of the DER certificate; empty where there was no handshake
+    sha256: str = ""  # of the DER certificate; empty if there was no handshake
     not_after: datetime | None = None
     file: str = ""  # name of the Cert that should be served, or empty (self-signed in memory)
 
@@ -64,11 +64,11 @@ class PkiFacts:
     directory: str
     certs: tuple[Cert, ...] = ()
     served: tuple[Served, ...] = ()
-    kubeadm: str = ""  # version, or empty where it is not installed
+    kubeadm: str = ""  # version, or empty if it is not installed
     renew_command: str = ""  # "kubeadm certs renew" | "kubeadm alpha certs renew" | ""
     conf_dir: str = "/etc/kubernetes"
     apiserver: str = ""  # host:port of this node's own apiserver by its flags
-    openssl: bool = True  # whether keys and served certificates could be looked at
+    openssl: bool = True  # whether keys and served certificates could be inspected
     others: tuple[Cert, ...] = ()  # what else the components' flags name, by "<component> <flag>"; never renewed by us
     accounts: tuple[AccountKey, ...] = ()  # service accounts' keys
     open_keys: tuple[OpenKey, ...] = ()
@@ -194,9 +194,9 @@ def _keeper(section: Section, path: str) -> str:
         bits = int(mode, 16)
         able.add("root" if uid == "0" else user)
         if bits & 0o170000 == 0o120000 or bits & 0o041000 == 0o041000:
-            continue  # of a link only its owner counts; in a sticky directory only who owns what is in it
+            continue  # for a link only its owner counts; in a sticky directory only the entry's owner
         if bits & 0o020 and gid != "0":
-            able.add(group)  # a user's own group bears his name
+            able.add(group)  # a user's own group has the same name
         if bits & 0o002:
             return ""
     others = able - {"root"}

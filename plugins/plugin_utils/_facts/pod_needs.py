@@ -60,7 +60,7 @@ class Reserved:
 
     @property
     def free(self) -> int | None:
-        """How many are left; None: that is unknown. Network, gateway and broadcast are nobody's."""
+        """How many are left; None: that is unknown. Network, gateway and broadcast are reserved."""
         try:
             return max(0, ipaddress.ip_network(self.subnet, strict=False).num_addresses - 3 - self.count)
         except ValueError:
@@ -71,12 +71,12 @@ class Reserved:
 class PodNeeds:
     """See the module."""
 
-    resolver: str = ""  # the file with name servers that every pod gets; empty: the kubelet is told that there is none
+    resolver: str = ""  # the file with name servers that every pod gets; empty: the kubelet is configured without one
     resolver_state: str = "ok"  # missing | dangling | not_a_file | unreadable | empty | ok
     resolver_link: str = ""  # where it leads, if it is a link to nothing
     resolver_loop: str = ""  # the only name server in it is the node itself, at this address
     resolver_instead: str = (
-        ""  # where the first does not exist: another file with a name server that is not the node itself
+        ""  # if the first does not exist: another file with a name server that is not the node itself
     )
     network_config: str = ""  # the configuration of the network plugin that counts; empty: there is none
     network: str = ""  # its name
@@ -85,12 +85,12 @@ class PodNeeds:
     reserved: tuple[Reserved, ...] = ()
     files: tuple[NamedFile, ...] = ()
     listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
-    networks: tuple[Network, ...] = ()  # only reported where the node does not have one of those addresses
-    default_route: str = ""  # the interface that has it; told as the networks
+    networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
+    default_route: str = ""  # the interface that has it; reported along with networks
     stuck: tuple[str, ...] = ()  # why pods have had no container for minutes, in the words of the kubelet
     errors: tuple[
         str, ...
-    ] = ()  # the kubelet's last lines about pods; only where a static pod of the control plane does not run
+    ] = ()  # the kubelet's last lines about pods; only if a static pod of the control plane does not run
 
     @property
     def missing_plugins(self) -> tuple[str, ...]:
@@ -164,7 +164,7 @@ def _addresses(text: str) -> list[str]:
 
 
 def _network(text: str) -> dict[str, Any]:
-    """A CNI configuration; empty where it is none."""
+    """A CNI configuration; empty if it is none."""
     try:
         data = load_yaml(text)  # it is JSON, but for the values that stay on the node
     except (yaml.YAMLError, ValueError):
@@ -180,7 +180,7 @@ def _plugins(data: dict[str, Any]) -> tuple[str, ...]:
         if isinstance(each, dict):
             ipam = each.get("ipam")
             found += [each.get("type"), ipam.get("type") if isinstance(ipam, dict) else None]
-            if each.get("type") == "flannel":  # it starts these, if it is not told otherwise
+            if each.get("type") == "flannel":  # it starts these by default
                 found += ["bridge", "host-local"] if "type" not in (each.get("delegate") or {}) else []
     return tuple(
         dict.fromkeys(

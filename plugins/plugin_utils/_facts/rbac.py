@@ -45,7 +45,7 @@ class RbacObject:
 
 @dataclass(frozen=True)
 class AuthConfig:
-    """ConfigMap kube-system/extension-apiserver-authentication: whom aggregated API servers shall believe."""
+    """ConfigMap kube-system/extension-apiserver-authentication: whom aggregated API servers trust."""
 
     keys: tuple[str, ...] = ()
     broken: tuple[str, ...] = ()  # keys whose value is no certificate, or no JSON list
@@ -64,7 +64,7 @@ class AggregatedApi:
 
 @dataclass(frozen=True)
 class RbacFacts:
-    """What this master tells of the cluster's roles."""
+    """The cluster's roles, as this master reports them."""
 
     source: str = ""  # api: with contents | etcd: names only | empty: nothing could be read
     why: str = ""  # why it is not read through the API
@@ -88,7 +88,7 @@ class RbacFacts:
 
 
 def parse(section: Section) -> RbacFacts:
-    """Typed facts from the section's records. Raises ValueError where an answer is not what this API gives."""
+    """Typed facts from the section's records. Raises ValueError if an answer is not what this API gives."""
     modes = tuple(word for word in section.value("modes").split(",") if word)
     state = section.value("api")
     if state == "asked":

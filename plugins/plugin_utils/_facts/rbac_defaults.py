@@ -36,7 +36,7 @@ class Defaults:
     basis: str  # the version, or the two versions, whose data this is
     exact: bool  # of this very minor version
     bootstrap: Mapping[str, Meaning]  # a starting kube-apiserver recreates them
-    kubeadm: Mapping[str, Meaning]  # nobody does
+    kubeadm: Mapping[str, Meaning]  # nothing recreates these
     config_maps: tuple[str, ...]  # namespace/name, made by kubeadm
     uncertain: Mapping[str, Meaning] = field(
         default_factory=dict
@@ -44,7 +44,7 @@ class Defaults:
 
 
 def minor_of(version: str) -> int | None:
-    """36 of 1.36.3, v1.36 and the like; None where it is no version."""
+    """36 of 1.36.3, v1.36 and the like; None if it is not a version."""
     parts = version.removeprefix("v").split(".")
     return int(parts[1]) if len(parts) > 1 and parts[0] == "1" and parts[1].isdigit() else None
 

@@ -1,6 +1,6 @@
 """Reads what the probe printed: sections of raw records, no judgement.
 
-Its first line is "@kuberevive 2 EDGE". A line that begins with EDGE, a word made for this one look, is a mark:
+Its first line is "@kuberevive 2 EDGE". A line that begins with EDGE, a word made for this one inspection, is a mark:
 section NAME | done (of a section) | late SECONDS | out NAME, packed NAME, body BYTES PATH (a text follows, up to the next
 mark; of an out that is rc N) | uid, kubelet, distribution, lacks, stuck | end.
 All other lines are records, tabs between their fields (see _look/lib.sh):
@@ -16,7 +16,7 @@ import hashlib
 import zlib
 from dataclasses import dataclass, field, replace
 
-__all__ = ["FileFact", "Output", "Probe", "ProbeError", "Section", "read_probe"]
+__all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "read_probe"]
 
 
 class ProbeError(ValueError):
@@ -25,12 +25,12 @@ class ProbeError(ValueError):
 
 @dataclass(frozen=True)
 class FileFact:
-    """A file as it lies on the node. content is only there where the probe was asked for it, and never holds a key."""
+    """A file as it is on the node. content is only there if the probe was asked for it, and never holds a key."""
 
     path: str
     # ok | empty | nul | missing | dangling | unreadable | not_a_file
     # in_image: no hostPath of its pod holds it | torn: its last line has no end (only asked of the kubelet's flags)
-    # withheld: it is there, in a form in which its keys cannot be told from the rest | not told: nobody looked
+    # withheld: it is there, in a form in which its keys cannot be separated from the rest | not reported: not inspected
     state: str
     size: int = 0
     mode: str = ""  # octal, e.g. "600"
@@ -41,7 +41,7 @@ class FileFact:
 
     @property
     def usable(self) -> bool:
-        """Whether there is something in it to read. Raises ValueError where nobody looked: that is not the same as nothing."""
+        """Whether there is something in it to read. Raises ValueError if it was not inspected: unknown is not empty."""
         if self.state == "not reported":
             raise ValueError(f"the probe did not report {self.path}")
         return self.state == "ok"
@@ -49,7 +49,7 @@ class FileFact:
 
 @dataclass(frozen=True)
 class Output:
-    """What a command on the node said, both streams together. rc -1: it did not come to its end."""
+    """What a command on the node printed, both streams together. rc -1: it did not finish."""
 
     rc: int
     text: str
@@ -67,7 +67,7 @@ class Section:
     keys: dict[str, tuple[str, str]] = field(default_factory=dict)  # path -> (state, sha256 of the public half)
     outputs: dict[str, Output] = field(default_factory=dict)
     bodies: dict[str, tuple[str, int]] = field(default_factory=dict)  # path -> (content, bytes that were read or -1)
-    promised: set[str] = field(default_factory=set)  # paths whose content is told, if it can be
+    promised: set[str] = field(default_factory=set)  # paths whose content is reported, if it can be
 
     def value(self, key: str, default: str = "") -> str:
         """The last value of a key."""
@@ -78,14 +78,14 @@ class Section:
         return tuple(self.lists.get(key, ()))
 
     def number(self, key: str, default: int = 0) -> int:
-        """A whole number; the default where it is missing or no number."""
+        """A whole number; the default if it is missing or no number."""
         try:
             return int(self.values.get(key, ""))
         except ValueError:
             return default
 
     def file(self, path: str) -> FileFact:
-        """The file at that path; state "not reported" where the probe did not mention it."""
+        """The file at that path; state "not reported" if the probe did not mention it."""
         return self.files.get(path, FileFact(path=path, state="not reported"))
 
     @property
@@ -95,20 +95,20 @@ class Section:
 
 
 @dataclass
-class Probe:
-    """A whole answer: its sections, and whether it came to its end."""
+class ProbeAnswer:
+    """A whole answer: its sections, and whether it is complete."""
 
     sections: dict[str, Section]
     complete: bool
     uid: str = ""  # who the probe ran as; "0" is root
     kubelet: bool = True  # whether anything of a kubelet is on the machine
-    distribution: str = ""  # whose node it is, where not one as kubeadm makes it
-    stuck: str = ""  # seconds after which the looking for the node's files was given up, or empty
+    distribution: str = ""  # set if it is not a kubeadm node
+    stuck: str = ""  # seconds after which discovery of the node's files timed out, or empty
     lacks: tuple[str, ...] = ()  # tools that the probe cannot do without and that are missing
 
 
-def read_probe(text: str) -> Probe:
-    """Turn the probe's answer into sections. Raises ProbeError where it is not an answer of this probe at all."""
+def read_probe(text: str) -> ProbeAnswer:
+    """Turn the probe's answer into sections. Raises ProbeError if it is not an answer of this probe at all."""
     lines = text.split("\n")  # and at nothing else: a name on the node may hold any other kind of line break
     for number, line in enumerate(lines):
         if line.startswith("@kuberevive 2 "):
@@ -118,7 +118,7 @@ def read_probe(text: str) -> Probe:
 
 
 def _unpacked(text: str) -> str:
-    """Empty where it cannot be unpacked: what has to be in it is missed then, and its parser says so."""
+    """Empty if it cannot be unpacked: what has to be in it is missed then, and its parser says so."""
     try:
         return gzip.decompress(_bytes(text)).decode("utf-8", errors="replace")
     except (ValueError, OSError, EOFError, zlib.error):
@@ -150,7 +150,7 @@ class _Reader:
         self._text: list[str] = []
         self._of = ""  # what the lines that follow are: empty for records, else the mark that began the text
 
-    def read(self, lines: list[str]) -> Probe:
+    def read(self, lines: list[str]) -> ProbeAnswer:
         for line in lines:
             if line.startswith(self._edge):
                 self._mark(line[len(self._edge) + 1 :])
@@ -163,7 +163,7 @@ class _Reader:
         marks = self._marks
         for section in self._sections.values():
             _finish(section)
-        return Probe(
+        return ProbeAnswer(
             self._sections,
             "end" in marks,
             marks.get("uid", ""),
@@ -226,7 +226,7 @@ def _finish(section: Section) -> None:
     for path, (text, seen) in section.bodies.items():
         file = section.files.get(path)
         if file is not None and file.state == "ok":
-            # Where awk saw fewer bytes than there are, it has left out NULs; one more is the end of a last line that has none.
+            # If awk saw fewer bytes than there are, it has left out NULs; one more is the end of a last line that has none.
             content = text + "\0" if 0 <= seen < file.size else text.removesuffix("\n" * (seen == file.size + 1))
             section.files[path] = replace(file, content=content)
     for path in section.promised - set(section.bodies):

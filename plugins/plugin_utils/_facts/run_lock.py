@@ -14,7 +14,7 @@ class Holder:
 
     run: str  # its id, which begins with the time of its start
     user: str
-    machine: str  # its controller's name, a slash, and what no other machine has, nor this one after its next boot
+    machine: str  # its controller's name, a slash, and an ID unique to that machine and boot
     process: str  # of its ansible-playbook there: id and start; empty: unknown
     left: int  # seconds for which the lock is valid unless the run renews it
 

@@ -20,7 +20,7 @@ WITHOUT_CRI = "it turns off the CRI plugin (disabled_plugins)"
 REFUSED = "the CRI plugin does not load with it"
 _CRI = ("cri", "io.containerd.grpc.v1.cri")
 
-# Its words for a configuration that it does not accept; whatever else keeps it from loading has another cause.
+# Its errors for a configuration that it does not accept; whatever else keeps it from loading has another cause.
 _OF_CONFIG = re.compile(r"invalid .*config|unmarshal|unknown field|mutually exclusive|deprecated")
 _NAMES = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-vip", "haproxy", "keepalived")
 _STATES = {"nul": "full of NUL bytes", "dangling": "a dangling link", "not_a_file": "not a file"}
@@ -50,19 +50,21 @@ class RuntimeFacts:
     config_sha256: str = ""
     answers: bool | None = None  # None: could not be asked (no client on the node, or it timed out)
     containers: tuple[Container, ...] = ()
-    log_tail: tuple[str, ...] = ()  # last lines of the unit's journal, only where it is not active
-    active: str = ""  # the unit's ActiveState; empty: systemctl did not tell
+    log_tail: tuple[str, ...] = ()  # last lines of the unit's journal, only if it is not active
+    active: str = ""  # the unit's ActiveState; empty: systemctl did not report it
     config_problem: str = ""  # why the configuration does not parse, or empty
     imports_network: bool = False  # a file that it includes says where network plugins are
-    cri_error: str = ""  # why containerd did not load its CRI plugin, where that is not the configuration's fault
+    cri_error: str = ""  # why containerd did not load its CRI plugin, if that is not the configuration's fault
     config_secret: bool = False  # it holds credentials, so its content was not read
     live_restore: bool = False  # Docker is configured to let its containers outlive its own restart
-    shim: str = ""  # cri-dockerd's unit, where kubelet speaks to Docker through it: a name, none, or ? where several could be it
-    shim_unit: Unit | None = None  # what systemd says of that unit; None: it did not tell
+    shim: str = (
+        ""  # cri-dockerd's unit, if kubelet talks to Docker through it: a name, none, or ? if several could be it
+    )
+    shim_unit: Unit | None = None  # what systemd says of that unit; None: it did not report it
     shim_runs: bool = False  # its process was seen
-    shim_log: tuple[str, ...] = ()  # last lines of its journal, where it does not run
-    panic: str = ""  # what it said when it ended; only where it does not run, or was started again lately
-    ask_error: str = ""  # what the client said where the daemon did not answer
+    shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
+    panic: str = ""  # its last error; only if it is not running or was recently restarted
+    ask_error: str = ""  # what the client said if the daemon did not answer
 
     def container(self, name: str) -> Container | None:
         """The newest container of that name."""
@@ -153,7 +155,7 @@ def _containers(section: Section, kind: str, asked: Output | None) -> tuple[Cont
         seen = Container(name, key, key in running, started.get(key, 0))
         if name not in found or (seen.running and not found[name].running):
             found[name] = seen
-    for line in section.all("process"):  # its link may be missing where the disk was full
+    for line in section.all("process"):  # its link may be missing if the disk was full
         name, _, rest = line.partition(" ")
         key = rest.partition(" ")[0]
         if name not in found or not found[name].running:

@@ -1,4 +1,4 @@
-"""Units of systemd, as systemctl show tells them."""
+"""Units of systemd, as systemctl show reports them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ HOLD = "90-kuberevive-hold.conf"  # the drop-in by which a step keeps a unit fro
 
 @dataclass(frozen=True)
 class Unit:
-    """A systemd unit as systemctl show tells it."""
+    """A systemd unit as systemctl show reports it."""
 
     name: str
     load: str  # loaded | not-found | masked
@@ -35,12 +35,12 @@ class Unit:
 
     @property
     def masked(self) -> bool:
-        """Whether somebody wants it not to be started."""
+        """Whether it is deliberately kept from starting."""
         return "masked" in (self.load, self.enabled.removesuffix("-runtime"))
 
     @property
     def given_up(self) -> bool:
-        """Whether systemd has stopped trying (Result may still tell of the last exit instead of the start limit)."""
+        """Whether systemd has stopped trying (Result may still report the last exit instead of the start limit)."""
         return self.active == "failed" and (
             self.result == "start-limit-hit" or self.restart in ("always", "on-failure")
         )
@@ -73,5 +73,5 @@ def held_by(unit: Unit | None) -> str:
 
 
 def unit_of(section: Section, component: str) -> Unit | None:
-    """The unit that runs a component of the control plane; None: nothing was told of one."""
+    """The unit that runs a component of the control plane; None: none was reported."""
     return next(iter(read_units(section.outputs.get(f"{component}.unit_state"))), None)

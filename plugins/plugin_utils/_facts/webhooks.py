@@ -27,8 +27,8 @@ class Webhook:
     service: str  # namespace/name
     resources: tuple[str, ...]  # that it is asked about
     ignored: bool  # a repair has set its policy to Ignore
-    ready: bool | None  # whether a pod stands behind the service; None: not reported
-    ca_ended: datetime | None = (
+    ready: bool | None  # whether the service has a ready pod; None: not reported
+    ca_expires: datetime | None = (
         None  # when the last CA expires by which its server is verified; None: it has none of its own
     )
     only: str = (
@@ -64,7 +64,7 @@ def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], ready: Mapping[s
                     tuple(resources),
                     name in ignored,
                     ready.get(at),
-                    _ended(str(each["clientConfig"].get("caBundle") or "")),
+                    _ca_expiry(str(each["clientConfig"].get("caBundle") or "")),
                     only,
                 )
             )
@@ -86,7 +86,7 @@ def _resources(rule: Mapping[str, Any]) -> Iterator[str]:
             yield from (f"object of {group}" if name == "*" else f"{name}.{group}" for name in names)
 
 
-def _ended(bundle: str) -> datetime | None:
+def _ca_expiry(bundle: str) -> datetime | None:
     return max((ca.not_valid_after_utc for ca in load_pems(decoded(bundle))), default=None)
 
 

@@ -1,6 +1,6 @@
 """YAML from files of nodes.
 
-Read by libyaml where it is installed: the parser of Kubernetes is a port of it, and it takes a tenth of the time.
+Read by libyaml if it is installed: the parser of Kubernetes is a port of it, and it takes a tenth of the time.
 """
 
 from __future__ import annotations

@@ -44,7 +44,7 @@ kr_listens() {
 }
 
 # kr_listens_at PORT [ADDRESS]: into KR_AT where this node's processes accept connections there: a loopback address
-# where they do everywhere, else ADDRESS, else a loopback address alone; empty where it is another one. False: nowhere.
+# if they do everywhere, else ADDRESS, else a loopback address alone; empty if it is another one. False: nowhere.
 kr_listens_at() {
   KR_AT=
   kr_listens "$1" || return 1
@@ -73,7 +73,7 @@ kr_unit_state() {
 }
 
 # kr_since NAME: into KR_SINCE the epoch second at which this node's own newest process of that name (see process.sh)
-# began; false where none runs.
+# began; false if none runs.
 kr_since() {
   KR_SINCE=
   kr_find_own "$1" || return 1
@@ -99,7 +99,7 @@ kr_newest() {
   KR_SINCE=$((KR_BOOT + KR_SINCE / 100)) # of Linux's hundredths, whatever its clock ticks in
 }
 
-# kr_ticks FIELDS: into KR_TICKS when a process began, of its stat behind the name; empty: it has ended.
+# kr_ticks FIELDS: into KR_TICKS when a process started, of its stat behind the name; empty: it has ended.
 kr_ticks() {
   # shellcheck disable=SC2086 # fields
   set -- $1
@@ -110,7 +110,7 @@ kr_ticks() {
 # kr_started NAME: kr_since, printed.
 kr_started() { kr_since "$1" && echo "$KR_SINCE"; }
 
-# kr_host ADDRESS: as it stands in a URL.
+# kr_host ADDRESS: as written in a URL.
 kr_host() { case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac; }
 
 # kr_pod_logs COMPONENT: paths of the logs of that container of a static pod in kube-system, newest first; a log's name
@@ -138,7 +138,7 @@ kr_own_url() {
 }
 [ -z "${KR_ARG_ADDRESS:-}" ] || kr_own_url
 
-# kr_get CA SECONDS URL… [curl word…]: each answer's body, then a line @code=NNN (000: none) and curl's own words.
+# kr_get CA SECONDS URL… [curl word…]: each answer's body, then a line @code=NNN (000: none) and curl's message.
 kr_get() {
   kr_ca=$1 kr_max=$2
   shift 2
@@ -148,7 +148,7 @@ kr_get() {
     '' | "$KR_ARG_ADDRESS") ;;
     *) case $KR_ARG_ADDRESS in
         *:*) set -- --connect-to "[$KR_ARG_ADDRESS]:$KR_ARG_PORT:$(kr_host "$KR_ARG_AT"):$KR_ARG_PORT" "$@" ;;
-        *) set -- --resolve "$KR_ARG_ADDRESS:$KR_ARG_PORT:$KR_ARG_AT" "$@" ;; # older than 7.49 knows no --connect-to
+        *) set -- --resolve "$KR_ARG_ADDRESS:$KR_ARG_PORT:$KR_ARG_AT" "$@" ;; # older than 7.49 has no --connect-to
       esac ;;
   esac
   case $kr_ca in
@@ -176,7 +176,7 @@ kr_unverified() {
   esac
 }
 
-# kr_try WORDS: what they say, in KR_SAID; once more, in the same words, where the own kube-apiserver shows a
+# kr_try WORDS: what they say, in KR_SAID; once more, in the same words, if the own kube-apiserver shows a
 # certificate of another CA (kr_trust) or this curl showed none of its own (kr_nss).
 kr_try() {
   KR_SAID=$(eval "$1")
@@ -187,7 +187,7 @@ kr_try() {
 }
 
 # kr_nss: whether this curl was built with NSS, as in CentOS 7: it reads certificate and key from regular files only,
-# and asks as nobody, without a word, where they come through a pipe. Into KR_NSS, yes or no.
+# and silently sends anonymous requests if they come through a pipe. Into KR_NSS, yes or no.
 kr_nss() {
   if [ -z "${KR_NSS:-}" ]; then
     case $(kr_limit 3 curl -V 2>/dev/null) in *' NSS/'*) KR_NSS=yes ;; *) KR_NSS=no ;; esac
@@ -195,10 +195,10 @@ kr_nss() {
   [ "$KR_NSS" = yes ]
 }
 
-# kr_trust: whom the own kube-apiserver's certificate is from, where it is not KR_ARG_CA: the certificate's
-# own file with what that holds of its chain, the CA of admin.conf, the system's CAs. In KR_TRUST; where the
+# kr_trust: finds the CA of the local kube-apiserver, if it is not KR_ARG_CA: the certificate's
+# own file with what that holds of its chain, the CA of admin.conf, the system's CAs. In KR_TRUST; if the
 # certificate lacks the advertised address, a name that it has goes into KR_ARG_ADDRESS and KR_URL. What
-# still does not verify is not believed.
+# still does not verify is not trusted.
 kr_trust() {
   [ -z "${KR_TRUST:-}" ] || return 1 # once is enough
   kr_t_conf=${KR_ARG_CONF_DIR:-}/admin.conf
@@ -229,7 +229,7 @@ kr_names_in() {
     sed -n -e 's/^ *DNS:\*/kubernetes/p' -e 's/^ *DNS://p' -e 's/^ *IP Address://p' | head -n 3
 }
 
-# kr_health CA SECONDS CERT KEY URL…: kr_get; where nobody may ask without a name, with this
+# kr_health CA SECONDS CERT KEY URL…: kr_get; if anonymous requests are rejected, with this
 # certificate (kube-apiserver's own as kubelets' client: every version lets it see the paths of
 # its health), behind a line @anonymous=no.
 kr_health() {
@@ -254,14 +254,14 @@ kr_aim() {
 }
 
 # kr_ready_at SECONDS URL: that kube-apiserver says that it is ready. KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: as in
-# kr_health. One that tells strangers nothing of its health (403) is asked again with this certificate.
+# kr_health. One that forbids anonymous health requests (403) is asked again with this certificate.
 # shellcheck disable=SC2153 # the caller's
 kr_ready_at() {
   kr_each=$1 kr_whom=$2
   # shellcheck disable=SC2016 # said when asked
   if [ "$2" = "${KR_URL:-}" ]; then
     kr_try 'kr_health "$KR_ARG_CA" "$kr_each" "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"'
-    kr_whom=$KR_URL # whom to believe may have changed the name
+    kr_whom=$KR_URL # kr_trust may have changed the name
   else KR_SAID=$(kr_health "$KR_ARG_CA" "$kr_each" "$KR_ARG_CERT" "$KR_ARG_KEY" "$2/readyz"); fi
   case $KR_SAID in
     *@code=403*)
@@ -271,10 +271,10 @@ kr_ready_at() {
 }
 
 # kr_newer NAME SECOND: a process of that name (kr_started) runs that began later; the
-# kernel's time of boot wavers by a second.
+# kernel's time of boot varies by a second.
 kr_newer() { kr_since "$1" && [ "$KR_SINCE" -gt "$(($2 + 1))" ]; }
 
-# kr_user KUBECONFIG: into KR_USER_… how its user shows who he is: files, or certificate and key themselves. The key
+# kr_user KUBECONFIG: into KR_USER_… its user's credentials: files, or certificate and key themselves. The key
 # stays in this shell. For several questions in a row; kr_as alone reads it each time.
 kr_user() {
   KR_USER_OF=$1 KR_USER_CRT='' KR_USER_KEY='' KR_USER_PEM='' KR_USER_SECRET=''
@@ -292,9 +292,9 @@ kr_user() {
   fi
 }
 
-# kr_as KUBECONFIG CA SECONDS URL [curl word…]: kr_get with the kubeconfig's client certificate. Where there is none (a
+# kr_as KUBECONFIG CA SECONDS URL [curl word…]: kr_get with the kubeconfig's client certificate. If there is none (a
 # token, a plugin, a form that is not understood) or this curl could not use it (kr_nss), with kube-apiserver's own as
-# kubelets' client, which lies in files.
+# kubelets' client, which is in files.
 kr_as() {
   kr_conf=$1
   shift
@@ -315,8 +315,8 @@ kr_as() {
   }
 }
 
-# kr_lease_lines: of LeaseLists on stdin, one lease a line: NAMESPACE NAME HOLDER RENEWED (- where not said);
-# code and error lines of kr_get pass; @anonymous where the API server saw no certificate.
+# kr_lease_lines: of LeaseLists on stdin, one lease a line: NAMESPACE NAME HOLDER RENEWED (- if not said);
+# code and error lines of kr_get pass; @anonymous if the API server saw no certificate.
 kr_lease_lines() {
   tr '{' '\n' | awk '
     function word(key) {
@@ -356,7 +356,7 @@ kr_nodes() {
 
 # kr_requests KUBECONFIG CA SECONDS https://ADDRESS:PORT: what kubelets ask to be signed as their serving
 # certificates and nobody has approved or denied: each as one line of JSON, of each who asks the three newest (all of
-# a day lie there); @version= the API's.
+# a day are there); @version= the API's.
 kr_requests() {
   for kr_v in v1 v1beta1; do
     kr_list=$4/apis/certificates.k8s.io/$kr_v/certificatesigningrequests
@@ -366,7 +366,7 @@ kr_requests() {
   done
 }
 
-# kr_request_lines: of such a list on stdin; code and error lines of kr_get pass. True where that version is not there.
+# kr_request_lines: of such a list on stdin; code and error lines of kr_get pass. True if that version is not there.
 kr_request_lines() {
   awk '{ gsub(/\{"metadata":\{"name":"/, "\n&"); print }' | awk '
     function word(key) {

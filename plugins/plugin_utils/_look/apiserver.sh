@@ -64,7 +64,7 @@ kr_open_ports() {
   done
 }
 
-# kr_apiserver_config: manifest (also one that a run put aside), unit or process, and what is read from it.
+# kr_apiserver_config: manifest (also one that a run moved away), unit or process, and what is read from it.
 kr_apiserver_config() {
   kr_api_flags=$APISERVER_TEXT
   kr_m=$APISERVER_MANIFEST

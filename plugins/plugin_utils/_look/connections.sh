@@ -2,7 +2,7 @@
 # Whether this node can connect to others. To where one of its processes has a connection nothing is tried: a healthy
 # node starts no program for it.
 
-# kr_talks ADDRESS PORT: a process of this node has a connection there. False also where that is unknown.
+# kr_talks ADDRESS PORT: a process of this node has a connection there. False also if that is unknown.
 kr_talks() {
   case $1 in *[!0-9.]*) return 1 ;; esac
   kr_ifs=$IFS IFS=.
@@ -25,7 +25,7 @@ kr_resolved() {
   kr_at=
   kr_have getent || return 0
   # Unlike "hosts", this starts with an address that the node has a route to.
-  # By default, the resolver waits longer for its first server than a look waits for all.
+  # By default, the resolver waits longer for its first server than an inspection waits for all.
   kr_at=$(export RES_OPTIONS='timeout:1 attempts:3'; kr_limit 5 getent ahosts "$kr_name")
   case $? in
     0 | 2) kr_at="dns ${kr_at%% *}" ;;
@@ -33,7 +33,7 @@ kr_resolved() {
   esac
 }
 
-# kr_unreached ADDRESS PORT: says so where no connection can be made, and how it failed. What is sent is no TLS, so that
+# kr_unreached ADDRESS PORT: says so if no connection can be made, and how it failed. What is sent is no TLS, so that
 # every server closes it at once. One second is long between two nodes, and each look waits it for a node that is off.
 kr_unreached() {
   ! kr_talks "$1" "$2" || return 0
@@ -49,7 +49,7 @@ kr_unreached() {
 
 # kr_kubelets ADDRESS…: which of these nodes' kubelets cannot be reached, by which the API server gets logs and metrics
 # and executes commands. One program asks all, in TLS, or each kubelet would log it; the ones that it did not reach, or
-# not come to, are tried side by side.
+# not come to, are tried in parallel.
 kr_kubelets() {
   [ $# -gt 0 ] || return 0
   kr_val kubelets "$*"

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Section controllers: controller-manager and scheduler, and what this node's own apiserver tells of leases, nodes and
+# Section controllers: controller-manager and scheduler, and what this node's own apiserver reports: leases, nodes and
 # what kubelets ask to be signed.
 kr_section_controllers() {
   date "+val${TAB}now$TAB%s"
@@ -49,7 +49,7 @@ kr_lost_election() {
   grep -aim 1 'leaderelection lost' "$1"
 }
 
-# kr_elects TEXT: what it is told of leader election, into KR_PICK: by its flag, else by the
+# kr_elects TEXT: its leader election setting, into KR_PICK: by its flag, else by the
 # file that a scheduler is configured with.
 kr_elects() {
   kr_pick "$1" leader-elect
@@ -97,8 +97,8 @@ kr_servers() {
   kr_name=${kr_tos%%"$NL"*}
   kr_tos=${kr_tos#"$kr_name"}
   [ -z "$kr_name" ] || kr_proxy_server
-  # Where the API server goes through a tunnel or to other addresses, what this node reaches says nothing. Unless it is
-  # told otherwise, it uses names first.
+  # If the API server goes through a tunnel or to other addresses, what this node reaches says nothing. Unless it is
+  # configured otherwise, it uses names first.
   kr_pick "$APISERVER_TEXT" egress-selector-config-file
   [ -z "$KR_PICK" ] || return 0
   kr_pick "$APISERVER_TEXT" kubelet-preferred-address-types
@@ -167,7 +167,7 @@ KR_OBJECTS='
   function said(text) { return text == "" ? "-" : text }
   function begin(name) { printf "%s out %s\n", edge, name }
   function finish() { printf "\n%s rc 0\n", edge }
-  # Of those for which several compete also since when the holder has it, how often it changed hands, and since when.
+  # For leader election leases also the acquire time, the number of transitions, and the creation time.
   function leases(   part, n, i, space, name, since, more) {
     n = split($0, part, "{")
     for (i = 1; i <= n; i++) {
@@ -192,7 +192,7 @@ KR_OBJECTS='
       print line, cell[5]
     }
   }
-  # Of each who asks the three newest: all of a day lie there.
+  # The three newest per requester: requests are kept for a day.
   function requests(   part, n, i, who, at, k, j, kept, when) {
     gsub(/"metadata":[{]"name":"/, "\n{&")
     n = split($0, part, "\n")
@@ -262,7 +262,7 @@ kr_ready_lines() {
 }
 
 # kr_hanging KUBECONFIG: what the cluster still has on the nodes in kr_names: "pod", NODE, NAMESPACE/NAME; and of all
-# nodes "volume", NODE, PERSISTENT-VOLUME. Only asked where the operator says that one will not come back.
+# nodes "volume", NODE, PERSISTENT-VOLUME. Only asked if the operator says that one will not come back.
 kr_hanging() {
   set -- "$1" "$KR_URL/apis/storage.k8s.io/v1/volumeattachments?pretty=0&includeObject=None"
   for kr_n in $kr_names; do set -- "$@" "$KR_URL/api/v1/pods?pretty=0&fieldSelector=spec.nodeName%3D$kr_n"; done

@@ -58,7 +58,7 @@ kr_pick() {
   KR_PICK=${KR_PICK:-${3:-}}
 }
 
-# kr_switch TEXT FLAG: the last word on what is on or off, into KR_PICK: true, false or nothing. It needs no value.
+# kr_switch TEXT FLAG: the last value of a boolean flag, into KR_PICK: true, false or nothing. It needs no value.
 kr_switch() {
   KR_PICK=
   set -f
@@ -74,7 +74,7 @@ kr_switch() {
 
 
 # Of each of these files that runs a component of the control plane: KR_SEP NAME PATH, then what kr_words makes of it.
-# It does where its pod is labelled so, or has its name as the first word of a command: YAML of every form, and JSON. Of
+# It does if its pod is labelled so, or has its name as the first word of a command: YAML of every form, and JSON. Of
 # a manifest kubelet reads the first document alone.
 # shellcheck disable=SC2016 # fields of awk
 KR_COMPONENTS='
@@ -143,7 +143,7 @@ kr_manifests() {
   KR_POD_FLAGS=$(IFS=$NL; set -f; awk -v mark="$KR_SEP" "$KR_COMPONENTS$KR_FLAGS" /dev/null $KR_POD_FILES 2>/dev/null)
 }
 
-# kr_manifest COMPONENT: into KR_MANIFEST the static pod manifest that runs it, also where a run of ours put it aside,
+# kr_manifest COMPONENT: into KR_MANIFEST the static pod manifest that runs it, even if a run of ours moved it away,
 # and into KR_TEXT its flags.
 kr_manifest() {
   KR_MANIFEST='' KR_TEXT=''
@@ -192,14 +192,14 @@ kr_etcd_used() {
   kr_limit 2 ls -d "${KR_PICK:-/var/lib/etcd}/member" >/dev/null 2>&1
 }
 
-# kr_etcd_reach: where this node's member is asked and with what; false where there is none.
+# kr_etcd_reach: where this node's member is asked and with what; false if there is none.
 kr_etcd_reach() {
   kr_pick "$ETCD_TEXT" listen-client-urls
   kr_etcd_url='' kr_near=''
   kr_ifs=$IFS
   IFS=,
   for kr_w in $KR_PICK; do
-    # Who listens everywhere is asked at the loopback address, which its certificate names.
+    # A wildcard listener is queried at the loopback address, which its certificate names.
     case $kr_w in
       *//0.0.0.0:*) kr_w=${kr_w%%//*}//127.0.0.1:${kr_w##*:} ;;
       *'//[::]:'*) kr_w="${kr_w%%//*}//[::1]:${kr_w##*:}" ;;
@@ -219,7 +219,7 @@ kr_etcd_reach() {
   kr_etcd_key=$KR_PICK
 }
 
-# kr_conf_dir: into KR_CONF_DIR where kubeconfigs lie: with the administrator's, else where the
+# kr_conf_dir: into KR_CONF_DIR where kubeconfigs are: with the administrator's, else where the
 # controller manager has its own.
 kr_conf_dir() {
   kr_pick "$KCM_TEXT" kubeconfig

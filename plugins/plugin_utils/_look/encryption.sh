@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The EncryptionConfiguration that the apiserver is set to read, with the fingerprint of every key in the key's place.
 
-# kr_mounted MANIFEST PATH: where that path of the first container lies on the node; nothing where it is on no hostPath.
+# kr_mounted MANIFEST PATH: where that path of the first container is on the node; nothing if it is on no hostPath.
 kr_mounted() {
   # An object in a list of JSON begins with a brace that stands behind no key.
   sed 's/{/\n{\n/g; s/[},]/\n/g' "$1" | awk -v path="$2" '

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Section etcd: the manifest, the data on disk, what the member answers, and its last log lines where it
-# does not answer well.
+# Section etcd: the manifest, the data on disk, what the member answers, and its last log lines if it
+# is unhealthy.
 
 # kr_etcd_ask: the questions to the member's own gateway, in one connection: its status, the list of members, a
 # linearizable read, and how many objects there are (/registry/ up to /registry0). Behind each answer its HTTP code.
-# The first look of a run also asks for the metrics, which are 150 kB, and keeps what they say of the disk.
+# The first inspection of a run also asks for the metrics, which are 150 kB, and keeps what they say of the disk.
 kr_etcd_ask() {
   kr_etcd_read='{"key":"L2t1YmVyZXZpdmUvY2FuYXJ5"}'
   kr_etcd_count='{"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true,"serializable":true}'
@@ -36,7 +36,7 @@ kr_etcd_questions() {
     ${kr_etcd_metrics:+--next "$@" "$kr_etcd_metrics"} 2>&1
 }
 
-# kr_etcd_as CERT KEY: asked again with these; they are kept where they are answered.
+# kr_etcd_as CERT KEY: asked again with these; they are kept if they are answered.
 kr_etcd_as() {
   [ -s "$1" ] && [ -s "$2" ] || return 1
   kr_before="$kr_etcd_cert $kr_etcd_key" kr_heard=$kr_said
@@ -50,7 +50,7 @@ kr_etcd_as() {
   kr_val asked_key "$2"
 }
 
-# Whether it listens can be told where it cannot be asked.
+# Whether it listens is known even if it cannot be queried.
 kr_etcd_listens() {
   kr_port=${kr_etcd_url##*:}
   kr_port=${kr_port%%/*}
@@ -59,7 +59,7 @@ kr_etcd_listens() {
   if kr_listens "$kr_port"; then kr_val listening yes; else kr_val listening no; fi
 }
 
-# kr_etcd_answers: what the member answers, also into KR_ETCD_SAID; false where it reads with a quorum.
+# kr_etcd_answers: what the member answers, also into KR_ETCD_SAID; false if it reads with a quorum.
 kr_etcd_answers() {
   KR_ETCD_SAID=
   kr_etcd_reach || return 0
@@ -68,7 +68,7 @@ kr_etcd_answers() {
   kr_val asked_with curl
   kr_etcd_ask
   case $kr_said in
-    # It answered, or nobody listens, or in no time: another certificate would change nothing.
+    # It answered, or nothing listens, or it timed out: another certificate would change nothing.
     *@http=[1-5]* | *'curl: (7)'* | *'curl: (28)'*) ;;
     # Its serving certificate need not be one of a client's: kube-apiserver's own is, and kubeadm's for its probes.
     *)
@@ -101,7 +101,7 @@ kr_etcd_answers() {
 }
 
 # kr_etcd_peers HOW: the other members that this one cannot connect to, by its own list of them, else by what it was
-# told at its first start. HOW (healthy, unhealthy): without a quorum all of them are tried, also names, which cost a
+# given at its first start. HOW (healthy, unhealthy): without a quorum all of them are tried, also names, which cost a
 # resolver each, and those to which it has a connection: for minutes that may be one whose packets are dropped.
 kr_etcd_peers() {
   kr_pick "$ETCD_TEXT" initial-advertise-peer-urls
@@ -129,7 +129,7 @@ kr_etcd_peers() {
   wait
 }
 
-# The newest log and the one before it: a crash loop's reason often stands in the older one. All of it also into
+# The newest log and the one before it: a crash loop's reason often appears in the older one. All of it also into
 # KR_ETCD_WORDS, the newest last.
 kr_etcd_logs() {
   KR_ETCD_WORDS=
@@ -156,7 +156,7 @@ kr_etcd_log() {
   KR_ETCD_WORDS=$kr_said$NL$KR_ETCD_WORDS
 }
 
-# kr_etcd_blocked: who has the port or the database, or whose its data is, where its log says that this is in its way.
+# kr_etcd_blocked: who has the port or the database, or whose its data is, if its log says that this is in its way.
 kr_etcd_blocked() {
   case $KR_ETCD_WORDS in *': bind: address already in use'*)
     kr_used=${KR_ETCD_WORDS%': bind: address already in use'*}
@@ -208,7 +208,7 @@ KR_ETCD_FATAL='panic: |"level":"(fatal|panic|error)"|^[^{]*(\[signal SIG|go\.etc
 
 kr_etcd_unit_log() {
   kr_lines=$(kr_unit_log "$ETCD_UNIT" 400 | cut -c1-800)
-  # What it said before it served was no hindrance, also where it was replaced since.
+  # Errors from before it served did not block it, even if it was replaced since.
   printf '%s\n' "$kr_lines" |
     grep -E "$KR_ETCD_FATAL|ready to serve client requests|serving client traffic" | tail -n 10
   printf '%s\n' "$kr_lines" | tail -n 30

@@ -16,7 +16,7 @@ kr_etcd_curl() {
 }
 
 # kr_etcd_hashes: of the data of all members at one revision. They read their whole database for it, so that it is done
-# once a run, and not with more than 256 MiB in use. Where they differ, they are asked once more: a compaction may have
+# once a run, and not with more than 256 MiB in use. If they differ, they are asked once more: a compaction may have
 # come between the answers.
 kr_etcd_hashes() {
   kr_l=${KR_ETCD_SAID#*'"dbSizeInUse":"'} kr_rev=${KR_ETCD_SAID#*'"revision":"'}
@@ -48,8 +48,8 @@ kr_etcd_alike() {
 }
 
 # kr_etcd_largest: under the NOSPACE alarm, what the objects of each resource take: their number, the sizes from the
-# first of them on (up to ten, also of what follows), and where they lie (never the name of an object). From the first
-# key of one resource to the first behind it; how many lie between them is only known then.
+# first of them on (up to ten, also of what follows), and where they are (never the name of an object). From the first
+# key of one resource to the first behind it; how many are between them is only known then.
 kr_etcd_largest() {
   kr_next=AA== KR_PLACE='' kr_many=0 kr_sizes='' kr_l=$(($(date +%s) + 6))
   while [ "$(date +%s)" -lt "$kr_l" ]; do

@@ -13,7 +13,7 @@ kr_etcd_dir() {
   esac; fi
 }
 
-# kr_etcd_places PATH WAL: where these paths of the pod lie on the node, a line each, by its volumes in plain YAML.
+# kr_etcd_places PATH WAL: where these paths of the pod are on the node, a line each, by its volumes in plain YAML.
 kr_etcd_places() {
   awk -v first="$1" -v second="$2" '
     function take() {
@@ -46,9 +46,9 @@ kr_etcd_meta() {
 }
 
 # kr_etcd_revision FILE: of the last change in a database of etcd, or in a snapshot: the last key of the bucket "key",
-# whose tree is followed from the newer of the two meta pages. Nothing where that cannot be read.
+# whose tree is followed from the newer of the two meta pages. Nothing if that cannot be read.
 kr_etcd_revision() {
-  export KR_DB="$1" # dash before 0.5.11 does not export what stands before a function
+  export KR_DB="$1" # dash before 0.5.11 does not export assignments before a function
   # shellcheck disable=SC2016 # the shell that awk starts expands it
   kr_limit 3 awk '
     function read(at, size,   from, line, part, n, i, have) {
@@ -81,7 +81,7 @@ kr_etcd_revision() {
     }'
 }
 
-# What lies on the disk. Where all of it can be listed at once, nothing is asked one by one.
+# What is on the disk. If all of it can be listed at once, nothing is asked one by one.
 kr_etcd_data() {
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   kr_dir=$KR_PICK

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # What leaves the node of manifests and of the kubelet's configuration: their shape, and nothing that may be a secret.
 
-# mode=component: as it stands, without values of environments, of headers and of flags that are called secrets, and
+# mode=component: as is, without values of environments, of headers and of flags that are called secrets, and
 # without credentials in URLs. mode=config: the same of a kubelet's configuration.
 # mode=plain: a file that holds no secret, as it is.
 # mode=foreign: of any other pod the keys, and of their values only those of the plain words below. A form that
@@ -47,7 +47,7 @@ KR_GUARD='
     name = path == "" ? FILENAME : path; foreign = mode == "foreign"
     out = collected = key = env = ""; size = torn = cut = opened = named = 0; hidden = -1
   }
-  # Of the bytes that awk saw fewer than the file has: there are NULs in it.
+  # If awk saw fewer bytes than the file has, it contains NULs.
   function finish() {
     if (collected != "") { torn = !cut; say(lead "blanked") }
     if (opened) torn = 1
@@ -90,7 +90,7 @@ KR_GUARD='
     if (secret(key) || key ~ /last-applied/) return text ~ /^(true|false|[0-9]+)$/ ? text : "blanked"
     return clean(text)
   }
-  # scalar() of a text as it stands, with its quotes; what comes behind it as a comment is kept where it says nothing.
+  # scalar() of a text as is, with its quotes; what comes behind it as a comment is kept if it says nothing.
   function value(key, text,   quote, inner, rest, new) {
     quote = substr(text, 1, 1)
     if (quote == "\"" || quote == "\047") {
@@ -116,7 +116,7 @@ KR_GUARD='
       else if (c == "}" || c == "]") level--
     }
   }
-  # The same of what stands in braces and brackets behind that key.
+  # The same of what appears in braces and brackets behind that key.
   function flow(text, key,   i, c, quote, part, out, depth, at, hide) {
     depth = 0; part = quote = out = ""; at = ""; hide = 0
     for (i = 1; i <= length(text); i++) {

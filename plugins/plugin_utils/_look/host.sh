@@ -85,7 +85,7 @@ kr_host_own() {
   done
 }
 
-# Packets between the pods of a node pass its bridge, and the rules of services only where the kernel is told so.
+# Packets between the pods of a node pass its bridge, and the rules of services only if enabled in the kernel.
 kr_host_bridge() {
   for kr_b in cni0 cbr0; do
     [ -d "/sys/class/net/$kr_b/bridge" ] || continue
@@ -118,14 +118,14 @@ kr_host_list() {
   printf '%s\n' "$kr_listed" | awk '$1 ~ /\.swap$/ || $3 != "active"'
 }
 
-# Where etcd's directory holds no data: what says that a file system belongs there, though neither
+# If etcd's directory holds no data: what says that a file system belongs there, though neither
 # fstab nor a unit does.
 kr_host_lost_disks() {
   [ -n "$ETCD_TEXT" ] || return 0
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   kr_dir=$KR_PICK
   kr_pick "$ETCD_TEXT" wal-dir "$kr_dir/member/wal"
-  # Also where an etcd that was started in vain has made its files: without a WAL they hold nothing.
+  # Also if a failed etcd start has made its files: without a WAL they hold nothing.
   case $(kr_limit 2 ls "$KR_PICK" 2>/dev/null)$NL in *".wal$NL"*) return 0 ;; esac
   kr_n=0
   for kr_b in /sys/class/block/*; do
@@ -160,7 +160,7 @@ kr_host_datasets() {
     awk -F '\t' '$2 ~ /^\/./ && $3 == "no" && $4 == "on" { printf "val\tdataset_missing\t%s %s\n", $2, $1 }'
 }
 
-# kr_host_audit: into KR_ARG_AUDIT, for the ladder, where kube-apiserver's audit log lies on this node.
+# kr_host_audit: into KR_ARG_AUDIT, for the ladder, where kube-apiserver's audit log is on this node.
 kr_host_audit() {
   kr_pick "$APISERVER_TEXT" audit-log-path
   KR_ARG_AUDIT=$KR_PICK
@@ -210,7 +210,7 @@ kr_section_host() {
   read -r kr_w </proc/sys/net/ipv4/ip_forward
   kr_val ip_forward "$kr_w"
   kr_host_bridge
-  # Containers of one kernel share its boot id, and clones of a machine whatever lies on its disk.
+  # Containers of one kernel share its boot id, and clones of a machine whatever is on its disk.
   # Its machine-id stays here.
   read -r kr_w </proc/sys/kernel/random/boot_id
   kr_id=$(sha256sum </etc/machine-id)

@@ -1,11 +1,11 @@
 # shellcheck shell=sh
 # The one reader of kubeconfigs on a node; the probe and the steps share it. It takes them however they are written: in
 # blocks, in braces, as JSON, with quotes, long values over several lines. Of one that it does not understand for
-# certain (an anchor, a tag, a key that comes twice …) it tells nothing.
+# certain (an anchor, a tag, a key that comes twice …) it reports nothing.
 
-# want=KEY: the value of that key, as it stands there, of whom the current context names; a path only where the thing
+# want=KEY: the value of that key, as written there, of whom the current context names; a path only if the thing
 # itself is not in the file. whose=CERTIFICATE: of the user who has that one. want=certificates: those of all users, a
-# line each. want=usable: "yes" where a component can work with it. want=login: of the current user the paths of
+# line each. want=usable: "yes" if a component can work with it. want=login: of the current user the paths of
 # certificate and key, then what the file itself holds of them, KR_SEP between them.
 # Without want: the paths of the current user's certificate and key, a tab between; in the next line what
 # may leave the node, as JSON: names, addresses, certificates, and that secrets are there. It says
@@ -69,7 +69,7 @@ KR_READER='
     names[id[d], text]; due[d] = 1
     key[d] = text ~ /^[A-Za-z-]+$/ ? text : "?"
   }
-  # What stands in quotes or braces, over lines. By commas: a whole file may be one line, and to cut
+  # What appears in quotes or braces, over lines. By commas: a whole file may be one line, and to cut
   # a long text often is slow.
   function flow(text,   part, n, i) {
     comment = 0; turned = word != ""
@@ -230,7 +230,7 @@ KR_READER='
     }
     print "]"
   }
-  # A path, where the thing itself is not in the file. A key that is nowhere lies beside its certificate.
+  # A path, if the thing itself is not in the file. A key that is nowhere is beside its certificate.
   function beside(p, n) {
     if (value[p "-data", n] != "") return ""
     return value[p, n] == "" && p ~ /key$/ ? beside("/users//user/client-certificate", n) : value[p, n]
@@ -282,11 +282,11 @@ KR_READER='
     }
   }'
 
-# dash takes a prefix off a text in the square of its length: a long one is cut by IFS, at this character.
+# dash needs quadratic time to strip a prefix: a long text is cut by IFS, at this character.
 KR_SEP=$(printf '\036')
 
-# kr_conf_word KUBECONFIG KEY [CERTIFICATE]: see want= and whose=. Fails where it is not understood.
+# kr_conf_word KUBECONFIG KEY [CERTIFICATE]: see want= and whose=. Fails if it is not understood.
 kr_conf_word() { awk -v want="$2" -v whose="${3:-}" "$KR_READER" "$1" 2>/dev/null; }
 
-# kr_beside FILE PATH: a path in a kubeconfig is relative to where the kubeconfig lies.
+# kr_beside FILE PATH: a path in a kubeconfig is relative to where the kubeconfig is.
 kr_beside() { case $2 in /* | '') echo "$2" ;; *) echo "${1%/*}/$2" ;; esac; }

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Section kubelet: unit, configuration, credentials, static pods; its journal only where it does not run well.
+# Section kubelet: unit, configuration, credentials, static pods; its journal only if it is unhealthy.
 
 # kr_credential PATH: certificates in a file and the public half of the key beside them. The first one's key counts
 # again for the file that it is a link to.
@@ -24,7 +24,7 @@ kr_kubelet_healthz() {
   elif kr_listens "$2"; then echo listens; fi
 }
 
-# kr_kubelet_settings: what counts of what the judgement asks for, flags and drop-ins laid over its configuration.
+# kr_kubelet_settings: the effective settings that checks need, flags and drop-ins laid over its configuration.
 kr_kubelet_settings() {
   kr_pick "$KUBELET_TEXT" config-dir
   kr_val config_dir "$KR_PICK"
@@ -41,8 +41,8 @@ kr_kubelet_settings() {
 }
 
 # kr_kubelet_addresses: of this node, interface and address. Those of Services are no node's: kube-proxy and the like
-# put each of them, hundreds, on an interface of their own. That more are there than are told, or that ip did not end in
-# time, is said. Behind one that looks as keepalived and kube-vip leave theirs, which is on another node tomorrow:
+# put each of them, hundreds, on an interface of their own. A truncated list, or ip not finishing in
+# time, is reported. After one that looks like a virtual IP (keepalived, kube-vip), which may move to another node:
 # "floating" (secondary, deprecated, or of one address beside a network).
 kr_kubelet_addresses() {
   kr_have ip || return 0
@@ -77,7 +77,7 @@ kr_kubelet_served_at() {
   [ -z "$KR_ADDRESSES" ] || printf '%s\n' "$KR_ADDRESSES"
 }
 
-# The certificate that it serves, where it is told one: its own lie in KUBELET_PKI.
+# The certificate that it serves, if one is configured: its own are in KUBELET_PKI.
 kr_kubelet_serving() {
   kr_kubelet_served_at
   [ ! -e "$KUBELET_PKI/kubelet.crt" ] && [ ! -e "$KUBELET_PKI/kubelet.key" ] || kr_key "$KUBELET_PKI/kubelet.key"

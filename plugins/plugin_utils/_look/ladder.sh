@@ -5,7 +5,7 @@
 KR_LADDER_ROOTS='/var/log /var/log/journal /var/log/pods /var/lib/docker/containers /var/cache/apt /var/cache/yum
 /var/cache/dnf /var/cache/zypp /var/lib/systemd/coredump /var/crash /var/lib/apport/coredump'
 
-# kr_ladder_roots MOUNT: the roots that lie on that file system and are not below another one of them.
+# kr_ladder_roots MOUNT: the roots that are on that file system and are not below another one of them.
 kr_ladder_roots() {
   kr_there=
   for kr_r in $KR_LADDER_ROOTS; do [ -d "$kr_r" ] && kr_there="$kr_there $kr_r"; done
@@ -50,7 +50,7 @@ kr_ladder() {
       return sub(/[.-][0-9][0-9]?[0-9]?\.log$/, "", base) && base ~ /[A-Za-z]/ &&
         (series[folder base] > 1 || (folder base ".log") in there)
     }
-    # Who was here when counts as evidence; a broker, a database or their like calls its data a log, too.
+    # Login records count as evidence; a broker, a database or their like calls its data a log, too.
     function spared() {
       if (tolower(path) ~ /audit/) return 1
       if (audit != "" && index(path, audit) == 1 && substr(path, length(audit) + 1) ~ /^([.-]|$)/) return 1
@@ -105,7 +105,7 @@ kr_ladder() {
     }' | sort -t "$(printf '\t')" -k1,1 -k2,2nr
 }
 
-# kr_ladder_mail MOUNT SECONDS: a mail queue that nobody empties, as RUNG TAB FILES TAB HOW TAB PATH. Only where inodes
+# kr_ladder_mail MOUNT SECONDS: a mail queue that nobody empties, as RUNG TAB FILES TAB HOW TAB PATH. Only if inodes
 # are short: it is packed into one file, not deleted. Unfinished as above.
 kr_ladder_mail() {
   kr_queue=/var/spool/postfix/maildrop

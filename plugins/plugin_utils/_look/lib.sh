@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Words the sections speak in. A record is one line, fields separated by tabs; a text follows as it is, between marks.
-# A mark begins with KR_EDGE, a word made for this one look: nothing that lies on a node can contain it.
+# Helpers for all sections. A record is one line, fields separated by tabs; a text follows as it is, between marks.
+# A mark begins with KR_EDGE, a word made for this one inspection: nothing that is on a node can contain it.
 # Nothing here writes: no temporary file, no here-document (bash would make one on the full disk).
 # What decides what may leave the node has examples above it: "guard" is run on a FILE with each of them (\n is a line
 # break), and hunter2 is the secret. A test tries them all, in every shell.
@@ -22,7 +22,7 @@ kr_val() {
   esac
 }
 
-# kr_limit SECONDS COMMAND…: where timeout(1) is missing the section's own limit still holds.
+# kr_limit SECONDS COMMAND…: if timeout(1) is missing the section's own limit still holds.
 kr_limit() {
   if kr_have timeout; then timeout "$@"; else shift; "$@"; fi
 }
@@ -38,7 +38,7 @@ kr_out() {
 # kr_text NAME TEXT [RC]: the same of an output that is known already.
 kr_text() { printf '%s out %s\n%s\n%s rc %s\n' "$KR_EDGE" "$1" "$2" "$KR_EDGE" "${3:-0}"; }
 
-# kr_blob NAME <TEXT: a long one, packed where the node can.
+# kr_blob NAME <TEXT: a long one, packed if the node can.
 kr_blob() {
   kr_have gzip || { kr_out "$1" cat; return; }
   printf '%s packed %s\n' "$KR_EDGE" "$1"
@@ -56,7 +56,7 @@ kr_state() {
   else KR_STATE=ok; fi
 }
 
-# kr_stat PATH [STATE|data]: tells of a file; what all files are asked follows at the section's end (kr_stats). STATE:
+# kr_stat PATH [STATE|data]: reports a file; what all files are asked follows at the section's end (kr_stats). STATE:
 # instead of what it finds. data: a database, which may be long and begin with anything.
 kr_stat() {
   kr_link=
@@ -76,7 +76,7 @@ kr_body() {
   printf '\n%s\n' "$KR_EDGE"
 }
 
-# kr_stats: of all files that the section told of, in one call each: size, mode, owner and time; which are full of NUL
+# kr_stats: of all files that the section reported, in one call each: size, mode, owner and time; which are full of NUL
 # bytes; the certificates in those of KR_PEMS; the content of those of KR_GUARDED.
 KR_STATS='' KR_TEXTS='' KR_PEMS='' KR_GUARDED=''
 kr_stats() {
@@ -107,7 +107,7 @@ kr_file() {
   esac
 }
 
-# kr_pem PATH: only the certificates in it, whatever else lies in the file (a torn one may have a key before its end).
+# kr_pem PATH: only the certificates in it, whatever else is in the file (a torn one may have a key before its end).
 # guard:            kr_pem FILE; kr_stats
 # leaves the node:  -----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIBATAK\n-----END CERTIFICATE-----
 # stays:            -----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----
@@ -125,7 +125,7 @@ KR_CERTIFICATES='
   on { gsub(/[\r \t]/, ""); b = b $0 }'
 
 # kr_kubeconfig PATH: its record, with what may leave the node (see kubeconfig.sh). Into KR_CRT and KR_OWN the files of
-# its user's certificate and key, where it names them and does not hold them.
+# its user's certificate and key, if it names them and does not hold them.
 kr_kubeconfig() {
   kr_said=
   [ ! -f "$1" ] || kr_said=$(kr_conf_word "$1" "")
@@ -182,7 +182,7 @@ kr_log_tail() {
   kr_out "$1.tail" tail -n 40 "$KR_LOG"
 }
 
-# kr_s_client WORD…: one TLS connection. Nothing is verified by it: what is served is looked at, not used. Without an
+# kr_s_client WORD…: one TLS connection. Nothing is verified by it: what is served is inspected, not used. Without an
 # empty list of CAs openssl reads all of the system's first, which costs five times the handshake.
 kr_s_client() {
   (

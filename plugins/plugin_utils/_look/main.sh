@@ -2,7 +2,7 @@
 # Runs discovery and the sections, each with its own limit; a hanging one costs its limit and no
 # more (see docs/architecture.md).
 
-# kr_descend TOP PIDS: all that came of TOP, but for PIDS and what came of them. Processes end while they are listed:
+# kr_descend TOP PIDS: descendants of TOP, except PIDS and their descendants. Processes end while they are listed:
 # cat goes on then, awk on the files would not.
 kr_descend() {
   cat /proc/[0-9]*/stat | awk -v top="$1" -v spared=" $2 " '
@@ -61,7 +61,7 @@ kr_work() {
   if [ -n "$KUBELET_TEXT" ] || [ -e "$KUBELET_ROOT" ]; then kr_there=yes; else kr_there=no; fi
   kill -USR2 "$kr_top"
   echo "$KR_EDGE kubelet $kr_there"
-  # Nothing of another distribution's node is looked at: every question after this one means a node as kubeadm makes it.
+  # Nothing of another distribution's node is inspected: every question after this one means a node as kubeadm makes it.
   [ -z "$KR_DISTRO" ] || { echo "$KR_EDGE distribution $KR_DISTRO"; KR_SECTIONS=; }
   for kr_w in $KR_SECTIONS; do kr_section "${kr_w%:*}" "${kr_w#*:}"; done
   kill "$kr_ticker"

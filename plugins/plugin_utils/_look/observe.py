@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import (
-    Probe,
+    ProbeAnswer,
     ProbeError,
     Section,
     read_probe,
@@ -92,7 +92,7 @@ def _state(section: Section) -> str:
     return section.state
 
 
-def _not_usable(probe: Probe) -> str:
+def _not_usable(probe: ProbeAnswer) -> str:
     if probe.uid not in ("", "0"):
         return f"the login is user id {probe.uid}, not root: log in as root or set ansible_become: true for this host"
     if probe.stuck:

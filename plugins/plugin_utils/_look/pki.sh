@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Section pki: the certificates that the components' own flags name, the kubeconfigs, and what is served.
 
-# kr_path TEXT FLAG DEFAULT: into KR_PICK. A default counts only where nothing tells the flags and the file is there.
+# kr_path TEXT FLAG DEFAULT: into KR_PICK. A default counts only if nothing tells the flags and the file is there.
 kr_path() {
   kr_pick "$1" "$2"
   if [ -z "$1" ] && [ -e "$3" ]; then KR_PICK=$3; fi
@@ -31,7 +31,7 @@ kr_pki_pem() {
 }
 
 # kr_pki_keys: a whole key that was written together with its certificate fits it; the others, and those that sign, are
-# looked at, which costs more. Of a pair "mode" only who may read it counts.
+# inspected, which costs more. Of a pair "mode" only who may read it counts.
 kr_pki_keys() {
   [ -n "$KR_PAIRS" ] || return 0
   {
@@ -61,8 +61,8 @@ kr_pki_keys() {
   done
 }
 
-# kr_pki_user NAME TEXT KEY: the processes of the component, where TEXT names the key, into KR_READERS; "?" where none
-# runs. What they are told in their environment or in a file is not in their command line.
+# kr_pki_user NAME TEXT KEY: the processes of the component, if TEXT names the key, into KR_READERS; "?" if none
+# runs. Settings from their environment or a file are not in their command line.
 kr_pki_user() {
   case $2 in *"$3"*) ;; *) return 0 ;; esac
   kr_find_own "$1" || kr_users=',?'
@@ -72,12 +72,12 @@ kr_pki_user() {
 }
 
 # kr_pki_open KEY MODE|OWNER|GROUP: a key that every user of the node may read or write; and user and groups of each
-# process that uses it and is not root's. "?" where a component is told it and does not run.
+# process that uses it and is not root's. "?" if a component needs it but does not run.
 kr_pki_open() {
   kr_users='' kr_up='' kr_p=${1%/*}
   while [ -n "$kr_p" ]; do kr_up="$kr_up $kr_p" kr_p=${kr_p%/*}; done
   # shellcheck disable=SC2086 # a list of paths
-  ! stat -L -c %a $kr_up 2>/dev/null | grep -q '[0246]$' || return 0 # only some come to its directory
+  ! stat -L -c %a $kr_up 2>/dev/null | grep -q '[0246]$' || return 0 # only some users can enter its directory
   KR_READERS=" $(grep -lsF -e "$1" /proc/[0-9]*/cmdline | tr '\n' ' ')"
   KR_READERS=${KR_READERS% }
   kr_pki_user kube-apiserver "$APISERVER_TEXT" "$1"
@@ -121,7 +121,7 @@ kr_pki_conf() {
 }
 
 # kr_pki_login KUBECONFIG: with the certificate and key that it names. An embedded key comes with its
-# certificate, so it is not looked at.
+# certificate, so it is not inspected.
 kr_pki_login() {
   KR_KNOWN=$KR_KNOWN$NL$1
   kr_kubeconfig "$1"
@@ -130,7 +130,7 @@ kr_pki_login() {
   kr_pki_pem "$KR_CRT"
 }
 
-# kr_pki_loaded PROCESS FILE…: into KR_LOADED "yes" where it began after these files and their directories were changed
+# kr_pki_loaded PROCESS FILE…: into KR_LOADED "yes" if it began after these files and their directories were changed
 # the last time: what it serves is what they hold.
 kr_pki_loaded() {
   KR_LOADED=
@@ -138,12 +138,12 @@ kr_pki_loaded() {
   shift
   for kr_f in "$@"; do set -- "$@" "${kr_f%/*}"; done
   for kr_w in $(stat -L -c %Z "$@" 2>/dev/null || echo "$KR_SINCE"); do
-    [ "$kr_w" -lt $((KR_SINCE - 2)) ] || return 0 # the kernel's time of boot wavers by a second
+    [ "$kr_w" -lt $((KR_SINCE - 2)) ] || return 0 # the kernel's time of boot varies by a second
   done
   KR_LOADED=yes
 }
 
-# kr_pki_served COMPONENT ADDRESS NAME [CERT KEY]: one TLS handshake, where KR_LOADED does not spare it; the client
+# kr_pki_served COMPONENT ADDRESS NAME [CERT KEY]: one TLS handshake, if KR_LOADED does not spare it; the client
 # certificate keeps etcd's log quiet.
 kr_pki_served() {
   case $2 in :* | *: | '') return 0 ;; esac
@@ -171,7 +171,7 @@ kr_https_at() {
 }
 
 # kr_pki_etcd_here: etcd's files are this node's business. Beside an external etcd those of a former
-# member may lie about.
+# member may be left over.
 kr_pki_etcd_here() {
   [ -z "$ETCD_MANIFEST$ETCD_UNIT$ETCD_TEXT" ] && [ -n "$APISERVER_TEXT" ] || return 0
   kr_pick "$APISERVER_TEXT" etcd-servers
@@ -310,7 +310,7 @@ kr_pki_users() {
 }
 
 # kr_pki_accounts TEXT: the public half, in one word, of each key that service accounts' tokens are signed with (signs)
-# or taken by kube-apiserver (takes); nothing where the file holds none or several.
+# or taken by kube-apiserver (takes); nothing if the file holds none or several.
 kr_pki_accounts() {
   [ -n "$KR_OPENSSL" ] || return 0
   kr_next=''

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What this node stands on: the container runtime behind kubelet's endpoint, and whose units serve it.
+# This node's platform: the container runtime behind kubelet's endpoint, and whose units serve it.
 
 KR_DAEMONS="docker containerd crio"
 
@@ -21,7 +21,7 @@ kr_containerd_listens() {
   grep -qsF "\"$KR_SOCKET\"" "$KR_PICK"
 }
 
-# kr_shim_unit: into KR_SHIM the unit of cri-dockerd, which its packages name differently; "?" where
+# kr_shim_unit: into KR_SHIM the unit of cri-dockerd, which its packages name differently; "?" if
 # several could be it.
 kr_shim_unit() {
   kr_units=
@@ -40,8 +40,8 @@ kr_shim_unit() {
   esac
 }
 
-# kr_runtime_unnamed: no endpoint is named. What is alone here is it; of several kubelet's version
-# tells which it takes by itself.
+# kr_runtime_unnamed: no endpoint is named. A single installed runtime is used; with several, kubelet's version
+# determines the default.
 kr_runtime_unnamed() {
   kr_pick "$KUBELET_TEXT" network-plugin # only dockershim has it
   if [ -n "$KR_PICK" ] && kr_installed docker; then KR_RUNTIME=docker; return; fi
@@ -54,7 +54,7 @@ kr_runtime_unnamed() {
       case $(kr_limit 4 kubelet --version 2>/dev/null) in
         "Kubernetes v1."[0-9].* | "Kubernetes v1.1"[0-9].* | "Kubernetes v1.2"[0-3].*)
           case $kr_all in *docker*) KR_RUNTIME=docker ;; esac ;;
-        "Kubernetes v1.2"[4-6].*) ;; # they do not start without being told
+        "Kubernetes v1.2"[4-6].*) ;; # they require an explicit endpoint
         "Kubernetes v1."*) case $kr_all in *containerd*) KR_RUNTIME=containerd ;; esac ;;
       esac ;;
     *) KR_RUNTIME=${kr_all# } ;;
@@ -138,7 +138,7 @@ kr_own_pid() {
   case $KR_CGROUP in *kubepods*) return 1 ;; esac
 }
 
-# kr_distro_runs: into KR_DISTRO the distribution whose kubelet runs here; false where kubelet is one that
+# kr_distro_runs: into KR_DISTRO the distribution whose kubelet runs here; false if kubelet is one that
 # anybody could have installed.
 kr_distro_runs() {
   for kr_p in $KR_PROCESSES; do
@@ -172,7 +172,7 @@ kr_distro_stands() {
 }
 
 # kr_distro_managed: kubelet is one that anybody could have, and was configured for a managed
-# cluster, or lies in a whole image.
+# cluster, or is in a whole image.
 kr_distro_managed() {
   case $KUBELET_TEXT in
     *[=,]eks.amazonaws.com/nodegroup=*) KR_DISTRO=eks ;;
@@ -196,7 +196,7 @@ kr_distro_managed() {
   done 2>/dev/null </etc/os-release
 }
 
-# kr_distribution: into KR_DISTRO whose node this is, where its own tools and not kubeadm's layout
+# kr_distribution: into KR_DISTRO whose node this is, if its own tools and not kubeadm's layout
 # say how it is repaired.
 kr_distribution() {
   KR_DISTRO=

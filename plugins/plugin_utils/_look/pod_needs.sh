@@ -2,7 +2,7 @@
 # Part of section kubelet: what pods need of this node before a container of theirs starts, and what the kubelet says of
 # static pods that do not run. Starts no program on a healthy node.
 
-# kr_needs_resolver: the file from which every pod gets its name servers; nothing where the kubelet has none on purpose.
+# kr_needs_resolver: the file from which every pod gets its name servers; nothing if the kubelet has none on purpose.
 kr_needs_resolver() {
   case $KUBELET_TEXT$NL in *"$NL--resolv-conf=$NL"*) return 0 ;; esac
   kr_setting resolvConf resolv-conf
@@ -26,7 +26,7 @@ kr_needs_resolver() {
   done 2>/dev/null </etc/resolv.conf
 }
 
-# kr_needs_loop FILE: says so where all its name servers are the node itself: in CoreDNS' pod that is CoreDNS.
+# kr_needs_loop FILE: says so if all its name servers are the node itself: in CoreDNS' pod that is CoreDNS.
 kr_needs_loop() {
   kr_own=
   while read -r kr_k kr_v _; do
@@ -82,7 +82,7 @@ kr_needs_leases() {
 }
 
 # kr_needs_files COMPONENT TEXT MANIFEST: files of its configuration and CAs that flags name; other certificates,
-# kubeconfigs and the configuration of encryption are looked at elsewhere.
+# kubeconfigs and the configuration of encryption are inspected elsewhere.
 kr_needs_files() {
   for kr_flag in audit-policy-file admission-control-config-file authentication-config authorization-config \
     authorization-policy-file egress-selector-config-file tracing-config-file oidc-ca-file config \
@@ -143,7 +143,7 @@ kr_needs_networks() {
   done
 }
 
-# kr_configured_by INTERFACE: the tool in whose files its addresses stand; nothing where that is not known.
+# kr_configured_by INTERFACE: the tool in whose files its addresses stand; nothing if that is not known.
 kr_configured_by() {
   read -r kr_n <"/sys/class/net/$1/ifindex" || return 0
   case $(cat "/run/systemd/netif/links/$kr_n" "/run/NetworkManager/devices/$kr_n" 2>/dev/null) in
@@ -160,7 +160,7 @@ kr_configured_by() {
   esac
 }
 
-# kr_needs_words: what the kubelet has said of the control plane's static pods lately.
+# kr_needs_words: what the kubelet has said of the control plane's static pods recently.
 kr_needs_words() {
   read -r kr_host_name </proc/sys/kernel/hostname
   kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
@@ -230,7 +230,7 @@ kr_pod_needs() {
   kr_needs_network
   kr_needs_leases
   kr_setting authentication.x509.clientCAFile client-ca-file
-  [ -z "$KR_PICK" ] || kr_val named_file "the kubelet|clientCAFile|$KR_PICK" # kr_kubelet_credentials tells of the file
+  [ -z "$KR_PICK" ] || kr_val named_file "the kubelet|clientCAFile|$KR_PICK" # kr_kubelet_credentials reports the file
   kr_needs_files etcd "$ETCD_TEXT" "$ETCD_MANIFEST"
   kr_needs_files kube-apiserver "$APISERVER_TEXT" "$APISERVER_MANIFEST"
   kr_needs_files kube-controller-manager "$KCM_TEXT" "$KCM_MANIFEST"

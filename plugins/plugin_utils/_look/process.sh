@@ -10,8 +10,8 @@ KR_STATIC_UID=$KR_HEX8$KR_HEX8$KR_HEX8$KR_HEX8
 KR_CONTAINER_ID=$KR_STATIC_UID$KR_STATIC_UID
 
 # kr_processes: into KR_PROCESSES /proc/PID/comm:NAME of all whose name counts for a node; into KR_PROGRAM_<PID> where
-# its program lies, and into KR_CGROUP_<PID> its control groups. They are asked for again and again, and a shell reads a
-# file byte by byte, and takes a prefix off a text in the square of its length.
+# its program is, and into KR_CGROUP_<PID> its control groups. They are asked for repeatedly, and a shell reads a
+# file byte by byte, and needs quadratic time to strip a prefix.
 KR_PROCESSES=
 kr_processes() {
   kr_own_name='etcd|kube-apiserver|kube-controller|kube-scheduler|kubelet|dockerd|containerd|crio|cri-dockerd'
@@ -36,9 +36,9 @@ KR_OWN_WORDS='
   at { said("KR_PROGRAM_", substr($0, 1, at - 1), substr($0, at + 8)) }
   END { for (path in groups) said("KR_CGROUP_", path, groups[path]) }'
 
-# kr_find_own NAME [RUNS]: into KR_PIDS the pids of this node's own processes whose program is called so: in the node's
+# kr_find_own NAME [RUNS]: into KR_PIDS the pids of this node's own processes whose program has that name: in the node's
 # network, and in a static pod or in no pod at all. RUNS: "static" for a static pod's only, else the unit that has to
-# run it. False where there is none.
+# run it. False if there is none.
 kr_find_own() {
   KR_PIDS=
   kr_own_rest=${1#???????????????} kr_own_name=$1
@@ -60,7 +60,7 @@ kr_own_pids() {
   ! kr_find_own "$@" || printf '%s\n' $KR_PIDS
 }
 
-# kr_own_process NAME [RUNS]: the first of them; fails where there is none.
+# kr_own_process NAME [RUNS]: the first of them; fails if there is none.
 kr_own_process() {
   kr_find_own "$@" || return 1
   KR_PIDS=${KR_PIDS# }
@@ -76,7 +76,7 @@ kr_is_own() {
   case $KR_CGROUP in
     *pod${KR_STATIC_UID}[./]*) KR_HOME=static ;;
     *kubepods*)
-      # Where the node is itself a container in some other cluster's pod, all that it runs is in that.
+      # If the node is itself a container in some other cluster's pod, all that it runs is in that.
       kr_cgroup /proc/self
       case $KR_CGROUP in *kubepods*) KR_HOME=node ;; *) return 1 ;; esac ;;
     *$KR_CONTAINER_ID*) # in a container, and kubelet makes no cgroups for pods
@@ -115,7 +115,7 @@ kr_cgroup() {
   { while IFS= read -r kr_own_line; do KR_CGROUP="$KR_CGROUP,$kr_own_line"; done <"$1/cgroup"; } 2>/dev/null
 }
 
-# kr_container: into KR_CONTAINER the id of the container that KR_CGROUP is of; false where it is none's.
+# kr_container: into KR_CONTAINER the id of the container that KR_CGROUP is of; false if it is none's.
 kr_container() {
   kr_ifs=$IFS
   IFS=,

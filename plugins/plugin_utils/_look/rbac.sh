@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Section rbac: every role and binding of the cluster, what kubeadm keeps beside them, and which aggregated APIs answer,
-# read through this node's own kube-apiserver; where it lets nobody read, the names of all that as etcd's keys.
+# read through this node's own kube-apiserver; if it lets nobody read, the names of all that as etcd's keys.
 kr_section_rbac() {
   if [ -z "$APISERVER_TEXT" ]; then kr_val api none; return 0; fi
   kr_pick "$APISERVER_TEXT" authorization-mode
@@ -80,6 +80,6 @@ kr_rbac_keys() {
       --key "$kr_etcd_key" -w '\n@code=%{http_code}\n' "$kr_etcd_url/v3/kv/range" \
       -d "{\"key\":\"$kr_from\",\"range_end\":\"$kr_to\",\"keys_only\":true,\"serializable\":true}" 2>&1)
     printf '%s\n' "$kr_said"
-    case $kr_said in *@code=200*) ;; *) break ;; esac # who does not answer once would cost as long eight times
+    case $kr_said in *@code=200*) ;; *) break ;; esac # after one timeout, avoid waiting eight times
   done | kr_blob keys
 }

@@ -45,7 +45,7 @@ kr_runtime_imports() {
   done
 }
 
-# kr_live_restore: yes where Docker's containers outlive its own restart.
+# kr_live_restore: yes if Docker's containers outlive its own restart.
 kr_live_restore() {
   case $NL$kr_text$NL in
     *"$NL--live-restore$NL"* | *"$NL--live-restore=true$NL"*) echo yes ;;
@@ -53,11 +53,11 @@ kr_live_restore() {
   esac
 }
 
-# Where the daemon is asked, it also tells its containers; one call.
+# If the daemon is asked, it also reports its containers; one call.
 kr_runtime_ask() {
   case $KR_RUNTIME in
     docker)
-      # A question to a Docker that is down would start it, where systemd holds its socket.
+      # A question to a Docker that is down would start it, if systemd holds its socket.
       ! kr_have systemctl || [ "$kr_state_of" = active ] || return 0
       kr_have docker && kr_out ask kr_limit 8 docker ps -a --no-trunc \
         --filter label=io.kubernetes.pod.namespace=kube-system --format '{{.ID}} {{.Names}} {{.Status}}'
@@ -78,7 +78,7 @@ kr_runtime_logs() {
     sed -n -e 's/^.* \([^ ]*_kube-system_[^ ]*\)\.log -> \(.*\)$/val\tlog\t\1 \2/p' -e 2000q
 }
 
-# Processes tell what runs even where the daemon is dead: name, container id, start as epoch seconds.
+# Processes tell what runs even if the daemon is dead: name, container id, start as epoch seconds.
 kr_runtime_processes() {
   for kr_c in etcd kube-apiserver kube-controller-manager kube-scheduler; do
     kr_find_own "$kr_c"
@@ -96,7 +96,7 @@ kr_runtime_panics() {
   [ -n "$KR_RUNTIME_UNIT" ] && kr_have journalctl || return 0
   kr_lately=-b
   if [ "$kr_state_of" = active ]; then
-    # systemd starts it again and again; whoever starts it by hand begins a new count.
+    # systemd starts it repeatedly; whoever starts it by hand begins a new count.
     case $NL$KR_SAID$NL in *"${NL}NRestarts=0$NL"*) return 0 ;; *"${NL}NRestarts="*) ;; *) return 0 ;; esac
     kr_since "$KR_RUNTIME_UNIT" || return 0
     kr_is_new 120 || return 0
@@ -107,8 +107,8 @@ kr_runtime_panics() {
       cut -c1-300"
 }
 
-# kr_runtime_refusals: containerd goes on without its CRI plugin where that does not accept the configuration; only its
-# journal says so. Read where no kubelet has run for a minute, which is what it does to one.
+# kr_runtime_refusals: containerd goes on without its CRI plugin if that does not accept the configuration; only its
+# journal says so. Read if no kubelet has run for a minute, which is what it does to one.
 kr_runtime_refusals() {
   [ "$KR_RUNTIME" = containerd ] && kr_have journalctl || return 0
   if kr_since kubelet && ! kr_is_new 61; then return 0; fi
@@ -125,7 +125,7 @@ kr_runtime_words() {
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
 kr_refusals() { grep -E 'failed to load plugin.*[."]cri' | cut -c1-500 | head -n 2; }
 
-# What stands between kubelet and Docker where kubelet has no dockershim any more.
+# What stands between kubelet and Docker if kubelet has no dockershim any more.
 kr_runtime_shim() {
   case $KR_SOCKET in */cri-docker*.sock) ;; *) return 0 ;; esac
   kr_val shim "${KR_SHIM:-none}"

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# What counts for the kubelet: its flags over the files of --config-dir over --config. Whoever asks
-# what it was told asks here.
+# The kubelet's effective settings: its flags over the files of --config-dir over --config. All sections
+# read them here.
 
 # Of configurations in YAML blocks, flow or JSON, in the order in which kubelet lays one over the other: every scalar as
 # path.of.keys=value, as it counts in the end.
@@ -95,7 +95,7 @@ kr_setting() {
   KR_PICK=${KR_PICK:-${3:-}}
 }
 
-# kr_switched KEY FLAG: the same of what is on or off.
+# kr_switched KEY FLAG: the same for a boolean.
 kr_switched() {
   kr_switch "$KUBELET_TEXT" "$2"
   [ -n "$KR_PICK" ] || kr_setting "$1"

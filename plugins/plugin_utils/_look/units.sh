@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Units of systemd as their files tell of them: systemd itself may not answer.
+# Units of systemd as their files define them: systemd itself may not answer.
 
 KR_UNIT_DIRS='/etc/systemd/system /run/systemd/system /usr/local/lib/systemd/system
 /usr/lib/systemd/system /lib/systemd/system'
@@ -30,7 +30,7 @@ kr_unit_files() {
 }
 
 # kr_unit_starts: into KR_STARTS, FILE:ExecStart=… of the units that start any of the components. A node has hundreds of
-# units: they are read once, and not at all where every component has its manifest.
+# units: they are read once, and not at all if every component has its manifest.
 KR_STARTS=
 kr_unit_starts() {
   [ -z "$KR_STARTS" ] || return 0
@@ -55,8 +55,8 @@ kr_unit_of() {
   esac
 }
 
-# kr_unit NAME: how the unit tells its program to run: ExecStart as it counts after all drop-ins, its variables in their
-# places; what tells etcd by its environment, as flags.
+# kr_unit NAME: how the unit runs its program: ExecStart as it counts after all drop-ins, its variables in their
+# places; etcd's environment settings, as flags.
 # guard:            awk "$KR_UNIT" FILE
 # leaves the node:  [Service]\nExecStart=/usr/bin/etcd\nEnvironment=ETCD_NAME=m1.example.org
 # stays:            [Service]\nExecStart=/usr/bin/etcd\nEnvironment=ETCD_ROOT_PASSWORD=hunter2

@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.ciphers.algorithms import AES
 from cryptography.hazmat.primitives.ciphers.modes import CBC
 from cryptography.hazmat.primitives.padding import PKCS7
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Candidate, Opened
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Candidate, KeyRecords
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import (
     Record,
     fits_by_padding,
@@ -28,7 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import MARK
 
-__all__ = ["RecordIndex", "WriteKey", "base_of", "keeper", "rewritten", "single", "union"]
+__all__ = ["RecordIndex", "WriteKey", "base_of", "final_config", "keeper", "rewritten", "transition_config"]
 
 WriteKey = tuple[str, str, str]  # provider, name and fingerprint of the key that encrypts new records
 
@@ -63,9 +63,9 @@ class RecordIndex:
         return tuple(f for f, key in rivals if fits_by_padding(record, key))
 
     @property
-    def opened(self) -> tuple[Opened, ...]:
+    def opened(self) -> tuple[KeyRecords, ...]:
         """How many records of each resource each key decrypts."""
-        return tuple(Opened(*mark, len(names)) for mark, names in self._names.items())
+        return tuple(KeyRecords(*mark, len(names)) for mark, names in self._names.items())
 
     def not_under(self, keep: WriteKey) -> list[tuple[str, str]]:
         """(resource, name in etcd) of all records that are encrypted with another key."""
@@ -84,7 +84,7 @@ class RecordIndex:
         ]
 
 
-def base_of(candidates: Iterable[Candidate], opened: Iterable[Opened]) -> Candidate | None:
+def base_of(candidates: Iterable[Candidate], opened: Iterable[KeyRecords]) -> Candidate | None:
     """The configuration whose first key is kept: that of an interrupted run, else the one whose first key decrypts most records."""
     current = [c for c in candidates if c.current and c.rules and keeper(c)]
     unions = [c for c in current if c.union]
@@ -103,7 +103,9 @@ def keeper(candidate: Candidate) -> WriteKey | None:
     return (first.kind, first.keys[0].name, first.keys[0].fingerprint) if first.keys else None
 
 
-def union(base: Mapping[str, Any], opened: Iterable[Opened], keys: Mapping[tuple[str, str], bytes]) -> bytes:
+def transition_config(
+    base: Mapping[str, Any], opened: Iterable[KeyRecords], keys: Mapping[tuple[str, str], bytes]
+) -> bytes:
     """The base with all other keys that decrypt records, directly after the provider that encrypts new ones."""
     document = copy.deepcopy(dict(base))
     for rule in document["resources"]:
@@ -117,7 +119,7 @@ def union(base: Mapping[str, Any], opened: Iterable[Opened], keys: Mapping[tuple
     return MARK + b"\n" + yaml.safe_dump(document, sort_keys=False).encode()
 
 
-def single(base: Mapping[str, Any], keep: WriteKey) -> bytes:
+def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
     """The base with only the final key."""
     document = copy.deepcopy(dict(base))
     for rule in document["resources"]:
@@ -148,7 +150,7 @@ def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) 
     return b"k8s:enc:aescbc:v1:%s:" % keep_name.encode() + vector + again
 
 
-def _has(rule: Mapping[str, Any], opened: Opened) -> bool:
+def _has(rule: Mapping[str, Any], opened: KeyRecords) -> bool:
     return any(
         key["name"] == opened.key_name and _print(key["secret"]) == opened.fingerprint
         for provider in rule["providers"]

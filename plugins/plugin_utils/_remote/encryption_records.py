@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.ciphers import Cipher
 from cryptography.hazmat.primitives.ciphers.algorithms import AES
 from cryptography.hazmat.primitives.ciphers.modes import CTR, ECB
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Opened
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import KeyRecords
 
 __all__ = ["NEEDED", "Record", "RecordCount", "fits_by_padding", "opener", "opens", "read"]
 
@@ -188,14 +188,14 @@ class RecordCount:
             self.unparsable.append(name)
 
     @property
-    def opened(self) -> tuple[Opened, ...]:
+    def opened(self) -> tuple[KeyRecords, ...]:
         """Which key opens how many records of which resource."""
-        return tuple(Opened(*mark, count) for mark, count in self._opened.items())
+        return tuple(KeyRecords(*mark, count) for mark, count in self._opened.items())
 
     @property
-    def others(self) -> tuple[Opened, ...]:
+    def others(self) -> tuple[KeyRecords, ...]:
         """Records that are not encrypted with a local key."""
-        return tuple(Opened(*mark, count) for mark, count in self._others.items())
+        return tuple(KeyRecords(*mark, count) for mark, count in self._others.items())
 
     @property
     def kms(self) -> tuple[str, ...]:

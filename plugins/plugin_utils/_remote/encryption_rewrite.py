@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
     Candidate,
     ConfigRefused,
-    Opened,
+    KeyRecords,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import encryption_merge as making
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
@@ -65,7 +65,7 @@ class _Rewrite(EncryptionClient):
         self.base: Candidate | None = None
         self.keep: making.WriteKey = ("", "", "")
         self.everywhere = False  # all masters already encrypt new records with it
-        self.opened: tuple[Opened, ...] = ()
+        self.opened: tuple[KeyRecords, ...] = ()
         self.todo: list[tuple[str, str]] = []  # (resource, name in etcd) that are encrypted with another key
 
     def parts(self) -> Iterator[Part]:
@@ -75,7 +75,7 @@ class _Rewrite(EncryptionClient):
         yield self._read()
         if self.todo or not self.everywhere:
             document = self._document()
-            content = making.union(document, self.opened, self.keyring.keys())
+            content = making.transition_config(document, self.opened, self.keyring.keys())
             for place in self.places:
                 yield self._put(place, "the encryption configuration with all keys", content)
         yield self._read()
@@ -83,7 +83,7 @@ class _Rewrite(EncryptionClient):
         yield self._read()
         if self.todo:
             raise StepRefused("not_one", f"{len(self.todo)} records are still encrypted with another key; run again")
-        content = making.single(self._document(), self.keep)
+        content = making.final_config(self._document(), self.keep)
         for place in self.places:
             yield self._put(place, "the encryption configuration with the final key", content)
         yield self._read()  # a master may have written with its old key until it was restarted
@@ -108,7 +108,7 @@ class _Rewrite(EncryptionClient):
         lines = [self._settle_accident(record, keys[provider, own], keep) for record, own in index.accidents(self.keep)]
         return did(bool(lines), *lines)
 
-    def _choose(self, opened: tuple[Opened, ...]) -> None:
+    def _choose(self, opened: tuple[KeyRecords, ...]) -> None:
         """Selects the final key, once for all parts."""
         candidates = self.keyring.candidates()
         self.base = making.base_of(candidates, opened)

@@ -150,7 +150,7 @@ def _holder(answer: Reply) -> str:
 
 
 def wait(seconds: int, attempt: Callable[[], str]) -> str:
-    """Repeats attempt until it returns no problem, or the time is over. Returns the last problem."""
+    """Repeats attempt until it returns no problem, or time runs out. Returns the last problem."""
     until = time.monotonic() + seconds
     while True:
         problem = attempt()

@@ -242,7 +242,7 @@ class EtcdMembers(EtcdClient):
         return "" if len(found) == 1 else f"their data at revision {lowest} differs: {sorted(found)}"
 
     def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None], limit: int) -> list[gateway.Reply]:
-        """Of the data of each member that told its state, up to the lowest revision among them."""
+        """Of the data of each member that reported its state, up to the lowest revision among them."""
         answered = [(url, state.revision) for url, state in zip(urls, states, strict=True) if state is not None]
         body = json.dumps({"revision": str(min((revision for _, revision in answered), default=0))})
         return self.ask([url for url, _ in answered], "/v3/maintenance/hashkv", body, limit)

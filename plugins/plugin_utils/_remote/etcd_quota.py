@@ -34,7 +34,7 @@ def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
     if quota and args["raise"]:
         yield from _raise(etcd, args["manifests"], quota, status.leader if status is not None else "")
         return
-    most = f"; the most is in {args['largest']}" if args["largest"] else ""
+    most = f"; most of it is in {args['largest']}" if args["largest"] else ""
     full = f"the current data of {human(size)} fills the quota of {human(args['quota'])}{most}: delete objects"
     if quota:
         full += f", or allow etcd.quota_raise to raise the quota to {human(quota)}"
@@ -66,7 +66,7 @@ def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> I
         yield etcd.work.outcome(answer, f"raise the quota of etcd on {own.peer}")
         if why := wait(_LONG, partial(_silent, found)):
             raise PartFailed(
-                f"not all etcd members answer after that on {own.peer} was restarted with its new quota; the others were left alone: {why}"
+                f"not all etcd members answer after etcd on {own.peer} was restarted with its new quota; the others were left alone: {why}"
             )
     etcd.disarm("NOSPACE")
     if why := etcd.writes():

@@ -48,7 +48,7 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
             if "value" in entry and not _OPEN.fullmatch(str(entry.get("name"))):
                 raise ManifestUnreadable(f"the variable {entry.get('name')} in it may contain a secret")
     if "--force-new-cluster" in text:
-        raise ManifestUnreadable("with --force-new-cluster, etcd would begin a cluster of its own")
+        raise ManifestUnreadable("with --force-new-cluster, etcd would start a cluster of its own")
     theirs = re.compile(rf"(?<![\d.:a-f]){re.escape(str(of['peer_address']))}(?![\d.a-f])")
     lines = []
     for line in text.splitlines():
@@ -58,7 +58,7 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
         elif flag[2] == "name":
             lines.append(f"{flag[1]}--name={of['name']}")
         elif flag[2] == "initial-cluster":
-            # With its data, a member does not read them. Without, it must never begin a cluster of its own.
+            # With its data, a member does not read them. Without, it must never start a cluster of its own.
             lines.append(f"{flag[1]}--initial-cluster={','.join(of['members'])}")
             lines.append(f"{flag[1]}--initial-cluster-state=existing")
         elif flag[2] == "etcd-servers":

@@ -1,4 +1,4 @@
-"""Puts together what is said of several nodes in the same words. Pure."""
+"""Groups identically worded messages about several nodes. Pure."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Generic, TypeVar
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
-__all__ = ["Alike", "Said", "Wording"]
+__all__ = ["Alike", "NodeMessage", "Wording"]
 
 T = TypeVar("T")
 _OWN = "<node>"  # stands for a node's own name or address in a text about several nodes
@@ -19,8 +19,8 @@ _MARKS = ".,:;()'\""
 
 
 @dataclass(frozen=True)
-class Said(Generic[T]):
-    """What is said of one node, and the object that it is about."""
+class NodeMessage(Generic[T]):
+    """A message about one node, and the object it refers to."""
 
     host: str
     text: str
@@ -46,9 +46,9 @@ class Wording:
             addresses = [address for _, address in node.kubelet.addresses] if node.kubelet else []
             self._own[node.name] = tuple(dict.fromkeys(each for each in (node.name, node.login, *addresses) if each))
 
-    def by_host(self, reported: Iterable[Said[T]]) -> list[Alike[T]]:
-        """One entry for all hosts, with the text that most of them have; more only where a host has several texts."""
-        blocks: list[tuple[dict[str, list[Said[T]]], set[str]]] = []
+    def by_host(self, reported: Iterable[NodeMessage[T]]) -> list[Alike[T]]:
+        """One entry for all hosts, with the text that most of them have; more only if a host has several texts."""
+        blocks: list[tuple[dict[str, list[NodeMessage[T]]], set[str]]] = []
         for words, those in self._same(reported).items():
             hosts = {each.host for each in those}
             block = next((each for each in blocks if not each[1] & hosts), None)
@@ -58,18 +58,18 @@ class Wording:
             block[1].update(hosts)
         return [_most_common(variants) for variants, _ in blocks]
 
-    def by_text(self, reported: Iterable[Said[T]]) -> list[Alike[T]]:
+    def by_text(self, reported: Iterable[NodeMessage[T]]) -> list[Alike[T]]:
         """One entry for each text, with … in place of numbers and names of nodes that are not the same everywhere."""
-        kinds: dict[str, dict[str, list[Said[T]]]] = {}
+        kinds: dict[str, dict[str, list[NodeMessage[T]]]] = {}
         for words, those in self._same(reported).items():
             kinds.setdefault(self.outline(those[0].host, words), {})[words] = those
         return [Alike(_in_common(variants), *_all(variants.values())) for variants in kinds.values()]
 
-    def _same(self, reported: Iterable[Said[T]]) -> dict[str, list[Said[T]]]:
-        """By text, with <node> for the host's own name where no other host has the same text as it is."""
+    def _same(self, reported: Iterable[NodeMessage[T]]) -> dict[str, list[NodeMessage[T]]]:
+        """By text, with <node> for the host's own name if no other host has the identical text."""
         listed = list(reported)
         times = Counter(text for _, text in {(each.host, each.text) for each in listed})
-        same: dict[str, list[Said[T]]] = {}
+        same: dict[str, list[NodeMessage[T]]] = {}
         for each in listed:
             alone = times[each.text] == 1
             words = _masked(each.text, self._own.get(each.host, (each.host,))) if alone else each.text
@@ -83,7 +83,7 @@ class Wording:
 
 
 def _masked(text: str, own: Collection[str]) -> str:
-    """With <node> in place of these names, where each stands as a word."""
+    """With <node> in place of these names, matched as whole words."""
     for name in own:
         text, *rest = text.split(name)
         for part in rest:
@@ -92,13 +92,13 @@ def _masked(text: str, own: Collection[str]) -> str:
     return text
 
 
-def _all(groups: Iterable[list[Said[T]]]) -> tuple[tuple[str, ...], tuple[T, ...]]:
+def _all(groups: Iterable[list[NodeMessage[T]]]) -> tuple[tuple[str, ...], tuple[T, ...]]:
     said = [each for those in groups for each in those]
     return tuple(dict.fromkeys(each.host for each in said)), tuple(each.item for each in said)
 
 
-def _in_common(variants: dict[str, list[Said[T]]]) -> str:
-    """The words of texts that have equally many, with … where they differ."""
+def _in_common(variants: dict[str, list[NodeMessage[T]]]) -> str:
+    """The words of equally long texts, with … where they differ."""
     if len(variants) == 1:
         return _text(*variants.items())
     common: list[str] = []
@@ -109,7 +109,7 @@ def _in_common(variants: dict[str, list[Said[T]]]) -> str:
     return " ".join(common)
 
 
-def _most_common(variants: dict[str, list[Said[T]]]) -> Alike[T]:
+def _most_common(variants: dict[str, list[NodeMessage[T]]]) -> Alike[T]:
     usual = max(variants, key=lambda words: len(variants[words]))
     first = variants.pop(usual)
     differing: dict[str, list[str]] = {}
@@ -121,13 +121,13 @@ def _most_common(variants: dict[str, list[Said[T]]]) -> Alike[T]:
     return Alike(_text((usual, first)), *_all([first, *variants.values()]), parts)
 
 
-def _text(variant: tuple[str, list[Said[T]]]) -> str:
+def _text(variant: tuple[str, list[NodeMessage[T]]]) -> str:
     words, those = variant
     return words if len({each.host for each in those}) > 1 else those[0].text
 
 
 def _difference(usual: str, other: str) -> str:
-    """The words of the other text without those with which both begin and end."""
+    """The words of the other text without the common prefix and suffix."""
     one, two = usual.split(), other.split()
     most = min(len(one), len(two))
     begin = next((n for n in range(most) if one[n] != two[n]), most)

@@ -7,7 +7,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.alike import Alike, Said, Wording
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.alike import Alike, NodeMessage, Wording
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.node_ranges import NodeNames
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import packages
@@ -45,7 +45,7 @@ class Section(NamedTuple):
 
     title: str
     entries: list[Entry]
-    wide: bool = False  # gets more room than the others where there is little
+    wide: bool = False  # gets priority when space is short
 
 
 class Writer:
@@ -62,10 +62,10 @@ class Writer:
             but = ", but vital checks had no result" if judgement.unproven else ""
             return Section(f"No problems found{but}.", [])
         follows: dict[int, tuple[Finding, ...]] = {}
-        roots: dict[tuple[str, str], list[Said[Finding]]] = {}
+        roots: dict[tuple[str, str], list[NodeMessage[Finding]]] = {}
         for root, consequences in with_consequences(judgement.findings):
             follows[id(root)] = consequences
-            roots.setdefault((root.code, root.severity), []).append(Said(root.host, root.summary, root))
+            roots.setdefault((root.code, root.severity), []).append(NodeMessage(root.host, root.summary, root))
         alike = [each for said in roots.values() for each in self.wording.by_host(said)]
         entries = [self._problem(number, each, follows) for number, each in enumerate(alike, 1)]
         return Section("Problems, root causes first (in full: -v or report.json):", entries, True)
@@ -113,7 +113,7 @@ class Writer:
         """One entry for a reason, however many checks had no result because of it."""
         said = []
         for each in judgement.unknown:
-            said += [Said(host, each.lacks or each.why, each) for host in (each.on or (each.host,))]
+            said += [NodeMessage(host, each.lacks or each.why, each) for host in (each.on or (each.host,))]
         entries = []
         for reason in self.wording.by_text(said):
             vital = {each.code: each.vital for each in reason.items if each.vital}
@@ -127,20 +127,20 @@ class Writer:
 
     def plan(self, steps: Collection[Step], inside: Collection[str]) -> Section | None:
         """One entry for a repair, in the order in which they are made."""
-        kinds: dict[str, list[Said[Step]]] = {}
+        kinds: dict[str, list[NodeMessage[Step]]] = {}
         for step in steps:
             consent = f" [consent given: {step.consent}]" if step.consent else ""
             outside = " (excluded by --limit)" if inside and step.host not in inside else ""
-            kinds.setdefault(step.kind, []).append(Said(step.host, f"{step.title}{consent}{outside}", step))
+            kinds.setdefault(step.kind, []).append(NodeMessage(step.host, f"{step.title}{consent}{outside}", step))
         alike = [each for said in kinds.values() for each in self.wording.by_text(said)]
         entries = [Entry(f"{self.names.short(each.hosts)}: {each.text}", f"{n:2}") for n, each in enumerate(alike, 1)]
         return Section("Plan (each node is inspected again first):", entries) if entries else None
 
     def refused(self, refusals: Collection[Refusal], again: Collection[str]) -> Section | None:
         """One entry for a reason, with the command that allows the repair, if anything can."""
-        consents: dict[str, list[Said[Refusal]]] = {}
+        consents: dict[str, list[NodeMessage[Refusal]]] = {}
         for each in refusals:
-            consents.setdefault(each.consent, []).append(Said(each.host, each.reason, each))
+            consents.setdefault(each.consent, []).append(NodeMessage(each.host, each.reason, each))
         entries = []
         for consent, said in consents.items():
             for reason in self.wording.by_text(_shortest(said)):
@@ -153,14 +153,14 @@ class Writer:
         return Section(f"Refused{how}:", entries, True) if entries else None
 
     def done(self, done: Collection[StepReport]) -> Section:
-        """One entry for a repair, however many nodes it was made on; the reason where it was not made."""
+        """One entry for a repair, however many nodes it was made on; the reason if it was not made."""
         steps: dict[tuple[str, str, str], list[StepReport]] = {}  # a step has a report for each of its parts
         for each in done:
             steps.setdefault((each.host, each.title, each.state), []).append(each)
-        kinds: dict[tuple[str, str], list[Said[list[StepReport]]]] = {}
+        kinds: dict[tuple[str, str], list[NodeMessage[list[StepReport]]]] = {}
         for (host, title, state), parts in steps.items():
             why = f": {parts[-1].msg}" if parts[-1].undone else ""
-            kinds.setdefault((parts[0].kind, state), []).append(Said(host, f"{title}{why}", parts))
+            kinds.setdefault((parts[0].kind, state), []).append(NodeMessage(host, f"{title}{why}", parts))
         entries = []
         for (_, state), said in kinds.items():
             for same in self.wording.by_text(said):
@@ -178,7 +178,7 @@ class Writer:
         return Section("Repairs in this run:" if done else "No repair was needed.", entries, failed)
 
 
-def _shortest(said: Collection[Said[Refusal]]) -> list[Said[Refusal]]:
+def _shortest(said: Collection[NodeMessage[Refusal]]) -> list[NodeMessage[Refusal]]:
     """Without the reasons that only lead to another one of the same node."""
     reasons: dict[str, list[str]] = {}
     for each in said:

@@ -1,4 +1,4 @@
-"""What runs have left that were killed on this machine, told once by the next run.
+"""Leftovers of runs that were killed on this machine, reported once by the next run.
 
 Ansible removes its temporary directory when it ends, also after Ctrl-C. If it is still there and its process is not, the run was
 killed: the terminal was closed, or the machine went down.

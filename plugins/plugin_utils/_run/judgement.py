@@ -39,9 +39,9 @@ def judge_and_plan(
     check_mode: bool,
     inside: Collection[str] = (),
 ) -> tuple[Judgement, Cluster]:
-    """Judgement over the newest look at every node; in check mode as if the recorded steps had been taken.
+    """Judgement over the latest inspection of every node; in check mode as if the recorded steps had been taken.
 
-    inside: hosts of the play, which were to be looked at.
+    inside: hosts of the play, which were to be inspected.
     """
     cluster = cluster_of(store, groups, settings, check_mode, inside)
     findings, outcomes = findings_of(cluster)
@@ -71,7 +71,7 @@ def cluster_of(
     check_mode: bool,
     inside: Collection[str] = (),
 ) -> Cluster:
-    """The newest look at every node of the inventory that was looked at. Who was to be, and was not, could not be reached."""
+    """The latest inspection of every inspected node. A node that should have one but does not is unreachable."""
     names = dict.fromkeys(name for group in _GROUPS for name in groups.get(group, ()))
     nodes = {name: store.node(name) or (_failed(name, groups) if name in inside else None) for name in names}
     seen: dict[str, Node] = {name: node for name, node in nodes.items() if node is not None}

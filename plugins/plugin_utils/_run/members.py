@@ -52,7 +52,7 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
         known = found.get(place)
         if known is None:
             found[place] = Machine(name, place, master)
-        elif known.why:  # of one that does not answer the others know the name
+        elif known.why:  # other nodes know the name of an unreachable one
             found[place] = replace(known, name=name or known.name, is_master=known.is_master or master)
     return tuple(sorted(found.values(), key=lambda each: (not each.is_master, _natural(each.name))))
 

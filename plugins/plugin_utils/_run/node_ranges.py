@@ -30,7 +30,7 @@ class NodeNames:
             members.sort(key=lambda name: (numbers[name], name))
 
     def short(self, names: Collection[str]) -> str:
-        """These nodes, in ranges where that is shorter, and at most six names and ranges."""
+        """These nodes, in ranges if that is shorter, and at most six names and ranges."""
         chosen = set(names)
         parts: list[tuple[str, int]] = []  # a name or a range, and how many nodes it is
         missing: list[str] = []

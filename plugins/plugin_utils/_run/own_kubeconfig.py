@@ -23,7 +23,7 @@ __all__ = ["expired_kubeconfigs"]
 
 
 def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str] = os.environ) -> list[str]:
-    """One sentence for each context whose client certificate for this cluster has expired. Other clusters are not looked at."""
+    """One sentence for each context whose client certificate for this cluster has expired. Other clusters are not inspected."""
     authorities = {ca.sha256 for node in cluster.masters if node.pki and (ca := node.pki.cert("ca"))}
     paths = (environment.get("KUBECONFIG") or "~/.kube/config").split(os.pathsep)
     return [
@@ -37,7 +37,7 @@ def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str] = os.en
 
 
 def _contexts(path: Path) -> Iterator[tuple[str, str, Any]]:
-    """Name, SHA-256 of the CA, and end of the client certificate; only where both are in the file."""
+    """Name, SHA-256 of the CA, and expiry of the client certificate; only if both are in the file."""
     try:
         file = FileFact(str(path), "ok", content=path.read_text(encoding="utf-8"))
     except (OSError, ValueError):

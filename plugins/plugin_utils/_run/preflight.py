@@ -1,4 +1,4 @@
-"""What must be right before anything is looked at: inventory, names of consent, ansible-core. Pure."""
+"""What must be right before anything is inspected: inventory, names of consent, ansible-core. Pure."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ __all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered"]
 
 OLDEST_CORE = (2, 16)
 _VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}  # of consents
-# Variables that count for the whole run: one host's own word must not decide for the others.
+# Run-wide variables: one host's value must not decide for the others.
 OF_THE_RUN = (
     "kuberevive_allow",
     "kuberevive_anonymous_auth",
@@ -33,7 +33,7 @@ def problems(
 
 
 def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limit: str) -> list[str]:
-    """Whether --limit leaves no host that would be looked at. inside: hosts of the play."""
+    """Whether --limit leaves no host that would be inspected. inside: hosts of the play."""
     wanted = {*groups.get("masters", ()), *groups.get("workers", ())}
     if not limit or wanted & set(inside):
         return []

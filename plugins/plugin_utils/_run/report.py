@@ -1,4 +1,4 @@
-"""How a run ends, in a word and in a sentence, and report.json. Pure but for save() and put()."""
+"""A run's final state and exit reason, and report.json. Pure but for save() and put()."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # so many are named in one sentence
 
 
-# Whose findings bring a host into a phase: the beginning of their codes, where it is not the phase's own name.
+# Code prefixes of the findings that bring a host into a phase, if they differ from the phase's name.
 _CODES_OF = {
     "etcd_hold": ("etcd.",),
     "apiserver_encryption": ("apiserver.encryption_",),
@@ -80,7 +80,7 @@ def _left_behind(step: Step) -> Collection[str]:
 
 
 def cannot_settle(judgement: Judgement) -> bool:
-    """Whether waiting is vain: something critical is left that neither passes by itself nor follows from what does."""
+    """Whether waiting is futile: a critical finding neither resolves by itself nor is caused by one that does."""
     settling = {f.id for f in judgement.findings if f.settling}
     return any(
         f.severity == "critical" and not f.settling and f.cause not in settling and f.code != "host.unreachable"
@@ -89,7 +89,7 @@ def cannot_settle(judgement: Judgement) -> bool:
 
 
 def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), repairs: bool = False) -> tuple[str, str]:
-    """How the cluster is left, in a word (see docs/report.md), and in one sentence why rc is 2; no sentence: rc 0.
+    """The cluster's final state (see docs/report.md), and in one sentence why rc is 2; no sentence: rc 0.
 
     would: steps that --check predicted; done: what steps did; repairs: at the end of a run that repairs what it can.
     """
@@ -109,7 +109,7 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
         steps = _some([f"{s.host}: {s.msg or s.title}" for s in undone])
         return "undone", f"{len(undone)} repairs failed or were refused, and their problems are still there: {steps}"
     unrenewed = [r for r in judgement.refusals if r.kind == "certs_renew" and repairs]
-    if unrenewed:  # a job that says nothing of it would go on until they have expired
+    if unrenewed:  # otherwise a job would stay silent until they expire
         reasons = _some([f"{r.host}: {r.reason}" for r in unrenewed])
         return "undone", f"certificates that expire soon could not be renewed: {reasons}"
     if judgement.unproven:
@@ -174,7 +174,7 @@ def put(directory: Path, name: str, text: str) -> str:
     return str(path)
 
 
-# What to do where a tool is missing: the package that most distributions have it in.
+# What to do if a tool is missing: the package that most distributions have it in.
 _PACKAGES = {
     "base64": "coreutils",
     "ip": "iproute2 (iproute)",

@@ -85,7 +85,7 @@ def _reason(group: list[Outcome]) -> str:
 
 
 def _unknown_lines(unknown: Collection[Outcome]) -> Iterator[Line]:
-    """What could not be determined and is not vital; said once where several nodes have the same."""
+    """What could not be determined and is not vital; reported once if several nodes have the same."""
     codes: dict[tuple[str, str], list[str]] = {}
     for outcome in unknown:
         if not outcome.vital:
@@ -129,7 +129,7 @@ def _done(done: Collection[StepReport]) -> Iterator[Line]:
     before: tuple[str, str, str] | None = None
     for step in done:
         mark = (step.host, step.title, step.state)
-        if mark != before:  # the parts of one step stand under one headline
+        if mark != before:  # the parts of one step share one heading
             yield Line(f"  {step.host}  {step.state:7} {step.title}")
         before = mark
         for line in step.lines:

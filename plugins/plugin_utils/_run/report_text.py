@@ -1,4 +1,4 @@
-"""The report for a terminal, on one screen: what many nodes have in common is said once. Pure."""
+"""The report for a terminal, on one screen: what many nodes have in common is reported once. Pure."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The command with which the operator repeats a run. Pure but for the look at which playbooks lie beside each other."""
+"""The command with which the operator repeats a run. Pure except for checking which sibling playbooks exist."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def allowing(command: Collection[str], names: Collection[str]) -> tuple[str, ...
 
 
 def _ours(given: str) -> str:
-    """Of one -e only our own variables: the others may be passwords, also in the same word."""
+    """Only our own variables from one -e: the others may be passwords, even in the same argument."""
     if given.startswith("@"):
         return given
     try:
@@ -99,8 +99,8 @@ def _near(source: str) -> str:
 
 
 def _repairing(book: str) -> str:
-    """Of one of our playbooks the one that runs every repair; an operator's own playbook as it is, and the only one that restores etcd
-    while it works.
+    """For one of our playbooks, the one that runs every repair; an operator's own playbook as it is, and the one that restores
+    a running etcd.
     """
     if book.removesuffix(".yml").replace("-", "_").endswith("restore_etcd"):
         return book

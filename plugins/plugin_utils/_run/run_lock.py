@@ -21,7 +21,7 @@ Ask = Callable[[str, dict[str, str]], str]
 
 
 def locked_by(nodes: Iterable[Node], store: RunStore, broken: str = "") -> Holder | None:
-    """Another run that is repairing the cluster, as its nodes tell. broken: id of a run whose lock does not count."""
+    """Another run that is repairing the cluster, as its nodes report. broken: id of a run whose lock does not count."""
     holders = (node.host.locked_by for node in nodes if node.host is not None)
     return next((h for h in holders if h is not None and h.run != store.run_id and not _is_over(h, broken)), None)
 

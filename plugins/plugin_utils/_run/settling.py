@@ -1,4 +1,4 @@
-"""What a run waits for after its repairs, and whether the remaining problems can pass by themselves. Pure."""
+"""What a run waits for after its repairs, and whether the remaining problems can resolve by themselves. Pure."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ __all__ = ["repaired", "stuck", "wait_args"]
 
 
 def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()) -> str:
-    """The first root of something critical that does not pass by itself, or empty. Who cannot be reached is not waited for.
+    """The first root of something critical that does not resolve by itself, or empty. Unreachable nodes are not waited for.
 
     done: see repaired. phases: those whose repairs are due next, after the wait.
     """
@@ -35,7 +35,7 @@ def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (),
 
 
 def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, str]]:
-    """Host and code of findings that a step has repaired since their node was looked at: not every phase looks at all nodes."""
+    """Host and code of findings that a step has repaired since their node was inspected: not every phase looks at all nodes."""
     seen = {n.name: n.seen_at for n in cluster.nodes}
     return {
         (step.host, code)

@@ -20,7 +20,7 @@ class Part:
     changed: bool = False
     lines: tuple[str, ...] = ()  # one sentence for each thing
     backup: str = ""  # the directory on the node that keeps what was there before
-    failed: str = ""  # why it did not come to its end, or empty
+    failed: str = ""  # why it did not finish, or empty
     diff: tuple[str, ...] = ()  # "PATH" and the lines of it that differ, with - or + before them; never a secret
 
     def then(self, part: Part) -> Part:
@@ -56,7 +56,7 @@ class StepReport:
 
     @property
     def undone(self) -> bool:
-        """Whether it was not taken, or not to its end."""
+        """Whether it did not run, or did not finish."""
         return self.state in ("failed", "refused")
 
 

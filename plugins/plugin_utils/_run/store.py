@@ -47,7 +47,7 @@ def this_machine() -> str:
 
 
 def is_running(process: int) -> bool:
-    """Whether there is such a process on this machine, whosever it is."""
+    """Whether there is such a process on this machine, under any user."""
     try:
         os.kill(process, 0)
     except ProcessLookupError:
@@ -90,15 +90,15 @@ class RunStore:
     def locked(self, name: str) -> Iterator[None]:
         """No other worker of this run does the same meanwhile."""
         with (self.directory / f"{quote(name, safe='')}.lock").open("w", encoding="utf-8") as file:
-            flock(file, LOCK_EX)  # falls with the file, and with the process
+            flock(file, LOCK_EX)  # released when the file or process closes
             yield
 
     def put_node(self, node: Node) -> None:
-        """Remember the newest look at a node."""
+        """Remember the latest inspection of a node."""
         self._write(self.directory / "nodes" / quote(node.name, safe=""), pickle.dumps(node))
 
     def node(self, name: str) -> Node | None:
-        """The newest look at a node, or None."""
+        """The latest inspection of a node, or None."""
         path = self.directory / "nodes" / quote(name, safe="")
         if not path.exists():
             return None
@@ -115,7 +115,7 @@ class RunStore:
 
     @contextmanager
     def running(self, step: Step) -> Iterator[None]:
-        """Remember that this step has begun, until it ends: of a run that is killed it remains (see interrupted.py)."""
+        """Mark this step as in progress; the mark remains if the run is killed (see interrupted.py)."""
         path = self.directory / "running" / quote(step.id, safe="")
         self._write(path, json.dumps(to_plain(step)))
         try:
@@ -161,7 +161,7 @@ class RunStore:
         return {entry["host"]: entry["canary"] for entry in self._all("proofs") if entry["canary"]}
 
     def put_encryption(self, proof: EncryptionProof) -> None:
-        """Remember which key opens which record: fingerprints and counts."""
+        """Remember which key decrypts which record: fingerprints and counts."""
         self._write(self.directory / "encryption", json.dumps(to_plain(proof)))
 
     def encryption(self) -> EncryptionProof | None:

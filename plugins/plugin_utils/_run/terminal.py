@@ -32,7 +32,7 @@ def printed(lines: Iterable[Line], paint: Paint | None = None) -> str:
 
 
 def wrapped(text: str, tone: Tone = "", *, first: str = "", most: int | None = None) -> list[Line]:
-    """The text, indented, within 80 columns where its words allow it, and cut after that many lines.
+    """The text, indented, within 80 columns if its words allow it, and cut after that many lines.
 
     first: stands in the margin of the first line.
     """
@@ -50,7 +50,7 @@ def wrapped(text: str, tone: Tone = "", *, first: str = "", most: int | None = N
 
 
 def command(words: Iterable[str]) -> list[Line]:
-    """A command of the shell that can be copied as it stands, within 80 columns where its words allow it."""
+    """A command of the shell that can be copied as is, within 80 columns if its words allow it."""
     lines: list[str] = []
     for word in words:
         if lines and len(lines[-1]) + len(word) + 3 <= WIDTH:  # a space, and " \" at the end

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Replaces the IPv4 address KR_ARG_OLD with KR_ARG_NEW in KR_ARG_FILES, in the files of the kubelet's unit and, last, in
 # etcd's KR_ARG_MANIFEST. KR_ARG_DO: try (refuses unless each of KR_ARG_FLAGS can be changed) | move.
-# Behind etcd_hold.sh and kubelet_lib.sh.
+# Needs etcd_hold.sh and kubelet_lib.sh.
 # Writes only: the address of the node, in the settings of its own components.
 
 # Only where it says how the node is reached. The name of an image, or the issuer of tokens, must stay what it is.

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Speaks to this node's own kube-apiserver as an administrator: with the first admin kubeconfig that may, else with a
-# certificate of group system:masters that lives, with its key, only in this shell's memory, signed by the cluster's CA.
+# Connects to this node's own kube-apiserver as an administrator: with the first admin kubeconfig allowed, else with a
+# certificate of group system:masters kept, with its key, only in this shell's memory, signed by the cluster's CA.
 # KR_ARG_CONF_DIR, KR_ARG_CA_KEY (empty: the CA's key is not here). Needs api.sh and x509.sh, and what they need.
 KR_CONF=
 KR_CRT=
@@ -30,18 +30,18 @@ kr_answered() {
 }
 
 KR_EVERYTHING='"spec":{"resourceAttributes":{"group":"*","resource":"*","verb":"*"}}'
-# kr_may: who asks now may make bindings (a review of one's own rights is open to every name).
+# kr_may: the current user may create bindings (every user may review their own permissions).
 kr_may() {
   kr_with 8 POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews -H 'Content-Type: application/json' --data \
     "{\"apiVersion\":\"authorization.k8s.io/v1\",\"kind\":\"SelfSubjectAccessReview\",$KR_EVERYTHING}"
   case $KR_CODE$KR_BODY in 201*'"allowed":true'* | 201*'"allowed": true'*) return 0 ;; *) return 1 ;; esac
 }
 
-# kr_admin: chooses; the first answer that says no is told when all do.
+# kr_admin: chooses a credential; if all are rejected, reports the first rejection.
 kr_admin() {
   kr_no=
   # shellcheck disable=SC2016 # said when asked
-  kr_try 'kr_health "$KR_ARG_CA" 8 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"' # now it is known whom to believe
+  kr_try 'kr_health "$KR_ARG_CA" 8 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"' # the CA to trust is now known
   for KR_CONF in "$KR_ARG_CONF_DIR/admin.conf" "$KR_ARG_CONF_DIR/super-admin.conf"; do
     [ -s "$KR_CONF" ] || continue
     kr_may && return 0

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Puts a new manifest of kube-apiserver in place of the one that was looked at, with the files it needs, waits until the
-# new kube-apiserver is ready, and puts the old manifest back where it does not become so.
-# KR_ARG_FILE, KR_ARG_SHA256 (as looked at), KR_ARG_CONTENT and KR_ARG_NEW_SHA256, KR_ARG_MODE, KR_ARG_OWNER;
+# Puts a new manifest of kube-apiserver in place of the one that was inspected, with the files it needs, waits until the
+# new kube-apiserver is ready, and puts the old manifest back if it does not become so.
+# KR_ARG_FILE, KR_ARG_SHA256 (as inspected), KR_ARG_CONTENT and KR_ARG_NEW_SHA256, KR_ARG_MODE, KR_ARG_OWNER;
 # KR_ARG_AUTHN_FILE, KR_ARG_AUTHN, KR_ARG_AUTHN_SHA256; KR_ARG_PATCH_FILE, KR_ARG_PATCH: contents in base64;
 # KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health. Needs api.sh.
 # Writes only: kube-apiserver's own manifest.

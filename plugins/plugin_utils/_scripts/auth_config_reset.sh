@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Takes kube-system/extension-apiserver-authentication away, its content kept, and waits until an
+# Deletes kube-system/extension-apiserver-authentication after a backup, and waits until an
 # API server has recreated it.
 KR_AT=/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication
 

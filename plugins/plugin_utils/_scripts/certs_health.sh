@@ -20,7 +20,7 @@ kr_peer_ready() { (KR_TRUST=''; kr_aim "$2"; kr_ready_at "$1" "$KR_URL"); }
 # shellcheck disable=SC2031 # this node's own
 kr_own_ready() { kr_ready_at 5 "$KR_URL"; }
 
-# kr_why_not: curl's own words of the last answer, where there are any.
+# kr_why_not: curl's message of the last answer, if any.
 kr_why_not() { printf '%s\n' "${KR_SAID:-}" | sed -n 's/^curl: / (/;/^ (/{s/$/)/p;q;}'; }
 
 # kr_all_healthy SECONDS [URL-OF-ANOTHER-APISERVER…]: the first that is not, in KR_UNHEALTHY.
@@ -46,7 +46,7 @@ kr_all_healthy() {
 kr_gate() {
   # shellcheck disable=SC2086 # a list of URLs
   kr_all_healthy 60 $KR_ARG_PEERS ||
-    kr_refuse not_well "$KR_UNHEALTHY, and nothing is changed while another component is unhealthy: repair it first"
+    kr_refuse unhealthy "$KR_UNHEALTHY, and nothing is changed while another component is unhealthy: repair it first"
 }
 
 # kr_taken: every process serves its new certificate within 100 s (kube-apiserver reads the file once a minute), and

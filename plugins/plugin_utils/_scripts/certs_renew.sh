@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Renews certificates of one master: by kubeadm where it can, by openssl from the CA where it cannot, and proves each.
+# Renews certificates of one master: by kubeadm if it can, by openssl from the CA if it cannot, and proves each.
 # KR_ARG_WORKING: not empty if the cluster works and must keep working, see certs_health.sh.
 # KR_ARG_EARLIER: a run whose copies of the files come back instead of new ones, see run_undo.
 # Rows: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster|days (see _repairs/pki.py). SANs: those that it
@@ -15,8 +15,8 @@ kr_rows() {
   while IFS='|' read -r KR_NAME KR_KIND KR_PATH KR_KEY KR_CA KR_CAKEY \
     KR_CN KR_ORGS KR_SANS KR_USAGES KR_SERVER KR_CLUSTER KR_SOON; do
     kr_seconds=$((${KR_SOON:-0} * 86400))
-    # What a new one must last: so long that it is not renewed again at once, where the CA itself lasts. How long the
-    # cluster lets its certificates live beyond that (certificateValidityPeriod of kubeadm) is its own choice.
+    # Minimum validity of a new one: enough not to be renewed again at once, if the CA lasts that long. How long the
+    # certificates are valid beyond that (certificateValidityPeriod of kubeadm) is the cluster's choice.
     kr_enough=$(((KR_ARG_DAYS - 1 < ${KR_SOON:-0} ? KR_ARG_DAYS - 1 : ${KR_SOON:-0}) * 86400))
     [ -z "$KR_NAME" ] || "$kr_call" </dev/null || return 1
   done <"$KR_WORK/rows"
@@ -51,7 +51,7 @@ kr_lacks() {
   [ -n "$KR_LACKING" ]
 }
 
-# kr_files: every file of the row that may be written, and where it is a link, written through it.
+# kr_files: every file of the row that may be written, and if it is a link, written through it.
 kr_files() {
   {
     printf '%s\n%s\n' "$KR_PATH" "$KR_KEY"
@@ -89,13 +89,13 @@ kr_extensions() {
   printf '[req]\ndistinguished_name=dn\n[dn]\n[ext]\nbasicConstraints=critical,CA:FALSE\n'
   kr_akid "$KR_WORK/signer.crt"
   printf 'keyUsage=critical,%s\n' "${kr_usage:-digitalSignature,keyEncipherment}"
-  # One without any may be used for everything, and goes on so.
+  # One without any may be used for everything, and stays that way.
   [ -n "$1" ] && [ -z "$kr_extended" ] || printf 'extendedKeyUsage=%s\n' "${kr_extended:-${KR_USAGES:-clientAuth}}"
   [ -z "$kr_names" ] || printf 'subjectAltName=%s\n' "$kr_names"
 }
 
-# kr_one_issuer: refuses where the old one is of a CA that is being replaced, and the new one would be of its successor:
-# who does not know that yet would lose a cluster that works.
+# kr_one_issuer: refuses if the old one is of a CA that is being replaced, and the new one would be of its successor:
+# clients that do not trust it yet would lose access to a working cluster.
 kr_one_issuer() {
   [ "$(grep -c -e '-BEGIN CERTIFICATE-' "$KR_CA" 2>/dev/null)" -gt 1 ] || return 0
   kr_cert "$KR_KIND" "$KR_PATH" >"$KR_WORK/old.crt"
@@ -172,14 +172,14 @@ kr_certs_make() {
   fi
 }
 
-# kr_rebuild: what tells nothing any more goes first: kubeadm stops at an empty kubeconfig.
+# kr_rebuild: unreadable files come first: kubeadm stops at an empty kubeconfig.
 kr_rebuild() {
   [ -n "$KR_CN" ] && kr_bad "$kr_seconds" || return 0
   kr_certs_make
 }
 
 # kr_nowhere: into KR_WHERE an option for kubeadm. It asks the cluster for its configuration and waits for seconds, with
-# each certificate; where that was in vain once, the others ask where the answer comes at once.
+# each certificate; after one failure, the others use an address that answers at once.
 kr_nowhere() {
   [ -z "$KR_WHERE" ] && grep -q 'rror reading configuration from the' "$KR_WORK/kubeadm" || return 0
   printf '%s\n' 'apiVersion: v1' 'kind: Config' 'current-context: none' 'users: [{name: none, user: {}}]' \

@@ -1,22 +1,22 @@
 # shellcheck shell=sh
-# Ends the container of each component properly (TERM, 30 s, KILL), lets kubelet start a new one, waits until all serve;
+# Stops the container of each component cleanly (TERM, 30 s, KILL), lets kubelet start a new one, waits until all serve;
 # what is a unit is restarted by systemd.
 # KR_ARG_COMPONENTS, KR_ARG_UNITS (- for a static pod) and KR_ARG_STARTED: lists of the same length; KR_ARG_RUNTIME
 # containerd | docker | crio; KR_ARG_SOCKET; KR_ARG_ADDRESS, KR_ARG_PORT, KR_ARG_CA: of this node's kube-apiserver,
-# KR_ARG_CERT, KR_ARG_KEY: as in kr_health; KR_ARG_UNSERVED: one that does not serve is ended, so that it reads again
+# KR_ARG_CERT, KR_ARG_KEY: as in kr_health; KR_ARG_UNSERVED: one that does not serve is stopped, so that it reloads
 # what is on disk, and not waited for.
 
 kr_cri() { kr_limit 40 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@"; }
 kr_rs_ctr() { kr_limit 40 ctr -a "$KR_ARG_SOCKET" -n k8s.io "$@"; }
 kr_docker() {
-  # Kubernetes may speak to Docker through another socket (cri-dockerd); then Docker's own default is right.
+  # Kubernetes may talk to Docker through another socket (cri-dockerd); then Docker's own default is right.
   case $KR_ARG_SOCKET in
     */docker.sock) kr_limit 40 docker -H "unix://$KR_ARG_SOCKET" "$@" ;;
     *) kr_limit 40 docker "$@" ;;
   esac
 }
 
-# kr_client: which client can speak to the runtime.
+# kr_client: which client can talk to the runtime.
 kr_client() {
   if [ "$KR_ARG_RUNTIME" = docker ]; then kr_have docker && echo docker
   elif kr_have crictl && kr_cri version >/dev/null 2>&1; then echo crictl
@@ -54,7 +54,7 @@ $kr_i
 
 kr_rs_gone() { ! kr_running "$1" | grep -qxF "$2"; }
 
-# kr_rs_end NAME ID: an API server whose etcd is gone never ends on TERM, hence KILL after 30 s.
+# kr_rs_end NAME ID: an API server whose etcd is gone never exits on TERM, hence KILL after 30 s.
 kr_rs_end() {
   case $KR_CLIENT in
     docker) kr_docker stop -t 30 "$2" >/dev/null ;;
@@ -75,7 +75,7 @@ kr_said() {
   [ -z "$kr_l" ] || tail -n 10 "$kr_l"
 }
 
-# kr_accepted NAME UNIT: it has run for 8 s, and nothing it said since says that it is shut out.
+# kr_accepted NAME UNIT: it has run for 8 s, and has logged no rejection since.
 kr_accepted() {
   kr_since=$(kr_started "$1") || return 1
   [ $(($(date +%s) - kr_since)) -ge 8 ] || return 1
@@ -174,7 +174,7 @@ if printf '%s\n' "${KR_ARG_UNITS:--}" | grep -qx -e -; then
   KR_CLIENT=$(kr_client)
   [ -n "$KR_CLIENT" ] || kr_refuse no_client "this node has neither crictl nor ctr nor docker to stop a container"
 fi
-# All of this node are ended before the first is waited for: they come up side by side.
+# All on this node are stopped before waiting for the first: they start in parallel.
 kr_count=0 KR_BEGUN=
 for kr_component in $KR_ARG_COMPONENTS; do
   kr_count=$((kr_count + 1))

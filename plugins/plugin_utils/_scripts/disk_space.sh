@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Frees space, safe things first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. ladder.sh stands in front.
+# Frees space, safe things first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. Needs ladder.sh.
 # Log files and caches are what this project deletes instead of moving: a copy would need the room that is missing.
 KR_BIG=10485760
 
@@ -21,7 +21,7 @@ KR_LOGGERS='rsyslogd|syslog-ng|syslogd|systemd-journal|kubelet|containerd|contai
 KR_LOGGERS="$KR_LOGGERS|fluent-bit|fluentd|td-agent|filebeat|promtail|alloy|vector|otelcol.*|logrotate"
 
 # kr_open_files: DEVICE:INODE of each file that a process has open, a container's too, whatever path it has
-# there; behind it "other" where that process is none of the above. To remove one frees nothing, and
+# there; behind it "other" if that process is none of the above. To remove one frees nothing, and
 # another's is not ours to empty.
 kr_open_files() {
   { grep -H . /proc/[0-9]*/comm 2>/dev/null
@@ -50,8 +50,8 @@ kr_note_freed() {
     printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_NOTES" 2>/dev/null
 }
 
-# kr_go_to DIR: into it, for a subshell. Who may write below a root of the ladder may have put a link in a directory's
-# place since it was searched, and another's files would go; only in the place of a root itself one is right.
+# kr_go_to DIR: cd, for a subshell. Anyone who can write below a cleanup root may have replaced a directory with a
+# link since the search, so that other files would be deleted; only a root itself may be a link.
 kr_go_to() {
   cd -P "$1" 2>/dev/null || return 1
   KR_HERE=$(pwd -P)
@@ -62,13 +62,13 @@ kr_go_to() {
   return 1
 }
 
-# kr_empty PATH: what was opened is emptied, if it is what lies there and not behind a link.
+# kr_empty PATH: what was opened is emptied, if it is what is there and not behind a link.
 kr_empty() (
   kr_go_to "${1%/*}" && [ -f "./${1##*/}" ] &&
     { [ "$(readlink /proc/self/fd/8)" = "$KR_HERE/${1##*/}" ] && true >/proc/self/fd/8; } 8<"./${1##*/}"
 )
 
-# kr_take BYTES HOW PATH: leaves in KR_GOT what it freed; fails where it left the thing alone.
+# kr_take BYTES HOW PATH: leaves in KR_GOT what it freed; fails if it left the thing alone.
 kr_take() {
   case $3 in
     /var/log | /var/log/* | /var/cache/* | /var/lib/docker/containers/*) ;;

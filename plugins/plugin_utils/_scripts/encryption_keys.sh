@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Sends every EncryptionConfiguration that lies here, with its keys (see seal.sh).
-# KR_ARG_FILE: the one the apiserver is configured to read (others lie beside it).
+# Sends every EncryptionConfiguration that is here, with its keys (see seal.sh).
+# KR_ARG_FILE: the one the apiserver is configured to read (others are beside it).
 
-# kr_configurations: paths, the apiserver's own first; what runs of ours put aside counts as well.
+# kr_configurations: paths, the apiserver's own first; what runs of ours moved away counts as well.
 kr_configurations() {
   echo "$KR_ARG_FILE"
   for kr_f in "${KR_ARG_FILE%/*}"/* "${KR_ARG_FILE%/*}"/.[!.]* /var/lib/kuberevive/*/files"$KR_ARG_FILE"* \
@@ -11,7 +11,7 @@ kr_configurations() {
   done
 }
 
-# kr_chosen: those of them that are one, and no bigger than one is.
+# kr_chosen: those that are valid candidates by content and size.
 kr_chosen() {
   kr_configurations | while IFS= read -r kr_f; do
     [ -f "$kr_f" ] && kr_size=$(stat -L -c %s "$kr_f" 2>/dev/null) || continue

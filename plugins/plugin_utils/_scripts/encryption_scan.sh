@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # Reads a range of etcd page by page, all pages at one revision, and prints of each record its name and the
-# little that proves which key opens it: "r NAME HEAD TAIL", base64. Of what is stored in plain text only the
+# little that proves which key decrypts it: "r NAME HEAD TAIL", base64. Of what is stored in plain text only the
 # first six bytes leave the node.
 # KR_ARG_START, KR_ARG_END: keys, base64; KR_ARG_REVISION: 0 for now; KR_ARG_COUNT: records at most;
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY
 KR_BYTES=4000000 # of base64 that one page should have
 
-# kr_page FROM LIMIT: curl's words come behind the answer, and {@cut where it did not come whole.
+# kr_page FROM LIMIT: curl's message follows the answer, and {@cut if it did not come whole.
 kr_page() {
   kr_limit 40 curl -sS -m 30 --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
     --key "$KR_ARG_PEER_KEY" -X POST \

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Whose snapshot KR_ARG_DB is: the CA certificates that its API servers have published as "client-ca-file" of a
-# ConfigMap, each as a word of base64. None where ConfigMaps are encrypted. Reads only.
+# ConfigMap, each as a word of base64. None if ConfigMaps are encrypted. Reads only.
 kr_authority_certs() {
-  # Before that key stands its length, 14; behind it the length of the value, which may look like the end of a line.
+  # That key is preceded by its length, 14, and followed by the value's length, which may look like a newline.
   kr_limit 300 tr '\000\016' '\n\n' <"$KR_ARG_DB" | awk '
     /^client-ca-file\022/ { due = NR + 1 }
     NR <= due && /-BEGIN CERTIFICATE-----$/ { on = 1; cert = ""; next }

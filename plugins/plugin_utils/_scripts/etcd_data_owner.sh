@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Gives an etcd member's data to the user that etcd runs as. KR_ARG_DATA_DIR, KR_ARG_WAL_DIR; KR_ARG_USER: name or
-# number; KR_ARG_UNIT: where etcd is no static pod. KR_ARG_RESTART: of the kubelet, which says at KR_ARG_HEALTHZ that it
-# is well.
+# number; KR_ARG_UNIT: if etcd is no static pod. KR_ARG_RESTART: of the kubelet, which says at KR_ARG_HEALTHZ that it
+# is healthy.
 
 # kr_all COMMAND…: on the data directory, and on all that is in its parts which are etcd's alone. No link is followed
 # but those parts themselves.
@@ -16,7 +16,7 @@ kr_all() {
 
 kr_alone control_plane 300
 { [ -d "$KR_ARG_DATA_DIR/member" ] && [ -d "$KR_ARG_WAL_DIR" ]; } ||
-  kr_refuse no_data "$KR_ARG_DATA_DIR has no data of etcd"
+  kr_refuse no_data "$KR_ARG_DATA_DIR has no etcd data"
 for kr_f in "$KR_ARG_DATA_DIR"/*; do
   case ${kr_f##*/} in
     member | lost+found | kuberevive* | member.kuberevive*) ;;

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Keeps an etcd member and its API server from starting, and lets them start again. Works on the member's own node,
-# behind unit_hold.sh. KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
+# needs unit_hold.sh. KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
 # KR_ARG_APISERVER_MANIFEST (where they belong), KR_ARG_HELD_DIR; instead of a manifest KR_ARG_UNIT and
 # KR_ARG_APISERVER_UNIT.
 # Writes only: etcd's own manifest and data.
@@ -32,7 +32,7 @@ kr_api_pids() {
   if [ -n "$KR_API_UNIT" ]; then kr_unit_pid "$KR_API_UNIT"
   elif [ -n "$KR_HELD_API" ]; then kr_own_pids kube-apiserver static; fi
 }
-# A question that was not answered is no end.
+# No answer does not mean that it exited.
 kr_none() { kr_found=$("$1") && [ -z "$kr_found" ]; }
 kr_some() { [ -n "$("$1")" ]; }
 
@@ -90,11 +90,11 @@ kr_back_manifest() {
   kr_did "restored $2"
 }
 
-# kr_member_note: what it was judged by ends with the hold (kubelet clears the log away), so it is written down beside
-# the data's state: only once etcd has ended, for it counts as long as the data is no newer.
+# kr_member_note: the evidence is lost with the hold (kubelet deletes the log), so it is written down beside
+# the data's state: only once etcd has exited, as it counts as long as the data is no newer.
 kr_member_note() {
   [ -n "${KR_ARG_WHY:-}" ] || return 0
-  # What an earlier run stopped it for is over.
+  # An earlier run's reason to stop it is obsolete.
   [ ! -e "$KR_NOTE" ] || grep -q '^restoring ' "$KR_NOTE" || return 0
   kr_wals=$(find "$KR_ARG_DATA_DIR/member/wal" -name '*.wal' 2>/dev/null | wc -l)
   kr_bytes=$(stat -c %s "$KR_ARG_DATA_DIR/member/snap/db" 2>/dev/null) || kr_bytes=0
@@ -127,7 +127,7 @@ kr_startable() {
   if [ -n "$1" ]; then [ ! -e "$(kr_hold_file "$1")" ]; else [ -n "$2" ] && [ -e "$2" ]; fi
 }
 
-# kr_movable: whether the manifest can be put aside by a rename, and is the only one.
+# kr_movable: whether the manifest can be moved away by a rename, and is the only one.
 kr_movable() {
   [ "$(stat -L -c %d "$KR_ARG_HELD_DIR")" = "$(stat -L -c %d "${KR_ARG_MANIFEST%/*}")" ] ||
     kr_refuse other_disk "$KR_ARG_HELD_DIR and ${KR_ARG_MANIFEST%/*} are on different file systems"
@@ -161,8 +161,8 @@ kr_left() {
   else kr_journal "left $KR_RUN nothing ${KR_ARG_WHY:-}"; fi
 }
 
-# kr_member_aside: the data directory's member/ is moved away, always by a rename.
-kr_member_aside() {
+# kr_member_move_away: the data directory's member/ is moved away, always by a rename.
+kr_member_move_away() {
   kr_old=$KR_ARG_DATA_DIR/member
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for the record of what is moved"
   # For sha256sum -c in its new place. Of a failing disk there may be none, which is no reason to keep using its data.
@@ -188,7 +188,7 @@ kr_tidy() {
   rmdir "$KR_ARG_HELD_DIR" 2>/dev/null || :
 }
 
-# Whatever happens, a kubelet that ran runs again: with the manifests aside it cannot hurt the cluster. And a hold that
+# Whatever happens, a kubelet that ran runs again: with the manifests held it cannot hurt the cluster. And a hold that
 # is ended by a signal once etcd is gone still says what it was made for.
 KR_WAS='' KR_HOLDING=''
 kr_again() {

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Replaces an etcd member, on its own node, behind etcd_hold.sh. KR_ARG_DO: hold | removed (the
+# Replaces an etcd member, on its own node (needs etcd_hold.sh). KR_ARG_DO: hold | removed (the
 # cluster goes on without it; also holds it) | release | room | start | finish.
 # start: KR_ARG_MEMBER_ID, KR_ARG_INITIAL_CLUSTER, KR_ARG_WAL_FILES (as judged); of a unit KR_ARG_JOIN_FILE, the file
 # that says how it joins.
@@ -8,7 +8,7 @@
 # kr_place: asked before the member is taken out of the cluster, whether its new data fits beside the old.
 # KR_ARG_DB_SIZE: bytes of the peer's database; the logs take up to 512 MiB more.
 kr_place() {
-  # What lies there is its own already.
+  # That data is already its own.
   [ -z "${KR_ARG_READD:-}" ] || [ "$(cat "$KR_MARK" 2>/dev/null)" != "$KR_ARG_READD" ] || return 0
   kr_in_one_piece
   [ "${KR_ARG_DB_SIZE:-0}" -gt 0 ] || kr_refuse no_room "the size of the peer's database is unknown"
@@ -17,7 +17,7 @@ kr_place() {
   kr_room "$kr_dir" $((KR_ARG_DB_SIZE / 1024 + 524288)) "" "the data of the new member"
 }
 
-# The old data goes away only while the mark does not say that what lies there is the new member's own.
+# The old data goes away only while the mark does not say that what is there is the new member's own.
 kr_clear() {
   [ "$(cat "$KR_MARK" 2>/dev/null)" = "$KR_ARG_MEMBER_ID" ] && return 0
   # Whether its manifest can be changed shows before anything is moved.
@@ -29,7 +29,7 @@ kr_clear() {
   [ "$kr_now" -le "$KR_ARG_WAL_FILES" ] ||
     kr_refuse changed "$kr_old/wal has $kr_now WAL files, but had $KR_ARG_WAL_FILES when it was inspected: run again"
   kr_hold
-  [ ! -e "$kr_old" ] || kr_member_aside
+  [ ! -e "$kr_old" ] || kr_member_move_away
   printf '%s\n' "$KR_ARG_MEMBER_ID" | kr_put "$KR_MARK" 600 root:root || exit 4
 }
 

@@ -1,15 +1,15 @@
 # shellcheck shell=sh
-# Makes this node's etcd member the only one of its cluster, behind etcd_hold.sh, while all others are held. The new
+# Makes this node's etcd member the only one of its cluster (needs etcd_hold.sh) while all others are held. The new
 # data is made beside the old, which it replaces only when it is proven; the old is kept, and after any failure all is
 # as it was.
 # KR_ARG_SOURCE: member, which runs: etcd itself does it with a copy (--force-new-cluster), and the copy must answer a
 # linearizable read. KR_ARG_REVISION: what the member had; KR_ARG_ENDPOINT, KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: how it
-# is asked. Or database or snapshot, where none starts: etcd's tool makes new data of the file KR_ARG_DATABASE.
+# is asked. Or database or snapshot, if none starts: etcd's tool makes new data of the file KR_ARG_DATABASE.
 # KR_ARG_REHEARSAL: nothing is stopped or replaced. tools: there are room and a program for it; whole: the file can be
 # restored, too.
 
 KR_TRIAL=$KR_ARG_DATA_DIR/kuberevive-restore
-ETCDCTL_API=3 # dash before 0.5.11 does not export what stands before a function
+ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
 export ETCDCTL_API
 KR_TRIAL_PID='' KR_STOPPED='' KR_TAKEN='' KR_MADE='' KR_DAMAGED='' KR_BUMPED=''
 
@@ -19,7 +19,7 @@ kr_take_program() {
     kr_refuse not_running "etcd does not run on this node, and its program is needed: $(kr_reason kubelet)"
   kr_pid=$(kr_etcd_pids | head -n 1)
   tr '\000' '\n' <"/proc/$kr_pid/cmdline" >"$KR_TRIAL/flags"
-  # etcd does not start where a variable and a flag set the same, and these flags are given to the copy.
+  # etcd does not start if a variable and a flag set the same, and these flags are given to the copy.
   tr '\000' '\n' <"/proc/$kr_pid/environ" | grep '^ETCD_' |
     grep -vE '^ETCD_(DATA_DIR|WAL_DIR|FORCE_NEW_CLUSTER|LISTEN_(CLIENT|PEER)_URLS)=' >"$KR_TRIAL/settings"
   ! grep -qE -e '^--?config-file' -e '^ETCD_CONFIG_FILE=' "$KR_TRIAL/flags" "$KR_TRIAL/settings" ||
@@ -67,7 +67,7 @@ kr_trial_prove() {
   kr_wait 180 "etcd to open the copy of its data" kr_reads_or_ended
   kr_reads ||
     kr_fail "etcd does not start as a cluster of one member: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
-  kr_revision=$(kr_number revision) kr_keys=$(kr_number count) # which is left out where it is 0
+  kr_revision=$(kr_number revision) kr_keys=$(kr_number count) # which is left out if it is 0
   [ "$kr_revision" -ge "$KR_ARG_REVISION" ] && [ "${kr_keys:-0}" -gt 0 ] ||
     kr_fail "the copy has ${kr_keys:-0} keys at revision $kr_revision, but the member was at revision $KR_ARG_REVISION"
   kr_note "the copy of the data answers: revision $kr_revision, $kr_keys keys"
@@ -126,13 +126,13 @@ kr_from_database() {
   kr_urls=$(printf '%s\n' "$KR_ARG_PEER_URLS" | tr '\n' ',')
   set -- --data-dir "$KR_TRIAL/new" --name "$KR_ARG_NAME" --initial-cluster "${kr_cluster%,}" \
     --initial-advertise-peer-urls "${kr_urls%,}"
-  # Behind a snapshot stands its checksum; a database that was copied has none.
+  # A snapshot ends with its checksum; a database that was copied has none.
   case $KR_ARG_SOURCE:$(($(stat -L -c %s "$KR_ARG_DATABASE") % 512)) in
     *:32) ;;
     database:* | *:0) set -- --skip-hash-check "$@" ;;
     *) echo "error: it ends in the middle of a page" >"$KR_TRIAL/log"; kr_not_restored 1 ;;
   esac
-  # Who watches an object must not take a new revision for one that it has seen.
+  # Watchers must not mistake a new revision for one they have seen.
   case $kr_can in
     *--bump-revision*) KR_BUMPED=yes; set -- "$@" --bump-revision 1000000000 --mark-compacted ;;
   esac
@@ -146,7 +146,7 @@ kr_from_database() {
   kr_note "restored $KR_ARG_DATABASE: $kr_keys keys"
 }
 
-# kr_not_restored RC: the file is noted as damaged, so that the next run offers another one; not where time or space ran
+# kr_not_restored RC: the file is noted as damaged, so that the next run offers another one; not if time or space ran
 # out.
 kr_not_restored() {
   kr_words=$(grep -E 'panic|rror' "$KR_TRIAL/log" | head -n 1 | cut -c1-300)
@@ -157,7 +157,7 @@ kr_not_restored() {
   kr_fail "$KR_ARG_DATABASE could not be restored: ${kr_words:-it has no keys}; the next run offers another source"
 }
 
-# kr_trial_swap: two renames. Whoever is cut off between them finishes the second (kr_end_trial).
+# kr_trial_swap: two renames. If interrupted between them, the second is completed (kr_end_trial).
 kr_trial_swap() {
   kr_like=$KR_ARG_DATA_DIR/member
   [ -e "$kr_like" ] || kr_like=$KR_ARG_DATA_DIR
@@ -171,7 +171,7 @@ kr_trial_swap() {
   kr_left
   kr_journal "restored etcd at revision ${kr_revision:-0}"
   KR_TAKEN=1
-  [ ! -e "$KR_ARG_DATA_DIR/member" ] || kr_member_aside
+  [ ! -e "$KR_ARG_DATA_DIR/member" ] || kr_member_move_away
   mv "$KR_TRIAL/member" "$KR_ARG_DATA_DIR/member" || kr_fail "could not move $KR_TRIAL/member to $KR_ARG_DATA_DIR"
   KR_MADE=1
   kr_did "made the etcd member of this node the only one of its cluster"

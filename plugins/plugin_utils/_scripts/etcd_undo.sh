@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# The way back from a restored quorum of etcd, on one control plane node, behind etcd_hold.sh. KR_ARG_ID: the run that
-# restored it. KR_ARG_DO: find (what that run left here) | return (it comes back, and the data of today is moved away;
+# Undoes an etcd quorum restore, on one control plane node (needs etcd_hold.sh). KR_ARG_ID: the run that
+# restored it. KR_ARG_DO: find (what that run left here) | return (it comes back, and the current data is moved away;
 # etcd is held on every node by then).
 
 # kr_journals: of all runs on this node, the oldest line first.
@@ -10,7 +10,7 @@ kr_journals() {
   done | sort -s -k 1,1
 }
 
-# kr_find: as what the member was judged then, into KR_JUDGED; where its data is today, into KR_AT (empty: it had none).
+# kr_find: the member's state at that time, into KR_JUDGED; where its data is now, into KR_AT (empty: it had none).
 kr_find() {
   kr_said=$(kr_journals | awk -F'\t' -v of="left $KR_ARG_ID " '
     index($3, of) == 1 { print $1 " " substr($3, length(of) + 1); exit }')
@@ -33,7 +33,7 @@ kr_undo_data() {
   ! kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" && kr_none kr_etcd_pids ||
     kr_refuse not_held "etcd was started again on this node meanwhile"
   if [ "$KR_AT" != "$KR_ARG_DATA_DIR/member" ]; then
-    [ ! -e "$KR_ARG_DATA_DIR/member" ] || kr_member_aside
+    [ ! -e "$KR_ARG_DATA_DIR/member" ] || kr_member_move_away
     if [ -n "$KR_AT" ]; then
       kr_journal "returned $KR_AT"
       mv "$KR_AT" "$KR_ARG_DATA_DIR/member" || kr_fail "could not move $KR_AT back to $KR_ARG_DATA_DIR/member"

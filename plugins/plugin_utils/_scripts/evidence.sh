@@ -39,7 +39,7 @@ if kr_have journalctl; then
     kr_evidence_piece "$kr_u" journalctl -u "$kr_u" --since -24h --no-pager -o short-iso -n 20000
   done
 elif kr_have dmesg; then kr_evidence_piece kernel dmesg; fi
-# Of each container of a static pod the last two logs: a crash loop's reason often stands in the older one.
+# Of each container of a static pod the last two logs: a crash loop's reason often appears in the older one.
 for kr_d in /var/log/pods/kube-system_*_????????????????????????????????/*; do
   [ -d "$kr_d" ] || continue
   # shellcheck disable=SC2012 # names made by kubelet

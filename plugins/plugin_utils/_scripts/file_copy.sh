@@ -1,9 +1,9 @@
 # shellcheck shell=sh
 # A file of one node for another, in pieces, so that nobody needs the memory for all of it. KR_ARG_DO:
-# seen    what KR_ARG_PATH is; nothing where it is no file, or empty
+# seen    what KR_ARG_PATH is; nothing if it is no file, or empty
 # piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it
-# take    KR_ARG_DATA behind what lies in KR_ARG_STAGED; number 0 begins it again
-# place   what lies there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
+# take    KR_ARG_DATA behind what is in KR_ARG_STAGED; number 0 begins it again
+# place   what is there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
 # Writes only: what is missing or empty, and named for a component of the same node.
 
 kr_file_seen() {

@@ -24,15 +24,15 @@ kr_zone_opened() {
   done
   { kr_limit 120 firewall-cmd -q --zone="$kr_in" "$@" &&
     kr_limit 120 firewall-cmd -q --permanent --zone="$kr_in" "$@"; } ||
-    kr_fail "firewalld did not take the rules for its zone $kr_in"
+    kr_fail "firewalld rejected the rules for its zone $kr_in"
 }
 
 kr_by_ufw() {
   for kr_s in $KR_ARG_SOURCES; do
-    # Before all others, of which one may refuse; where there is none yet, it cannot be before them.
+    # Before all others, of which one may refuse; if there is none yet, it cannot be before them.
     set -- allow proto tcp from "$kr_s" to any port "$KR_LIST" comment "$KR_COMMENT"
     kr_limit 30 ufw insert 1 "$@" >/dev/null 2>&1 || kr_limit 30 ufw "$@" >/dev/null ||
-      kr_fail "ufw did not take the rule for $kr_s"
+      kr_fail "ufw rejected the rule for $kr_s"
   done
 }
 
@@ -43,7 +43,7 @@ kr_by_iptables() {
   for kr_s in $KR_ARG_SOURCES; do
     # shellcheck disable=SC2046 # words of a rule
     kr_limit 20 iptables -w -C INPUT $(kr_rule "$kr_s") 2>/dev/null ||
-      kr_limit 20 iptables -w -I INPUT 1 $(kr_rule "$kr_s") || kr_fail "iptables did not take the rule for $kr_s"
+      kr_limit 20 iptables -w -I INPUT 1 $(kr_rule "$kr_s") || kr_fail "iptables rejected the rule for $kr_s"
   done
   for kr_f in /etc/iptables/rules.v4 /etc/sysconfig/iptables; do
     [ -f "$kr_f" ] || continue
@@ -110,13 +110,13 @@ kr_by_nftables() {
   for kr_chain in $kr_chains; do
     kr_chain_rules | grep -qF "$kr_mark" ||
       kr_limit 20 nft "insert rule $(kr_chain_words) $kr_new $kr_mark" ||
-      kr_fail "nftables did not take the rule for its chain $(kr_chain_words)"
+      kr_fail "nftables rejected the rule for its chain $(kr_chain_words)"
   done
   kr_nftables_lasting
 }
 
 # The same at boot, in a file of our own that the unit's file includes at its end: only chains that this one makes, and
-# only where nft accepts all of it. With an error in it, the node would start without any firewall.
+# only if nft accepts all of it. With an error in it, the node would start without any firewall.
 kr_nftables_lasting() {
   kr_f=
   ! kr_limit 10 systemctl -q is-enabled nftables.service 2>/dev/null ||
@@ -144,7 +144,7 @@ kr_nftables_lasting() {
   kr_note "nftables keeps the rule only until the next boot: add it to the file that makes the chain"
 }
 
-# kr_put_rules PATH <content: kr_put, where nft accepts it.
+# kr_put_rules PATH <content: kr_put, if nft accepts it.
 kr_put_rules() {
   kr_stage "${1%/*}" "$1" "$(stat -L -c %a "$1")" root:root
   if ! kr_limit 20 nft -c -f "$KR_STAGED" 2>/dev/null; then rm -f "$KR_STAGED"; return 1; fi

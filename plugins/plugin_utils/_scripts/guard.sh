@@ -1,9 +1,9 @@
 # shellcheck shell=sh
-# Stands behind a repair, which is kr_step here, and runs it within KR_LIMIT seconds: whoever hangs on a dead disk costs
+# Follows a repair (kr_step) and runs it within KR_LIMIT seconds: a process that hangs on a dead disk fails
 # this step, not the run. KR_HUNG: seconds after which a process that only waits for a disk counts as hanging.
-# Who is whose parent: sh -s > the two relays, kr_guard > kr_step and the timer.
+# Process tree: sh -s > the two relays, kr_guard > kr_step and the timer.
 
-# kr_below PID: all that came of it. Processes end while they are listed: cat goes on then, awk on the files would not.
+# kr_below PID: its descendants. Processes end while they are listed: cat goes on then, awk on the files would not.
 kr_below() {
   cat /proc/[0-9]*/stat 2>/dev/null | awk -v top="$1" '
     { pid = $1; sub(/^.*\) /, ""); parent[pid] = $2 }
@@ -17,7 +17,7 @@ kr_is_running() { case $(sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null) in '' | Z*
 # kr_left_of PID…: those that have not ended.
 kr_left_of() { for kr_g in "$@"; do kr_is_running "$kr_g" && echo "$kr_g"; done; }
 
-# kr_doing PID…: by name and state what they are at, without their words (a repair's own shells are not of interest).
+# kr_doing PID…: their names and states, without arguments (a repair's own shells are not of interest).
 kr_doing() {
   for kr_g in "$@"; do
     sed -n 's/^[0-9]* (\(.*\)) \([A-Z]\) .*/\1 \2/p' "/proc/$kr_g/stat" 2>/dev/null
@@ -25,7 +25,7 @@ kr_doing() {
     sed -e 's/ D$/ waits for the disk/' -e 's/ [A-Z]$/ is still running/' | tr '\n' ',' | sed -e 's/,$//' -e 's/,/, /g'
 }
 
-# kr_blocked: who below this step waits for a disk, as PID:SWITCHES; one that gets on at all switches its context.
+# kr_blocked: descendants that wait for a disk, as PID:SWITCHES; one that makes progress switches its context.
 kr_blocked() {
   # shellcheck disable=SC2002,SC2046 # a list of paths; one that has ended must not end awk
   cat $(kr_below "$kr_me" | sed 's#.*#/proc/&/status#') 2>/dev/null </dev/null | awk '
@@ -51,8 +51,8 @@ kr_clock() {
   done
 }
 
-# kr_overdue WHY: TERM, so that its trap puts back what has to be put back; KILL for whom that does not
-# end, and at last for itself.
+# kr_overdue WHY: TERM, so that its trap can roll back; KILL for processes that do not
+# exit, and finally for itself.
 kr_overdue() {
   kr_stuck=$(kr_below "$kr_pid")
   # shellcheck disable=SC2086 # a list of pids
@@ -83,7 +83,7 @@ kr_guard() {
   kr_pid=
   trap '[ -z "$kr_pid" ] || kill -TERM "$kr_pid" 2>/dev/null' HUP INT TERM
   read -r kr_me _ </proc/self/stat
-  # Before the step, so that $! is nobody's yet. The signal is sent again and again: one that comes between a look at
+  # Before the step, so that $! is still unset. The signal is sent repeatedly: one that comes between a look at
   # kr_late and the waiting would be lost. On TERM a sleep that is just being started would lose any signal but KILL.
   ( trap '[ -n "$kr_busy" ] || kill -KILL "$!" 2>/dev/null; exit 0' TERM
     kr_sig=USR1
@@ -99,7 +99,7 @@ kr_guard() {
   done
   if [ -n "$kr_late" ]; then trap '' USR1 USR2; kr_overdue "$kr_late"; kr_rc=143; fi
   # Again until it has ended: one that has only just been forked may lose the signal, and would later
-  # send its own to a stranger.
+  # send its own to an unrelated process.
   while kill "$kr_timer" 2>/dev/null && kr_is_running "$kr_timer"; do :; done
   printf '\n@rc %s\n@end\n' "$kr_rc"
   printf '\n@end\n' >&2

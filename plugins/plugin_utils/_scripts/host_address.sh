@@ -57,7 +57,7 @@ kr_from_old() {
 if [ "$KR_ARG_DO" = ask ]; then
   kr_address_ask
 elif ! kr_has_it; then
-  kr_limit 5 ip -4 neigh del "$KR_ARG_ADDRESS" dev "$KR_ARG_INTERFACE" 2>/dev/null # of earlier days
+  kr_limit 5 ip -4 neigh del "$KR_ARG_ADDRESS" dev "$KR_ARG_INTERFACE" 2>/dev/null # stale entry
   kr_address_ask
   case $(kr_neighbour) in
     free) ;;

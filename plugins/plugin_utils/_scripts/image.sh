@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Images in the store of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO:
-# pack    KR_ARG_IMAGE into a file; says nothing where the image is not there, or for another processor (KR_ARG_MACHINE)
+# pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
 # load    the images in KR_ARG_FILE into the store
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have
@@ -28,7 +28,7 @@ kr_pack() {
   esac
   # Of runs that were killed.
   find /var/lib/kuberevive -name 'image-*.tar' -mmin +60 -exec rm -f {} + 2>/dev/null
-  # Half a GiB; below a tenth kubelet throws pods out.
+  # Half a GiB; below a tenth kubelet evicts pods.
   kr_room "$kr_v" 524288 "$(($(kr_df "$kr_v" 2) / 10))" "a copy of $KR_ARG_IMAGE"
   kr_file=$kr_v/image-$$.tar
   case $KR_ARG_RUNTIME in

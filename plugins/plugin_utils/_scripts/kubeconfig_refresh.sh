@@ -35,8 +35,8 @@ kr_copy_same_ca() {
 
 kr_copy_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null; }
 
-# kr_judged SHA256 COPY: the embedded certificate of that hash, in base64, where admin.conf's subject is in it and the
-# CA signed it. Of a thousand users' nothing is started for each.
+# kr_judged SHA256 COPY: the embedded certificate of that hash, in base64, if admin.conf's subject is in it and the
+# CA signed it. No process is started per user: there may be thousands.
 kr_judged() {
   rm -f "$KR_WORK"/of.*
   kr_i=0

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Restarts kubelet: its CrashLoopBackOff (up to 5 min) lives in its memory, containers go on running.
+# Restarts kubelet: its CrashLoopBackOff (up to 5 min) is kept in its memory, containers keep running.
 # KR_ARG_KUBELET_STARTED: epoch second of the kubelet that was seen; a newer one has no back-off any more.
-# KR_ARG_HEALTHZ: where it says that it is well (ADDRESS:PORT), or empty.
+# KR_ARG_HEALTHZ: where it says that it is healthy (ADDRESS:PORT), or empty.
 kr_healthy() { kr_get /dev/null 3 "http://$KR_ARG_HEALTHZ/healthz" | grep -qx '@code=200'; }
 
 kr_since=$(kr_started kubelet) || kr_since=0

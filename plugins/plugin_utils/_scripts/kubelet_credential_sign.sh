@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# On a master that has the CA's key: sign what a node asks for, if it asks for nothing but to be itself.
+# On a master that has the CA's key: sign a node's request, if it is only for that node's identity.
 kr_have openssl || kr_refuse no_openssl "openssl is not installed on the signing control plane node"
 KR_APART=$(($(date +%s) - KR_ARG_NOW))
 # The question was asked some seconds ago, so the signer may be that much later.

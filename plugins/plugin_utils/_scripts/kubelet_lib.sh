@@ -7,8 +7,8 @@ kr_stop_kubelet() {
     kr_fail "kubelet.service could not be stopped"
 }
 
-# kr_put_stopped PATH MODE <content: as kr_put; kubelet goes on running where there is no room for a new file, and again
-# where the old one cannot be replaced.
+# kr_put_stopped PATH MODE <content: as kr_put; kubelet keeps running if there is no room for a new file, and again
+# if the old one cannot be replaced.
 kr_put_stopped() {
   kr_stage "${1%/*}" "$1" "$2" root:root
   kr_ran=$(kr_limit 10 systemctl is-active kubelet.service </dev/null 2>/dev/null)
@@ -35,7 +35,7 @@ kr_kubelet_healthy() {
   else grep -qiE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "${1##*:}") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; fi
 }
 
-# kr_new_kubelet WHY ADDRESS:PORT: restarts it and waits until it is healthy; containers go on running.
+# kr_new_kubelet WHY ADDRESS:PORT: restarts it and waits until it is healthy; containers keep running.
 kr_new_kubelet() {
   kr_limit 90 systemctl restart kubelet.service </dev/null >/dev/null 2>&1 ||
     kr_fail "the kubelet could not be restarted"
@@ -45,7 +45,7 @@ kr_new_kubelet() {
     kr_fail "the kubelet does not become healthy after its restart"
 }
 
-# kr_can_look ADDRESS:PORT: refuses where it cannot be determined what the kubelet serves there. s_client knows IPv6
+# kr_can_look ADDRESS:PORT: refuses if it cannot be determined what the kubelet serves there. s_client knows IPv6
 # since openssl 1.1, and in Red Hat's builds of 1.0; all of them take it in brackets.
 kr_can_look() {
   case $1 in '['*) ;; *) return 0 ;; esac
@@ -60,8 +60,8 @@ kr_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null | sed 's/^su
 
 kr_cert_public() { kr_x509 -noout -pubkey 2>/dev/null; }
 
-# kr_credential_good FILE NODE CA: certificate and key in one file, of one another, the node's own,
-# from the CA, not near its end.
+# kr_credential_good FILE NODE CA: certificate and key in one file, matching, the node's own,
+# from the CA, not near expiry.
 kr_credential_good() {
   [ -f "$1" ] && [ -s "$1" ] || return 1
   [ "$(kr_subject <"$1")" = "CN=system:node:$2,O=system:nodes" ] || return 1
@@ -70,7 +70,7 @@ kr_credential_good() {
   kr_chains "$3" "$1"
 }
 
-# kr_chains CA FILE: rc alone is not enough, old openssl ends with 0 all the same.
+# kr_chains CA FILE: rc alone is not enough, old openssl exits with 0 on errors.
 kr_chains() {
   case $(openssl verify -partial_chain -purpose sslclient -CAfile "$1" "$2" </dev/null 2>/dev/null) in
     *": OK"*) return 0 ;;

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
 # The pair that the kubelet signed itself: kept, taken out of its way, and proven that it made and serves a new one;
-# else put back. Where the kubelet does not run, only the pair is moved: kubelet_start starts it.
+# else put back. If the kubelet does not run, only the pair is moved: kubelet_start starts it.
 KR_CRT=$KR_ARG_CERT_DIR/kubelet.crt
 KR_KEY=$KR_ARG_CERT_DIR/kubelet.key
 kr_have openssl ||
   kr_refuse no_openssl "openssl is not installed on this node, so the served certificate cannot be verified"
 
-# kr_good: what lies there is a pair and lives long enough.
+# kr_good: the files match and are valid long enough.
 kr_good() {
   [ -s "$KR_CRT" ] && [ -s "$KR_KEY" ] || return 1
   kr_x509 -in "$KR_CRT" -noout -checkend "$KR_ARG_LIVES" </dev/null >/dev/null 2>&1 || return 1

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# On a master: what this node's kubelet asks to be signed as its serving certificate, and nobody has approved yet.
+# On a master: the pending serving CSRs of this node's kubelet.
 kr_admin
 kr_lines=$(kr_requests "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL")
 case $kr_lines in

@@ -26,7 +26,7 @@ kr_flag_value() {
 
 # kr_no_empty_etcd: of an empty directory the first member makes a new, empty cluster; a joined one is
 # filled by a survivor and votes.
-# KR_ARG_ETCD_MANIFEST, KR_ARG_ETCD_WAL (where its WAL lies on this node), KR_ARG_ETCD_LOST: it must have been held
+# KR_ARG_ETCD_MANIFEST, KR_ARG_ETCD_WAL (where its WAL is on this node), KR_ARG_ETCD_LOST: it must have been held
 # before. KR_ARG_ETCD_LOOSE: masters whose lost members may start at any moment, while those with data are no majority.
 kr_no_empty_etcd() {
   kr_first="that must be kept from starting first (etcd_hold)"
@@ -48,9 +48,9 @@ kr_no_empty_etcd() {
   done
 }
 
-# An API server that keeps running without its etcd answers the kubelet's questions by silence, and etcd's pod waits
-# for minutes. It is ended only where its one etcd is this node's and is proven dead: KR_ARG_DEAD_ETCD, a port,
-# where the look before found that so, and then again here: a static pod with its manifest in place, nothing that
+# An API server that keeps running without its etcd never answers the kubelet's requests, and etcd's pod waits
+# for minutes. It is stopped only if its one etcd is this node's and is proven dead: KR_ARG_DEAD_ETCD, a port,
+# if the inspection before found that so, and then again here: a static pod with its manifest in place, nothing that
 # listens on that port, no process.
 kr_stop_orphaned_apiserver() {
   [ -n "$KR_ARG_DEAD_ETCD" ] && [ -r /proc/net/tcp ] || return 0
@@ -98,7 +98,7 @@ if [ -n "$KR_OWED" ] || ! kr_kubelet_healthy "$KR_ARG_HEALTHZ"; then
   kr_did "started the kubelet"
   kr_wait 60 "the kubelet to be healthy" kr_kubelet_healthy "$KR_ARG_HEALTHZ" ||
     kr_fail "the kubelet does not become healthy: $(kr_last_log_lines)"
-  # What etcd then says of its data is what the rest of the run goes by.
+  # The rest of the run relies on what etcd then logs about its data.
   [ -z "$KR_OWED" ] || kr_wait 60 "the kubelet to start etcd" kr_static etcd ||
     kr_fail "the kubelet does not start etcd: $(kr_last_log_lines)"
 fi

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What every repair speaks in. The action puts in front: KR_RUN (run id), KR_STEP (kind@host) and KR_ARG_<NAME> values.
+# Helpers for every repair. The action prepends: KR_RUN (run id), KR_STEP (kind@host) and KR_ARG_<NAME> values.
 # Lines for the action: @changed | @did TEXT | @backup PATH | @refused CODE TEXT | @value KEY VALUE | @done
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 LC_ALL=C
@@ -57,12 +57,12 @@ kr_shows() {
 kr_alone() {
   kr_have flock && mkdir -p /run/kuberevive 2>/dev/null && true 2>/dev/null >>"/run/kuberevive/$1.lock" || return 0
   exec 9>>"/run/kuberevive/$1.lock"
-  # busybox's flock knows no -w.
+  # busybox's flock has no -w.
   kr_wait "$2" "the other run" flock -n 9 || kr_refuse busy \
     "another run is making the same repair on this node and did not finish within $2 s: wait until it has ended"
 }
 
-# kr_tick: seconds that pass alike whatever is done to the node's clock, into KR_TICK.
+# kr_tick: monotonic seconds, unaffected by clock changes, into KR_TICK.
 kr_tick() {
   { read -r KR_TICK _ </proc/uptime; } 2>/dev/null || KR_TICK=$(date +%s)
   KR_TICK=${KR_TICK%.*}
@@ -88,7 +88,7 @@ kr_backup_dir() {
 }
 
 # kr_takes DIR: the journal, and a byte: a full disk makes empty files all the same. That one has lost its name before
-# it is written, so that nothing stays of it and steps at work side by side do not meet in it. (Of ":" a failed
+# it is written, so that nothing stays of it and steps at work in parallel do not meet in it. (Of ":" a failed
 # redirection would end the shell.)
 kr_takes() {
   # shellcheck disable=SC2094 # nobody reads it
@@ -117,7 +117,7 @@ kr_wrote() {
   [ -z "$KR_BACKUP" ] || printf '%s\t%s\n' "$(kr_print "$1")" "$1" >>"$KR_BACKUP/written" 2>/dev/null || :
 }
 
-# kr_kept PATH [RUN]: where the copy of it lies that this run has kept, or that one.
+# kr_kept PATH [RUN]: the path of its backup in this run, or in RUN.
 kr_kept() {
   for kr_root in /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive; do
     kr_k=$kr_root/${2:-$KR_RUN}/files$1
@@ -172,8 +172,8 @@ kr_one_disk() {
 # kr_mib KIB
 kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
 
-# kr_room DIR KIB STAY WHAT: refuses where less than STAY KiB would be left of its file system (empty: as much again, or
-# a tenth of the disk where that is less: below a tenth kubelet throws pods out).
+# kr_room DIR KIB STAY WHAT: refuses if less than STAY KiB would be left of its file system (empty: as much again, or
+# a tenth of the disk if that is less: below a tenth kubelet evicts pods).
 kr_room() {
   kr_all=$(kr_df "$1" 2) kr_idle=$(kr_df "$1" 4)
   [ -n "$kr_all" ] && [ -n "$kr_idle" ] ||
@@ -194,7 +194,7 @@ kr_carry() {
   rm -rf "$1"
 }
 
-# kr_move_away PATH: move a file or directory away (same file system where possible). Says where in KR_MOVED_TO.
+# kr_move_away PATH: move a file or directory away (same file system if possible). Says where in KR_MOVED_TO.
 kr_move_away() {
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
   KR_MOVED_TO=$kr_v/files$1
@@ -213,8 +213,8 @@ kr_move_away() {
 # temporary file outside (kr_put_via).
 kr_put() { kr_put_via "${1%/*}" "$@"; }
 
-# kr_put_manifest PATH MODE OWNER <content: made ready outside the directory that kubelet watches; where that is mounted
-# by itself, inside (the name begins with a dot, and kubelet passes such over): it has to appear in one step.
+# kr_put_manifest PATH MODE OWNER <content: made ready outside the directory that kubelet watches; if that is mounted
+# by itself, inside (the name begins with a dot, and kubelet ignores those): it has to appear in one step.
 kr_put_manifest() {
   kr_made=${1%/*}
   ! kr_one_disk "$kr_made" "${kr_made%/*}/" || kr_made=${kr_made%/*}
@@ -238,7 +238,7 @@ kr_stage() {
   sync "$KR_STAGED" 2>/dev/null || sync
 }
 
-# kr_stage_behind LINK: not where it leads nowhere (a disk may be missing), nor to what an agent rewrites at any time
+# kr_stage_behind LINK: not if it leads nowhere (a disk may be missing), nor to what an agent rewrites at any time
 # (into memory, or by swapping ..data).
 kr_stage_behind() {
   KR_STAGED_FOR=$(readlink -f "$1") && [ -d "${KR_STAGED_FOR%/*}/" ] ||
@@ -272,7 +272,7 @@ kr_unstage() {
   kr_wrote "$KR_STAGED_FOR"
 }
 
-# kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; the limit is said when it passes. POSIX knows no half
+# kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; reports a timeout. POSIX has no half
 # seconds, but every sleep of a node does.
 kr_wait() {
   kr_secs=$1

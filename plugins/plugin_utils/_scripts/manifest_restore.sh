@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Puts a static pod's manifest back: KR_ARG_CONTENT (base64) into KR_ARG_PATH, where there is none that the kubelet
+# Puts a static pod's manifest back: KR_ARG_CONTENT (base64) into KR_ARG_PATH, if there is none that the kubelet
 # could read. KR_ARG_SIZE: of the file that was seen there, in bytes. KR_ARG_WAL: of etcd, where its write-ahead log
 # must be: without it, the member would start with an empty database.
 # Writes only: a manifest that the kubelet cannot read.

@@ -16,7 +16,7 @@ kr_make() {
   esac
 }
 
-# kr_map NAME KEY TEXT: a ConfigMap with this in it, TEXT as it stands in JSON.
+# kr_map NAME KEY TEXT: a ConfigMap with this in it, TEXT as written in JSON.
 kr_map() {
   printf '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"%s":"%s"}}' "$1" "$2" "$3"
 }
@@ -33,7 +33,7 @@ kr_cluster_info() {
   kr_make /api/v1/namespaces/kube-public/configmaps "$(kr_map cluster-info kubeconfig "$kr_text")"
 }
 
-# kr_kubelet_map: what a joining node's kubelet is told; this master's own was taken from it.
+# kr_kubelet_map: the kubelet configuration for joining nodes; this master's own was taken from it.
 kr_kubelet_map() {
   kr_state=$(sed -e 's/\\/\\\\/g' -e 's/"/\\"/g' "$KR_ARG_KUBELET_CONFIG" 2>/dev/null | awk '{ printf "%s\\n", $0 }')
   case $kr_state in

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
 # Removes the backups of old runs: all but those of the newest KR_ARG_KEEP, and of these the oldest until all take at
-# most KR_ARG_MIB and a tenth of the disk. For good stay those of this run, the five newest snapshots of etcd, and what
-# nobody can make again: data that was moved away, mails, encryption keys.
+# most KR_ARG_MIB and a tenth of the disk. Always kept: those of this run, the five newest snapshots of etcd, and what
+# cannot be recreated: data that was moved away, mails, encryption keys.
 KR_HOME=/var/lib/kuberevive
 
-# kr_is_needed DIR: it has something that nobody can make again.
+# kr_is_needed DIR: it has something that cannot be recreated.
 kr_is_needed() {
   grep -qE '	(encryption_[a-z_]*@|[^	]*	pack )' "$1/journal" 2>/dev/null && return 0
   awk -F'\t' 'index($3, "aside ") == 1 { sub(/^aside .* /, "", $3); print $3 }' "$1/journal" 2>/dev/null |

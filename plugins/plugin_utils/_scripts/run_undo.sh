@@ -34,7 +34,7 @@ kr_ended() {
   ! printf '%s\n' "$1" | kr_x509 -noout -checkend 86400 >/dev/null 2>&1
 }
 
-kr_tell_file() {
+kr_describe_file() {
   kr_was=missing kr_over=
   if kr_before "$1"; then
     kr_was=$(kr_print "$KR_BEFORE")
@@ -44,7 +44,7 @@ kr_tell_file() {
     "$(printf '%s\n' "$KR_WRITTEN" | awk -F'\t' -v path="$1" '$2 == path { at = $1 } END { print at }')" "$kr_over" "$1"
 }
 
-kr_tell() {
+kr_describe_run() {
   KR_JOURNAL_TEXT='' KR_WRITTEN=''
   for kr_home in $KR_HOMES; do
     kr_private "$kr_home" && [ -f "$kr_home/$KR_ARG_ID/journal" ] || continue
@@ -55,7 +55,7 @@ kr_tell() {
   kr_value journal "$(printf %s "$KR_JOURNAL_TEXT" | kr_one_line)"
   kr_value files "$(printf %s "$KR_JOURNAL_TEXT" | awk -F'\t' '
     $3 ~ /^(put|backup) \// { sub(/^[a-z]* /, "", $3); if (!seen[$3]++) print $3 }' |
-    while IFS= read -r kr_path; do kr_tell_file "$kr_path"; done | kr_one_line)"
+    while IFS= read -r kr_path; do kr_describe_file "$kr_path"; done | kr_one_line)"
 }
 
 # kr_each LIST COMMAND: for every line of it.
@@ -63,7 +63,7 @@ kr_each() {
   printf '%s\n' "$1" | while IFS= read -r kr_path; do [ -z "$kr_path" ] || "$2" "$kr_path"; done || exit $?
 }
 
-# kr_undo_ready PATH: its earlier content lies beside it, with mode, owner and time.
+# kr_undo_ready PATH: its earlier content is beside it, with mode, owner and time.
 kr_undo_ready() {
   kr_before "$1" || kr_fail "there is no backup of $1"
   mkdir -p "${1%/*}" && rm -rf "$1.kuberevive" && cp -a "$KR_BEFORE" "$1.kuberevive" && return 0
@@ -147,6 +147,6 @@ NL='
 '
 case $KR_ARG_DO in
   list) kr_runs </dev/null ;;
-  tell) kr_tell </dev/null ;;
+  tell) kr_describe_run </dev/null ;;
   undo) kr_alone control_plane 300; kr_undo </dev/null ;;
 esac

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Puts KR_ARG_PATH back with KR_ARG_CONTENT, and restarts the runtime where it had read the bad one.
+# Puts KR_ARG_PATH back with KR_ARG_CONTENT, and restarts the runtime if it had read the bad one.
 # Writes only: the runtime's own configuration.
 
-# Whether the runtime started after the bad file came to be; where that cannot be determined: yes. By the
+# Whether the runtime started after the bad file came to be; if that cannot be determined: yes. By the
 # node's uptime: the date that systemd writes bears a time zone by a name that several have (CST), and that of
 # a clock that was wrong at boot.
 kr_read_bad() {

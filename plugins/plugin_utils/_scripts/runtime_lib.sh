@@ -3,7 +3,7 @@
 
 kr_runtime_active() { [ "$(kr_limit 10 systemctl is-active "$KR_ARG_UNIT.service" 2>/dev/null)" = active ]; }
 
-# kr_runtime_answers: by its client, or where there is none by its socket.
+# kr_runtime_answers: by its client, or if there is none by its socket.
 kr_runtime_answers() {
   [ -z "$KR_ARG_SOCKET" ] || [ -S "$KR_ARG_SOCKET" ] || return 1
   case $KR_ARG_UNIT in

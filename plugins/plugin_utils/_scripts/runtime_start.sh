@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Starts the container runtime, and cri-dockerd (KR_ARG_SHIM) where kubelet speaks to Docker through it. Restarts a
-# runtime only where it runs, has not answered for half a minute, and its containers outlive that (KR_ARG_KEEPS).
+# Starts the container runtime, and cri-dockerd (KR_ARG_SHIM) if kubelet talks to Docker through it. Restarts a
+# runtime only if it runs, has not answered for half a minute, and its containers outlive that (KR_ARG_KEEPS).
 # Writes only: the runtime's own pid file.
 
 # A pid file that a dead Docker left (20.10 and older refuse to start over it).
@@ -36,7 +36,7 @@ kr_shim_start() {
   [ -n "$KR_ARG_SHIM" ] && ! kr_shim_serves || return 0
   kr_limit 10 systemctl reset-failed "$KR_ARG_SHIM.service" 2>/dev/null
   if [ ! -S "$KR_ARG_SHIM_SOCKET" ]; then
-    # Where systemd makes the socket it does so only while the service is down.
+    # If systemd makes the socket it does so only while the service is down.
     kr_sockets=$(kr_limit 5 systemctl show --no-pager -p TriggeredBy "$KR_ARG_SHIM.service" |
       sed -n 's/^TriggeredBy=//p')
     kr_limit 60 systemctl stop "$KR_ARG_SHIM.service" 2>/dev/null

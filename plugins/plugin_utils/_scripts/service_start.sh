@@ -2,7 +2,7 @@
 # Enables services, starts KR_ARG_START in their order; KR_ARG_ENABLE (kubelet) is not started here:
 # it has its own phase.
 # KR_ARG_BEGIN: units of the control plane, which are not waited for: what they need may be repaired later in the run.
-# KR_ARG_ATTEMPT: what the cluster can do without, like a time service; that it does not start is told, and no failure.
+# KR_ARG_ATTEMPT: what the cluster can do without, like a time service; a failed start is only reported.
 
 kr_unit_is() { [ "$(kr_limit 10 systemctl show --no-pager -p "$2" "$1.service" | cut -d= -f2-)" = "$3" ]; }
 

@@ -1,24 +1,24 @@
 # shellcheck shell=sh
-# Waits, up to KR_ARG_SECONDS, until what was repaired lives again; changes nothing. Then, where KR_ARG_CANARY names it,
+# Waits, up to KR_ARG_SECONDS, until what was repaired works again; changes nothing. Then, if KR_ARG_CANARY names it,
 # writes, reads and deletes a ConfigMap through this node's own kube-apiserver. KR_ARG_COVERED: resources that it
 # encrypts; all of them are read as well, and a Secret written here is read through every other master (KR_ARG_PEERS: as
 # in kr_aim; KR_ARG_UNASKED: those without a known address). KR_ARG_WORKS: a Deployment of no
 # replicas (so KR_ARG_IMAGE is never pulled) must be taken up by a controller as well.
-# What admission refuses (a webhook, a policy, a quota) is no failure: whoever refuses has been
-# asked by a living API server.
+# What admission refuses (a webhook, a policy, a quota) is not a failure: whoever refuses has been
+# called by a working API server.
 # Masters: KR_ARG_ADDRESS, KR_ARG_PORT, KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY (as in kr_health), KR_ARG_CONFS (admin
-# kubeconfigs), KR_ARG_NODES (Node names that should live).
+# kubeconfigs), KR_ARG_NODES (Node names that should be up).
 # KR_ARG_LEADERS: also until controller-manager and scheduler lead and the nodes say Ready (a column that only leaders
 # write). KR_ARG_UNELECTED: those of them that work without a lease.
-# KR_ARG_MORE: it is called again where that was not long enough, so that nothing is written yet.
-# KR_ARG_STUCK: a finding that does not pass by itself and explains what is waited for, or empty.
-# All: KR_ARG_HEALTHZ, where kubelet says that it is well (ADDRESS:PORT), or empty.
+# KR_ARG_MORE: it is called again if that was not long enough, so that nothing is written yet.
+# KR_ARG_STUCK: a finding that does not resolve by itself and explains what is waited for, or empty.
+# All: KR_ARG_HEALTHZ, where kubelet says that it is healthy (ADDRESS:PORT), or empty.
 KR_SEEN=
 KR_CONF=
 
 # kr_not_fresh: of the first and the newest lease lines (a line @now between), the wanted leases (lines @wanted; of
 # thousands of nodes they are too many for an argument) that are neither younger than 25 s by this node's clock nor
-# renewed since the first look (clocks may differ).
+# renewed since the first poll (clocks may differ).
 kr_not_fresh() {
   awk -v now="$(date -u +%s)" '
     function epoch(t,  a, y, m, days) {
@@ -97,7 +97,7 @@ kr_ask() {
 }
 
 KR_POLICY='refused by policy: '
-# kr_refused: admission said no. Who may do what was asked before it, and said yes ("User … cannot
+# kr_refused: admission said no. Authorization comes first and had passed ("User … cannot
 # create resource" is that).
 kr_refused() {
   case $KR_CODE:$KR_BODY in
@@ -108,7 +108,7 @@ kr_refused() {
   esac
 }
 
-# kr_canary NAME VERSION RESOURCE KIND FIELD KEY WANT: empty where one could be written, read (KEY in FIELD, as WANT)
+# kr_canary NAME VERSION RESOURCE KIND FIELD KEY WANT: empty if one could be written, read (KEY in FIELD, as WANT)
 # and deleted, else what failed.
 kr_canary() {
   case $2 in */*) kr_all=/apis/$2 ;; *) kr_all=/api/$2 ;; esac
@@ -138,7 +138,7 @@ kr_read_back() (
   esac
 )
 
-# kr_list RESOURCE: empty where all of it can be read, page by page; contents only pass through a pipe.
+# kr_list RESOURCE: empty if all of it can be read, page by page; contents only pass through a pipe.
 kr_list() {
   kr_at=$(kr_root "$1")
   [ -n "$kr_at" ] || return 0 # a configuration may name what no API serves
@@ -158,7 +158,7 @@ kr_list() {
   done
 }
 
-# kr_works NAME: empty where the controller-manager takes up a Deployment of no replicas, else what failed.
+# kr_works NAME: empty if the controller-manager takes up a Deployment of no replicas, else what failed.
 kr_works() {
   kr_all=/apis/apps/v1/namespaces/kube-system/deployments
   kr_body="{\"apiVersion\":\"apps/v1\",\"kind\":\"Deployment\",\"metadata\":{\"name\":\"$1\"},\"spec\":{\"replicas\":0,
@@ -181,8 +181,8 @@ kr_taken_up() {
   case $KR_CODE$KR_BODY in 200*'"observedGeneration":'*) return 0 ;; *) return 1 ;; esac
 }
 
-# kr_prove NAME: the first thing that fails, else what a policy refused, else ok; a ConfigMap or, where a policy refuses
-# that, a Lease; where secrets are encrypted one of them, and all that is encrypted.
+# kr_prove NAME: the first thing that fails, else what a policy refused, else ok; a ConfigMap or, if a policy refuses
+# that, a Lease; if secrets are encrypted one of them, and all that is encrypted.
 kr_prove() {
   kr_peers=$KR_ARG_PEERS
   KR_ARG_PEERS=
@@ -225,7 +225,7 @@ kr_weigh() {
   esac
 }
 
-# kr_said_of WHAT: that it failed, or was refused by a policy, in the API server's own words.
+# kr_said_of WHAT: that it failed, or was refused by a policy, with the API server's message.
 kr_said_of() {
   if kr_refused; then printf %s "$KR_POLICY"; fi
   echo "$1: HTTP $KR_CODE $(printf '%s\n' "$KR_BODY" | grep -v '^@code=' | tr -s '\n\t ' ' ' | cut -c1-300)"

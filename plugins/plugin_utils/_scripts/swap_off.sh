@@ -7,7 +7,7 @@ kr_plain() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
 KR_LF='
 '
 
-# What lies in all these areas must fit into memory at once, or the kernel ends processes (etcd among them) to make
+# What is in all these areas must fit into memory at once, or the kernel kills processes (etcd among them) to make
 # room. Kubelet evicts below 100 MiB.
 kr_swap_fits() {
   kr_sum=0

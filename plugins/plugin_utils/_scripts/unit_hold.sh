@@ -1,19 +1,19 @@
 # shellcheck shell=sh
 # How a component that systemd runs is kept from being started, by a condition that never holds: in a drop-in, so
 # that it also counts after a reboot, is seen by whoever asks systemctl, and is undone by the removal of one
-# file. (A mask does not work where the unit's own file lies in /etc, and who disables a unit must know
+# file. (A mask does not work if the unit's own file is in /etc, and who disables a unit must know
 # afterwards whether it was enabled.)
 # Writes only: a drop-in of ours.
 
 kr_hold_file() { echo "/etc/systemd/system/$1.service.d/90-kuberevive-hold.conf"; }
-# kr_unit_pid UNIT: fails where systemd does not say.
+# kr_unit_pid UNIT: fails if systemd does not say.
 kr_unit_pid() {
   kr_shown=$(kr_limit 10 systemctl show --no-pager -p MainPID "$1.service" 2>/dev/null) || return 1
   printf '%s\n' "$kr_shown" | sed -n 's/^MainPID=\([1-9][0-9]*\)$/\1/p'
 }
 kr_unit_reload() { kr_limit 60 systemctl daemon-reload || kr_fail "systemctl daemon-reload failed"; }
 
-# kr_unit_hold UNIT: it is also told to stop; its process is the caller's to end.
+# kr_unit_hold UNIT: also requests a stop; the caller must kill its process.
 kr_unit_hold() {
   kr_h=$(kr_hold_file "$1")
   if [ ! -e "$kr_h" ]; then
@@ -23,7 +23,7 @@ kr_unit_hold() {
     } | kr_put "$kr_h" 644 root:root || exit 4
     kr_did "created $kr_h, which keeps $1.service from starting"
   fi
-  kr_unit_reload # also where an earlier run was cut off before it
+  kr_unit_reload # even if an earlier run was cut off before it
   kr_limit 30 systemctl stop --no-block "$1.service" || kr_fail "systemctl stop $1.service failed"
 }
 

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Words about certificates, for the repairs of layer pki. A key is never an argument of a command,
+# Certificate helpers, for the repairs of layer pki. A key is never an argument of a command,
 # only a file or a pipe.
 
-# kr_login KUBECONFIG client-certificate|client-key [CERTIFICATE]: that in PEM, wherever it lies, of who uses
+# kr_login KUBECONFIG client-certificate|client-key [CERTIFICATE]: that in PEM, wherever it is, of who uses
 # the file (see kubeconfig.sh).
 kr_login() {
   kr_lies=$(kr_conf_word "$1" "$2" "${3:-}")
@@ -117,7 +117,7 @@ kr_embedded() {
 }
 
 # kr_relogin KUBECONFIG [CERTIFICATE] <two lines KEY: VALUE: the file with these in the place of its user's
-# certificate and key (see kubeconfig.sh); all else in it stays as it is written. Fails where one of them does
+# certificate and key (see kubeconfig.sh); all else in it stays as it is written. Fails if one of them does
 # not stand there in one piece.
 kr_relogin() {
   {

@@ -41,7 +41,7 @@ def _names(node: Node, name: str) -> frozenset[str]:
 
 
 def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
-    """What those of two others at least have (a single one's may be its own) and a kubeconfig uses, wherever that leads: a name that
+    """Names that at least two peers have (a single peer's may be its own) and any kubeconfig uses: a name that
     nobody uses may be on its way out, one control plane node after the other.
     """
     used = {_san(host).lower() for host, _, _ in _endpoints(cluster)}
@@ -52,8 +52,8 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
 
 
 def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
-    """Hosts in kubeconfigs behind which this API server itself is: an address of its node, or one that moves between control
-    plane nodes, with its port. What is at another port may end TLS connections itself.
+    """Hosts in kubeconfigs that lead to this API server: an address of its node, or one that moves between control
+    plane nodes, with its port. A server on another port may terminate TLS itself.
     """
     api = node.apiserver
     if api is None:
@@ -94,7 +94,7 @@ def _endpoints(cluster: Cluster) -> frozenset[tuple[str, int, str]]:
 
 
 def _advertised(node: Node, cluster: Cluster, name: str) -> frozenset[str]:
-    """The hosts where this member says that it is, if another member's certificate has its own."""
+    """The hosts that this member advertises, if another member's certificate has its own."""
     if not any(_own_hosts(m, name) <= _names(m, name) != frozenset() for m in cluster.masters if m is not node):
         return frozenset()
     return _own_hosts(node, name)
@@ -118,7 +118,7 @@ def _covers(cert: Cert, name: str) -> bool:
 
 
 def is_foreign(cert: Cert, node: Node) -> bool:
-    """Whether another CA signed it that has the name of this node's. Nobody's own CA has the name of the cluster's."""
+    """Whether a different CA with the same name as this node's signed it. A custom CA would have another name."""
     authority = node.pki.cert(authority_of(cert)) if node.pki is not None else None
     if cert.state != "ok" or cert.signed_by or authority is None or authority.state != "ok":
         return False
@@ -141,9 +141,9 @@ def ca_unproven(node: Node, cluster: Cluster, name: str) -> str:
         return f"the CA {name} of {node.name} could not be read"
     others = {m.name: keys for m in cluster.masters if m is not node and (keys := ca_keys(m, name))}
     if unlike := [other for other, keys in others.items() if ca.public_sha256 not in keys]:
-        return f"{briefly(unlike)} trust another CA than {ca.path} of {node.name}: restore the CA, or finish its rotation, first"
+        return f"{briefly(unlike)} trust a different CA than {ca.path} of {node.name}: restore the CA, or finish its rotation, first"
     if name == "ca" and (unlike := [host for host, keys in _trusting(cluster).items() if ca.public_sha256 not in keys]):
-        return f"the kubelets of {briefly(unlike)} trust another CA than {ca.path}: restore the CA, or finish its rotation, first"
+        return f"the kubelets of {briefly(unlike)} trust a different CA than {ca.path}: restore the CA, or finish its rotation, first"
     if not others and not any(c.signed_by == name and c.kind != "ca" for c in node.pki.certs):
         return (
             f"no certificate on {node.name} was signed by {ca.path}, so it may be the wrong one: restore the CA first"

@@ -1,4 +1,4 @@
-"""What an unreadable certificate said: by the same one of another master, or as kubeadm makes it. Pure."""
+"""What an unreadable certificate contained: from its equivalent on another master, or as kubeadm makes it. Pure."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _RBAC_ADMINS = 29  # minor version from which admin.conf is no longer of system:
 
 
 def template(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
-    """CN, O (by comma), SANs (by comma), usages (by comma), server, cluster name; None: nobody tells."""
+    """CN, O (by comma), SANs (by comma), usages (by comma), server, cluster name; None: unknown."""
     peers = [p for p in cluster.masters if p.name != node.name and p.pki]
     alike = [
         (p, c) for p in peers for c in (facts_of(p, PkiFacts).cert(cert.name),) if c and c.state == "ok" and c.subject

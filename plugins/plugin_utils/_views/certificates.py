@@ -18,7 +18,7 @@ __all__ = [
     "authority_of",
     "authority_problem",
     "broken",
-    "ends_with_its_ca",
+    "expires_with_its_ca",
     "future",
     "managed",
     "near_expiry",
@@ -34,7 +34,7 @@ __all__ = [
 ]
 
 
-_ROTATED = 0.92  # of its life: kubelet renews between 70 and 90 %
+_ROTATED = 0.92  # of its lifetime: kubelet renews between 70 and 90 %
 
 MANAGED = ("pair", "kubeconfig")
 _OF_ETCD = ("etcd-server", "etcd-peer", "etcd-healthcheck-client")
@@ -44,8 +44,8 @@ _ALWAYS = timedelta(days=20000)  # in seconds it fits 32 bits, which is all that
 
 
 def managed(node: Node) -> tuple[Cert, ...]:
-    """The components' certificates; a kubeconfig that logs in by token or plugin has none, or nobody looked into it."""
-    left = _OF_ETCD if uses_others(node) else ()  # files that an etcd of earlier days left here: nobody reads them
+    """The components' certificates; a kubeconfig that logs in by token or plugin has none, or was not read."""
+    left = _OF_ETCD if uses_others(node) else ()  # unused files left by a former etcd member
     known = (
         c for c in facts_of(node, PkiFacts).certs if c.kind in MANAGED and c.state != "withheld" and c.name not in left
     )
@@ -53,12 +53,12 @@ def managed(node: Node) -> tuple[Cert, ...]:
 
 
 def renew_within(cluster: Cluster) -> timedelta:
-    """From which remaining life on a certificate is renewed."""
+    """The remaining lifetime at which a certificate is renewed."""
     return timedelta(days=float(cluster.settings.get("kuberevive_renew_within") or RENEW_WITHIN))
 
 
 def renew_within_on(node: Node, cluster: Cluster) -> timedelta:
-    """The same on one node: all its certificates end within it where the operator wants them all renewed."""
+    """The same on one node: all its certificates expire within it if the operator wants them all renewed."""
     return _ALWAYS if node.name in cluster.renew_all else renew_within(cluster)
 
 
@@ -115,14 +115,14 @@ def future(cert: Cert, now: datetime) -> bool:
 
 
 def soon(cert: Cert, within: timedelta) -> timedelta:
-    """From which remaining life on this one is renewed: half of it, where a cluster gives its certificates little."""
+    """The remaining lifetime at which this one is renewed: half, for short-lived certificates."""
     if cert.not_after is None or cert.not_before is None or within == _ALWAYS:
         return within
     return min(within, (cert.not_after - cert.not_before) / 2)
 
 
-def ends_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
-    """The CA that signs it, where that ends no later, so that a new one would live no longer; else nothing."""
+def expires_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
+    """Its CA, if that expires no later, so that renewal would gain nothing; else None."""
     ca = facts.cert(authority_of(cert))
     if ca is None or ca.not_after is None or cert.not_after is None:
         return None
@@ -130,10 +130,10 @@ def ends_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
 
 
 def near_expiry(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
-    """Whether it ends soon, and a new one would live longer."""
+    """Whether it expires soon, and a new one would last longer."""
     if cert.not_after is None or cert.expired(now) or cert.not_after - now > soon(cert, within):
         return False
-    return ends_with_its_ca(cert, facts) is None
+    return expires_with_its_ca(cert, facts) is None
 
 
 def needs_renewal(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
@@ -147,7 +147,7 @@ def admin_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
 
 
 def unproven_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
-    """Those of which no CA on this node can tell."""
+    """Those that no CA on this node can verify."""
     return tuple(c for c in _like_admin(node, cluster) if c.from_authority is None)
 
 
@@ -158,7 +158,7 @@ def _like_admin(node: Node, cluster: Cluster) -> list[Cert]:
 
 
 def stale_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
-    """Copies of admin.conf that the CA did sign and that are over or soon will be, and root's where a power cut left it empty."""
+    """Copies of admin.conf that the CA did sign and that have expired or soon will, and root's if a power cut left it empty."""
     facts, within = facts_of(node, PkiFacts), renew_within(cluster)
     old = [c for c in admin_copies(node, cluster) if needs_renewal(c, facts, cluster.now, within)]
     return (*old, *(c for c in facts.certs if _lost(c)))
@@ -189,7 +189,7 @@ def age(moment: datetime | None, now: datetime) -> str:
 
 
 def rotation_is_late(cert: Cert, now: datetime) -> bool:
-    """Whether more of its life is over than kubelet ever waits for (90 %)."""
+    """Whether it is past the kubelet's latest rotation point (90 % of its lifetime)."""
     if cert.not_after is None or cert.not_before is None:
         return False
     return (now - cert.not_before) / (cert.not_after - cert.not_before) >= _ROTATED

@@ -23,7 +23,7 @@ __all__ = [
 
 BALANCER_UNITS = ("keepalived", "haproxy")
 FIREWALL_UNITS = ("firewalld", "ufw", "nftables", "iptables", "netfilter-persistent")
-_STARTED = 60  # seconds; a server that began later may only have been too late for who was refused
+_STARTED = 60  # seconds; a server that started later may not have been listening yet
 
 
 @dataclass(frozen=True)
@@ -52,7 +52,7 @@ def blocked(cluster: Cluster) -> dict[str, tuple[Failed, ...]]:
 
 @once
 def kubelets_tried(cluster: Cluster) -> dict[str, Failed | None]:
-    """By host, what a control plane node said that tried to connect to its kubelet: None where it could."""
+    """By host, the failure of a control plane node's connection to its kubelet: None if it could."""
     found: dict[str, Failed | None] = {}
     for by in cluster.masters:
         facts = by.controllers if by.reachable else None
@@ -119,7 +119,7 @@ def _dead_to_all(cluster: Cluster) -> bool:
 
 
 def _failed(cluster: Cluster) -> list[tuple[Node, Unreached]]:
-    """What each node tried in vain."""
+    """Each node's failed attempts."""
     facts = [(n, f) for n in cluster.nodes if n.reachable for f in (n.kubelet, n.etcd) if f is not None]
     return [(node, to) for node, each in facts for to in each.unreached]
 
@@ -130,7 +130,7 @@ def _host_of(address: str, cluster: Cluster) -> Node | None:
 
 
 def _kubelet_listens(node: Node, to: Unreached) -> bool:
-    """Whether the kubelet of that node does so on that port, and did when the connection was tried."""
+    """Whether the kubelet of that node listens on that port, and did when the connection was tried."""
     kubelet = node.kubelet
     if kubelet is None or not kubelet.healthy or not kubelet.serving_at.endswith(f":{KUBELET_PORT}"):
         return False
@@ -139,7 +139,7 @@ def _kubelet_listens(node: Node, to: Unreached) -> bool:
 
 
 def _listens(node: Node, to: Unreached) -> bool:
-    """Whether a component of that node does so on that port, and did when the connection was tried."""
+    """Whether a component of that node listens on that port, and did when the connection was tried."""
     api, etcd, runtime = node.apiserver, node.etcd, node.runtime
     if api is not None and api.port == to.port:
         began, listens = api.started, api.listening

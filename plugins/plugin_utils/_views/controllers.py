@@ -11,18 +11,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 __all__ = ["COMPONENTS", "is_rejected", "lost_manifests", "newer_than_process", "outdated"]
 
 COMPONENTS = ("kube-controller-manager", "kube-scheduler")
-_APART = 2  # seconds; one that is shut out says so every few
+_APART = 2  # seconds; a rejected one logs it every few
 _LIFE = timedelta(days=365)  # as kubeadm and this project make them
-_BACKDATED = 3600  # seconds; by so much may a certificate begin before it was made
+_BACKDATED = 3600  # seconds by which a certificate may be backdated
 _RECENT = 90  # seconds; both try again every few seconds while they are refused
 
 
 def is_rejected(each: Controller, now: int) -> bool:
-    """It runs, and its newest words are that the API server does not accept its certificate."""
+    """It runs, and its latest logs say that the API server does not accept its certificate."""
     if not each.started or each.unauthorized_at is None:
         return False
     last = each.unauthorized_at.timestamp()
-    # A unit's journal goes on from one process to the next, and the second a process began in may be that of the last one's last word.
+    # A unit's journal spans processes, and one may start in the same second as its predecessor's last line.
     return now - last <= _RECENT and last >= each.started + _APART
 
 
@@ -32,9 +32,9 @@ def outdated(each: Controller, pki: PkiFacts | None) -> bool:
 
 
 def newer_than_process(each: Controller, pki: PkiFacts | None) -> bool | None:
-    """Whether the certificate in its kubeconfig was made after the process began; None: cannot be determined.
+    """Whether the certificate in its kubeconfig was made after the process started; None: cannot be determined.
 
-    When the file was written does not tell: a configuration management, a restore or touch writes the same again.
+    The file's mtime proves nothing: configuration management, a restore or touch can leave the content unchanged.
     """
     if not each.started or each.kubeconfig_state != "ok" or each.kubeconfig_mtime <= each.started:
         return False
@@ -44,7 +44,7 @@ def newer_than_process(each: Controller, pki: PkiFacts | None) -> bool | None:
     made = int((cert.not_after - _LIFE).timestamp())
     if cert.not_before.timestamp() - _BACKDATED <= made <= each.kubeconfig_mtime + _BACKDATED:
         return made > each.started + _APART
-    # Another life than a year: then it begins when it was made, but for a little, or (kubeadm) when the CA was.
+    # With a lifetime other than a year, validity starts at about its creation, or (kubeadm) at the CA's.
     ca = pki.cert("ca")
     begins = int(cert.not_before.timestamp())
     if ca is None or ca.not_before is None or ca.not_before == cert.not_before:

@@ -1,4 +1,4 @@
-"""What configurations and records say together: which configuration opens everything, and whether that is proven. Pure."""
+"""What configurations and records say together: which configuration decrypts everything, and whether that is proven. Pure."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     Candidate,
     EncryptionFacts,
     EncryptionProof,
-    Opened,
+    KeyRecords,
     Provider,
     Rule,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = [
+    "JITTER",
     "NEEDED",
-    "WAVER",
     "Truth",
     "covers",
     "encryption_of",
@@ -31,9 +31,9 @@ __all__ = [
     "unknown",
 ]
 
-NEEDED = 3  # records that must open before a key counts as proven
-WAVER = 2  # seconds; the kernel's time of boot, by which processes are dated, wavers
-# Where a resource does not lie under its own name.
+NEEDED = 3  # records that must decrypt before a key counts as proven
+JITTER = 2  # seconds of jitter in the kernel's boot time, by which processes are dated
+# Resources not stored under their own name.
 _PLACES = {
     "endpoints": "services/endpoints",
     "services": "services/specs",
@@ -41,7 +41,7 @@ _PLACES = {
     "replicationcontrollers": "controllers",
     "ingresses.networking.k8s.io": "ingress",
 }
-# Groups whose resources lie under their bare name; custom resources under group/resource.
+# Groups whose resources are under their bare name; custom resources under group/resource.
 _BARE = ("", "apps", "batch", "autoscaling", "policy")
 
 
@@ -51,16 +51,16 @@ class Truth:
 
     candidate: Candidate | None = None
     why: str = ""
-    mixed: bool = False  # known keys open everything, but no one configuration does
+    mixed: bool = False  # known keys decrypt everything, but no one configuration does
 
 
 def encryption_of(node: Node) -> EncryptionFacts | None:
-    """What that master's apiserver is told, or None: it encrypts nothing, or was not looked at."""
+    """That API server's configuration, or None: it encrypts nothing, or was not inspected."""
     return node.apiserver.encryption if node.apiserver is not None else None
 
 
 def rules_at(node: Node, cluster: Cluster) -> tuple[Rule, ...]:
-    """What that master's apiserver is told, also where only the file as a whole could be read."""
+    """That API server's configuration, even if only the file as a whole could be read."""
     facts, proof = encryption_of(node), cluster.encryption
     if facts is None or facts.rules or facts.problem or proof is None:
         return facts.rules if facts is not None else ()
@@ -77,17 +77,17 @@ def _described(provider: Provider) -> str:
     return f"{provider.kind} {keys or provider.name}".strip()
 
 
-def covers(rules: Sequence[Rule], opened: Iterable[Opened]) -> bool:
+def covers(rules: Sequence[Rule], opened: Iterable[KeyRecords]) -> bool:
     """Whether an apiserver with these rules reads all of them: it goes by the key's name in the record as well."""
     return all(_reads(rules, each) for each in opened)
 
 
-def _reads(rules: Sequence[Rule], opened: Opened) -> bool:
+def _reads(rules: Sequence[Rule], opened: KeyRecords) -> bool:
     wide = "*" in opened.resource
     fitting = [r for r in rules if wide or any(_includes(name, opened.resource) for name in r.resources)]
     providers = [p for rule in fitting for p in rule.providers if p.kind == opened.provider]
     if opened.provider == "identity":
-        # What no rule speaks of is stored, and read, in plain text; of a wildcard it cannot be determined what it covers.
+        # Resources without a rule are stored and read in plain text; what a wildcard covers cannot be determined.
         return wide or not fitting or bool(providers)
     if opened.provider == "kms":
         return any(p.name == opened.key_name for p in providers)
@@ -171,7 +171,7 @@ def last_keys(node: Node, cluster: Cluster) -> str:
     api, facts, proof = node.apiserver, encryption_of(node), cluster.encryption
     if api is None or facts is None or facts.file is None or not api.started or not api.listening:
         return ""
-    if facts.file.state == "ok" and (facts.reloads or facts.file.mtime <= api.started + WAVER):
+    if facts.file.state == "ok" and (facts.reloads or facts.file.mtime <= api.started + JITTER):
         return ""
     if proof is not None and not proof.why and not proof.closed_count:
         return ""
@@ -186,7 +186,7 @@ def last_keys(node: Node, cluster: Cluster) -> str:
 
 
 def unknown(proof: EncryptionProof) -> str:
-    """Which masters' configurations were not read, or not understood, and may hold a key that nobody knows of."""
+    """Which masters' configurations were not read, or not understood, and may hold an unknown key."""
     unparsable = [f"{c.host}: {c.path} cannot be parsed" for c in proof.candidates if c.current and c.problem]
     return "; ".join([*proof.unread, *unparsable])
 

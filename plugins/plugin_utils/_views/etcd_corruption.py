@@ -1,6 +1,6 @@
 """Which etcd members have the same data. Pure.
 
-The leader was told a hash of each member's data at one revision. Under the CORRUPT alarm, etcd rejects all requests, so that nothing
+The leader collected a hash of each member's data at one revision. Under the CORRUPT alarm, etcd rejects all requests, so that nothing
 changes, and each member's own hash is compared.
 """
 
@@ -73,16 +73,16 @@ def by_cluster(cluster: Cluster) -> dict[str, list[str]]:
 
 def _goes_on(names: list[str], cluster: Cluster) -> bool:
     """Whether these members have a quorum, and nobody else has one at a higher revision."""
-    living = {
+    with_quorum = {
         n.name: n.etcd.status.revision for n in cluster.masters if n.etcd and n.etcd.status and n.etcd.linearizable
     }
-    others = max((revision for name, revision in living.items() if name not in names), default=0)
-    return all(living.get(name, -1) >= others for name in names)
+    others = max((revision for name, revision in with_quorum.items() if name not in names), default=0)
+    return all(with_quorum.get(name, -1) >= others for name in names)
 
 
 def _compared(cluster: Cluster) -> dict[str, str]:
-    """Hashes by member ID, as the leader was told them. Those of different versions, or of data that was not compacted up to the same
-    revision, say nothing, nor do they beside those of now, under the alarm.
+    """Hashes by member ID, as collected by the leader. Those of different versions, or of data that was not compacted up to the same
+    revision, are not comparable, with each other or with current ones under the alarm.
     """
     known = [node.etcd for node in cluster.masters if node.etcd is not None and node.etcd.status is not None]
     versions = {facts.status.version for facts in known if facts.status is not None}

@@ -24,7 +24,7 @@ __all__ = [
 
 NOTHING = 64 * 1024  # a database that was only created has 5 pages in use (20 KiB)
 _FRESH_LOG = 20  # a raft log that begins again holds only its own configuration entries
-_STALE_LOG = 120  # seconds; data written so long after the last log line is not what that line spoke of
+_STALE_LOG = 120  # seconds; data written so long after the last log line makes that line stale
 
 _REMOVED = re.compile(r"the member has been permanently removed from the cluster")
 _AHEAD = re.compile(r"tocommit\((\d+)\) is out of range \[lastIndex\((\d+)\)\]")
@@ -32,7 +32,7 @@ _BEHIND = re.compile(r"state\.commit \d+ is out of range \[")  # of its own WAL
 # It has committed what the leader does not know: the others have lost it.
 _CONFLICT = re.compile(r"entry \d+ conflict with committed entry \[committed\(\d+\)\]")
 NEWER = "newer than that of the quorum"  # in the evidence of a member that has more than the others
-# Said of the database, not of the WAL.
+# Database errors, not WAL errors.
 _DATABASE = re.compile(
     r"freepages: failed to get all reachable pages|invalid freelist page|Page expected to be: \d+, but self identifies as"
     r"|page \d+ already freed|file size too small|invalid database|invalid page type: \d+: |pgid \(?\d+\)? above high water mark"
@@ -48,11 +48,11 @@ _UNUSABLE = re.compile(
 _DIFFERS = re.compile(
     r"checkInitialHashKV failed|data inconsistency (?:detected )?with peers|data inconsistency detected"
 )
-# Said before "failed to repair WAL": it could not keep a copy of a WAL that may only be torn.
+# Logged before "failed to repair WAL": it could not keep a copy of a WAL that may only be torn.
 _NO_COPY = re.compile(
     r"failed to (?:create backup|copy).*(?:no space|quota exceeded|read-only|too many open|permission denied)"
 )
-# Behind the same words of etcd: a full disk keeps it from repairing a WAL that is only torn. That says nothing of the data.
+# After the same etcd message: a full disk keeps it from repairing a WAL that is only torn. That says nothing of the data.
 _OUTER = re.compile(
     r"no space left on device|disk quota exceeded|read-only file system|too many open files|permission denied"
     r"|cannot allocate memory"
@@ -78,7 +78,7 @@ def is_electing(facts: EtcdFacts) -> bool:
 
 
 def is_rolled_back(evidence: Iterable[str]) -> bool:
-    """Whether a member lacks what it had confirmed, by the evidence against its data, which a hold keeps."""
+    """Whether a member lacks what it had acknowledged, by the evidence against its data, which a hold keeps."""
     return any(_AHEAD.search(line) or _BEHIND.search(line) for line in evidence)
 
 
@@ -120,7 +120,7 @@ def log_verdict(facts: EtcdFacts) -> LogVerdict | None:
 
 
 class Obstacle(NamedTuple):
-    """What keeps a member with good data from starting. why: it has a name; else there is only the line."""
+    """What keeps a member with good data from starting. why: the reason, if known; else only the line."""
 
     line: str
     why: str = ""
@@ -139,19 +139,19 @@ def obstacle(facts: EtcdFacts) -> Obstacle | None:
             return Obstacle(shown(line), f"{facts.blocked.port} uses its address {used[1]}")
         if newer := _NEWER.search(line):
             version = next(filter(None, newer.groups()))
-            return Obstacle(shown(line), f"its data is of etcd {version}, and its own version is older")
+            return Obstacle(shown(line), f"its data is from etcd {version}, and its own version is older")
         return Obstacle(shown(line))
     return None
 
 
 def _lines(facts: EtcdFacts) -> tuple[str, ...]:
-    """Newest first: the newest log, and the one before where the newest says neither yes nor no; none older than the data."""
+    """Newest first: the newest log, and the one before if the newest is inconclusive; none older than the data."""
     if facts.data_mtime > facts.log_mtime + _STALE_LOG:
         return ()
     newest = tuple(reversed(facts.log_tail))
     served = next((place for place, line in enumerate(newest) if _SERVES.search(line)), None)
     if served is not None:
-        return newest[:served]  # what it had to say before it served was no hindrance
+        return newest[:served]  # errors from before it served did not block it
     if facts.status is not None:
         return ()  # one that answers has begun since
     return (*newest, *reversed(facts.log_previous))

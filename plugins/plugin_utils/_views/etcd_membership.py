@@ -1,6 +1,6 @@
 """What the masters' facts say together: which members are good, which are lost, and whether a quorum can be had. Pure.
 
-What lies on disk counts more than what a service answers: a member that is only silent (expired certificate, stopped
+The data on disk outweighs a service's response: a member that is only silent (expired certificate, stopped
 kubelet) is not lost.
 """
 
@@ -50,7 +50,7 @@ __all__ = [
 ]
 
 # good: data that can start. empty: no data at all. unusable: data that etcd can't or mustn't start from.
-# removed: the cluster has removed it. rogue: runs as a new, empty cluster. unknown: nobody could look. none: no etcd here.
+# removed: the cluster has removed it. rogue: runs as a new, empty cluster. unknown: not inspected. none: no etcd here.
 # gone: the operator says that the machine will not come back.
 State = Literal["good", "empty", "unusable", "removed", "rogue", "unknown", "none", "gone"]
 LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not be started before it is replaced
@@ -70,12 +70,12 @@ class Condition:
     node: Node
     state: State
     evidence: tuple[str, ...] = ()
-    disposable: bool = False  # what lies on its disk is nothing anybody wrote
+    disposable: bool = False  # its disk holds no data that clients wrote
 
 
 @dataclass(frozen=True)
 class Quorum:
-    """Counted by what lies on disk: a member that can come back is good."""
+    """Counted by what is on disk: a member that can come back is good."""
 
     voters: int
     good: tuple[str, ...]
@@ -94,7 +94,7 @@ class Quorum:
 
     @property
     def hangs_on(self) -> str:
-        """Who could not be looked at, where with them the good ones are a majority; else empty."""
+        """The uninspected members, if the good ones are a majority with them; else empty."""
         return ", ".join(self.unknown) if len(self.good) < self.needed <= len(self.good) + len(self.unknown) else ""
 
 
@@ -134,7 +134,7 @@ def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Conditi
 
 
 def has_no_member(node: Node, cluster: Cluster) -> str:
-    """Why no member of etcd belongs on this master, beside masters with one: its API server asks others, and nobody lists one here."""
+    """Why this master, unlike others, should have no etcd member: its API server uses other members, and none is listed here."""
     if not uses_others(node) or node.apiserver is None:
         return ""
     names, asked = own_names(node), hosts_of(node.apiserver.etcd_servers)
@@ -193,27 +193,27 @@ def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 
 def _more_than_quorum(node: Node, facts: EtcdFacts, cluster: Cluster, state: State) -> str:
-    """That a stopped member has a revision that the quorum has not reached yet: the others were put back. With the longer log it
+    """That a stopped member has a revision that the quorum has not reached yet: the others were rolled back. With the longer log it
     could become the leader, and they would stop.
 
-    Not of a good one that was still writing after the others were asked: it may only be restarting, and they have gone on, too.
+    Not for a good one that was still writing after the others were asked: it may only be restarting, and they have advanced, too.
     """
     peer = reference(cluster, without=node.name)
     status = peer.etcd.status if peer is not None and peer.etcd is not None else None
     if peer is None or status is None or facts.listening is not False or facts.db_revision <= status.revision + BETWEEN:
         return ""
-    if state == "good" and _last_write(node) + 5 > _last_write(peer):  # seconds by which clocks waver
+    if state == "good" and _last_write(node) + 5 > _last_write(peer):  # seconds of clock jitter
         return ""
     return f"its data (revision {facts.db_revision}) is {NEWER} (revision {status.revision} on {peer.name})"
 
 
 def _last_write(node: Node) -> float:
-    """By the controller's clock. A look reads it before it asks for the revision."""
+    """By the controller's clock. An inspection reads it before it asks for the revision."""
     return (node.etcd.data_mtime if node.etcd is not None else 0) - (node.clock_skew or 0)
 
 
 def elsewhere(node: Node, facts: EtcdFacts) -> tuple[str, ...]:
-    """What says that the data may well lie where nobody can see it now: then an empty directory is not all there is."""
+    """Evidence that the data may be somewhere currently inaccessible: then an empty directory proves nothing."""
     link = (f"{facts.dangling}: a dangling link",) if facts.dangling else ()
     mounts = (*node.host.absent_mounts, *node.host.mount_hints) if node.host is not None else ()
     return link + tuple(
@@ -224,7 +224,7 @@ def elsewhere(node: Node, facts: EtcdFacts) -> tuple[str, ...]:
 
 
 def places(facts: EtcdFacts) -> tuple[str, ...]:
-    """Where its data lies, by every name that is known of it."""
+    """All known paths of its data."""
     return tuple(path for path in (facts.data_dir, facts.data_flag, facts.wal_dir, facts.data_real) if path)
 
 
@@ -322,12 +322,12 @@ def fillable(node: Node, cluster: Cluster) -> list[str]:
 
 
 def kubelet_is_running(node: Node) -> bool:
-    """Whether kubelet starts static pods as soon as it can: it runs, or systemd starts it again and again."""
+    """Whether kubelet starts static pods as soon as it can: it runs, or systemd starts it repeatedly."""
     return node.kubelet is None or node.kubelet.running or node.kubelet.active == "activating"
 
 
 def equals(cluster: Cluster, without: str = "") -> list[Node]:
-    """The masters that read linearizably in the cluster that is believed: the biggest, at the highest revision."""
+    """The masters that read linearizably in the authoritative cluster: the biggest, at the highest revision."""
     if cluster.would("etcd_quorum_restore"):
         return [n for n in cluster.masters if n.name != without and cluster.would("etcd_quorum_restore", n.name)]
     clusters: dict[str, list[tuple[int, int, Node]]] = {}  # cluster ID -> members, revision and node of each that reads
@@ -342,12 +342,12 @@ def equals(cluster: Cluster, without: str = "") -> list[Node]:
 
 
 def reference(cluster: Cluster, without: str = "") -> Node | None:
-    """The master whose answers are believed. Members of one cluster are equals: the first in the inventory speaks, in every look."""
+    """The reference master. Members of one cluster are equivalent, so it is always the first in the inventory."""
     return next(iter(equals(cluster, without)), None)
 
 
 def not_of_cluster(node: Node, cluster: Cluster) -> str:
-    """Why this master's etcd does not speak for the cluster: it does not answer, or for another one. Empty: it does."""
+    """Why this master's etcd does not represent the cluster: it does not answer, or is in another one. Empty: it does."""
     if _would_be_new(node, cluster):
         return ""
     if (known := reference(cluster)) is None or known.etcd is None or known.etcd.status is None:
@@ -372,7 +372,7 @@ def namesake(name: str, client_urls: Iterable[str], members: Iterable[Member]) -
 
 
 def quorum(cluster: Cluster) -> Quorum:
-    """Good members against all voters: by a believable member list, else by the masters of the inventory."""
+    """Good members against all voters: by a trusted member list, else by the masters of the inventory."""
     states = [s for n in cluster.masters if (s := condition(n, cluster)).state != "none"]
     good = tuple(s.node.name for s in states if s.state == "good")
     listed = reference(cluster)

@@ -19,13 +19,13 @@ def uses_others(node: Node) -> bool:
 
 
 def own_names(node: Node) -> set[str]:
-    """By what an API server's flags may call its own node."""
+    """Names that an API server's flags may use for its node."""
     hostname = node.host.hostname if node.host is not None else ""
     return {node.name, hostname, node.apiserver.address if node.apiserver is not None else ""} - {""}
 
 
 def asks_others_too(node: Node) -> bool:
-    """Whether this master's API server may ask members on other machines: it lives on without the one here."""
+    """Whether this master's API server may use members on other machines: it works without the one here."""
     servers = node.apiserver.etcd_servers if node.apiserver is not None else ()
     return bool(hosts_of(servers) - {*own_names(node), "localhost", "127.0.0.1", "::1"})
 

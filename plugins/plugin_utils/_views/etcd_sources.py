@@ -87,7 +87,7 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
 
 
 def _later(source: Source, cluster: Cluster) -> str:
-    """A node with later data than this snapshot, of which nobody can tell how much it has."""
+    """A node with later data than this snapshot, at an unknown revision."""
     known = ((n.name, n.etcd) for n in cluster.masters if n.etcd is not None and source.kind == "snapshot")
     unread = ((name, facts) for name, facts in known if facts.db_size and not facts.db_revision and not facts.status)
     return next((name for name, facts in unread if facts.data_mtime > source.written + _SOON), "")

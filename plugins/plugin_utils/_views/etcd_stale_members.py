@@ -1,4 +1,4 @@
-"""Entries of etcd's member list that nobody stands behind. Pure."""
+"""Entries of etcd's member list that belong to no host. Pure."""
 
 from __future__ import annotations
 
@@ -40,18 +40,18 @@ def gone_hosts(members: Collection[Member], cluster: Cluster) -> dict[str, str]:
 
 
 def nodes_at(member: Member, cluster: Cluster) -> tuple[NodeObject, ...]:
-    """The cluster's own nodes at that member's address, also those that nobody looked at (--limit, another inventory)."""
+    """The cluster's own nodes at that member's address, including uninspected ones (--limit, another inventory)."""
     objects = (each for m in cluster.masters if m.controllers is not None for each in m.controllers.nodes)
     return tuple(each for each in objects if hosts_of(member.peer_urls) & set(each.addresses))
 
 
 def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
-    """Entries of the believable list that belong to no host of the inventory; none where one that may have it was not seen."""
+    """Entries of the trusted list that belong to no host of the inventory; none if one that may have it was not seen."""
     peer = reference(cluster)
     if peer is None or peer.etcd is None:
         return ()
     own: set[str] = set()
-    for node in cluster.nodes:  # kubespray puts a member on a worker where there are two masters
+    for node in cluster.nodes:  # kubespray puts a member on a worker if there are two masters
         here = condition(node, cluster).state != "none" if node.is_master else node.etcd is None or node.etcd.here
         if not here or is_gone(node, cluster):
             continue

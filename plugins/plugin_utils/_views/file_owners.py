@@ -1,6 +1,6 @@
 """Who else names a file of a node: a flag, unit, mount or kubeconfig of another component than the kubelet. Pure.
 
-What somebody else names is nobody's to move, to empty or to overwrite, in whatever directory it lies.
+A file that another component uses must not be moved, emptied or overwritten, in any directory.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def named_by(node: Node, path: str) -> str:
     owner = next((who for who, named in _named(node) if _plain(named) == path), "")
     if owner or path in _own(node):
         return owner
-    mine = path.rpartition("/")[2].startswith(_KUBELETS)  # nobody but kubelet makes such
+    mine = path.rpartition("/")[2].startswith(_KUBELETS)  # only the kubelet creates these
     for pod in node.kubelet.pods if node.kubelet is not None else ():
         if mount := mount_of(pod, path, exactly=mine):
             return f"the static pod {pod.pod}, which mounts {mount}"
@@ -36,22 +36,22 @@ def named_by(node: Node, path: str) -> str:
 
 
 def mount_of(pod: StaticPod, path: str, exactly: bool = False) -> str:
-    """The mount of that static pod in which the file lies, or that is the file; empty: none, or of a whole tree."""
+    """The mount of that static pod in which the file is, or that is the file; empty: none, or of a whole tree."""
     return next((m for m in pod.mounts if _plain(m) == path or (not exactly and _inside(path, _plain(m)))), "")
 
 
 def named_below(node: Node, directory: str) -> tuple[str, ...]:
-    """Every file in that directory that somebody else than the kubelet names."""
+    """Every file in that directory that a component other than the kubelet uses."""
     return tuple(sorted({n for _, n in _named(node) if n.startswith(directory.rstrip("/") + "/")}))
 
 
 def leaked(node: Node) -> tuple[AdminCredential, ...]:
-    """Administrators' credentials that lie among the kubelet's own files: neither named by others nor in a directory they share."""
+    """Administrators' credentials that are among the kubelet's own files: neither named by others nor in a directory they share."""
     kubelet = node.kubelet
     if kubelet is None:
         return ()
     shared = _plain(kubelet.cert_dir) == _plain(node.pki.directory if node.pki is not None else "")
-    # Where a master's flags and certificates were not read, they may lie there as well.
+    # If a master's flags and certificates were not read, they may be there as well.
     unread = node.is_master and any(
         getattr(node, each) is None and node.sections.get(each) for each in ("pki", "apiserver")
     )

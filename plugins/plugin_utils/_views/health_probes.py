@@ -12,7 +12,7 @@ _PATIENCE = 120  # seconds in which kubelet takes up a manifest and gives up a c
 
 
 def unauthorized(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that bring no credential to where one is asked for."""
+    """Probes that send no credential although one is required."""
     if facts.open_paths is None:
         return ()
     return tuple(
@@ -23,12 +23,12 @@ def unauthorized(facts: ApiserverFacts) -> tuple[Probe, ...]:
 
 
 def misdirected(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that ask where nothing listens, or in a way in which nobody answers."""
+    """Probes that use a closed port or the wrong scheme."""
     return tuple(p for p in aimed_elsewhere(facts) if not _beside(facts, p))
 
 
 def aimed_elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that kube-apiserver itself does not answer, as far as anybody can tell."""
+    """Probes that kube-apiserver itself does not answer, as far as is known."""
     insecure = flag_value(facts.flags, "insecure-port")
     return tuple(
         p
@@ -54,7 +54,7 @@ def _beside(facts: ApiserverFacts, probe: Probe) -> bool:
 
 
 def _outlived(facts: ApiserverFacts) -> bool:
-    """It has lived longer, under a kubelet that knows this manifest, than probes without an answer would have let it."""
+    """It has run longer, under a kubelet that knows this manifest, than failing probes would allow."""
     since = max(facts.started, facts.kubelet_started, facts.manifest.mtime if facts.manifest else 0)
     limit = sum(p.seconds for p in facts.probes if p.kills)
     return bool(facts.started and facts.kubelet_started and limit) and facts.now - since > limit + _PATIENCE

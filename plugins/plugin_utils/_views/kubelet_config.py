@@ -20,12 +20,12 @@ _Outline = tuple[str, ...]  # names of its settings in the order of the file, th
 def lost_settings(node: Node, cluster: Cluster) -> tuple[str, ...]:
     """Vital settings that the file ends before and that no flag or drop-in has; empty: it is whole, or that is unknown.
 
-    Peers may differ on purpose, also in what was added at the end. Only a file whose last line has no end may be cut off, and only
+    Peers may differ on purpose, also in what was added at the end. Only a file whose last line has no newline may be cut off, and only
     peers count whose files are not written in this way.
     """
     kubelet = node.kubelet
     own = _outline(kubelet)
-    if kubelet is None or not own or _ends(kubelet):
+    if kubelet is None or not own or _ends_with_newline(kubelet):
         return ()
     known = _outlines(cluster)
     key = (node.is_master, _minor(kubelet))
@@ -42,7 +42,7 @@ def last_setting(text: str) -> str:
     return next(reversed(_LINE.findall(text)), "")
 
 
-def _ends(kubelet: KubeletFacts) -> bool:
+def _ends_with_newline(kubelet: KubeletFacts) -> bool:
     return kubelet.config is not None and kubelet.config.content.endswith("\n")
 
 
@@ -57,7 +57,7 @@ def _outline(kubelet: KubeletFacts | None) -> _Outline:
 def _outlines(cluster: Cluster) -> dict[tuple[bool, str], Counter[_Outline]]:
     found: dict[tuple[bool, str], Counter[_Outline]] = {}
     for node in cluster.nodes:
-        if node.kubelet is not None and _ends(node.kubelet) and (outline := _outline(node.kubelet)):
+        if node.kubelet is not None and _ends_with_newline(node.kubelet) and (outline := _outline(node.kubelet)):
             found.setdefault((node.is_master, _minor(node.kubelet)), Counter())[outline] += 1
     return found
 
@@ -67,7 +67,7 @@ def _minor(kubelet: KubeletFacts) -> str:
 
 
 def _behind(own: _Outline, theirs: _Outline) -> frozenset[str]:
-    """Vital settings behind the last one of its own, and that one if only a part of its value is there."""
+    """Vital settings after the last one of its own, and that one if only a part of its value is there."""
     names = [line.partition(":")[0] for line in theirs]
     last = own[-1].partition(":")[0]
     if last not in names:

@@ -1,6 +1,6 @@
-"""Who leads and which node is alive, by the freshest lease that any master's own apiserver tells of.
+"""Who leads and which node is alive, by the freshest lease that any master's own apiserver reports.
 
-The Ready column is not asked: while nobody leads it goes on saying Ready of the dead (a controller-manager writes it).
+The Ready column is ignored: without a leading controller-manager, which writes it, dead nodes stay Ready.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ class Pulse:
 
     lease: Lease
     age: float | None  # seconds; None: never renewed
-    reported_by: str  # the master that told it
+    reported_by: str  # the master that reported it
 
     @property
     def fresh(self) -> bool:
@@ -51,7 +51,7 @@ class Heartbeats:
         return next((self.pulses[key] for n in names_of(node) if (key := ("kube-node-lease", n)) in self.pulses), None)
 
     def is_healthy(self, name: str) -> bool:
-        """Whether the node of that name renews its lease, and is Ready as far as that is told."""
+        """Whether the node of that name renews its lease, and is Ready as far as that is reported."""
         pulse, there = self.pulses.get(("kube-node-lease", name)), self.nodes.get(name)
         return pulse is not None and pulse.fresh and (there is None or there.ready == "True")
 
@@ -62,7 +62,7 @@ class Heartbeats:
 
 @once
 def heartbeats(cluster: Cluster) -> Heartbeats | None:
-    """What the masters tell; None where no apiserver let its leases be read."""
+    """What the masters report; None if no apiserver let its leases be read."""
     pulses: dict[tuple[str, str], Pulse] = {}
     nodes: dict[str, NodeObject] = {}
     answered = listed = False
@@ -122,7 +122,7 @@ def names_of(node: Node) -> tuple[str, ...]:
 
 @once
 def _skews(cluster: Cluster) -> dict[str, float | None]:
-    """How wrong each node's clock is, by every name that the node may have; where several may, the first one's."""
+    """How wrong each node's clock is, by every name that the node may have; if several may, the first one's."""
     return {name: node.clock_skew for node in reversed(cluster.nodes) for name in names_of(node)}
 
 

@@ -47,7 +47,7 @@ class Home:
 
 
 def lost(node: Node) -> tuple[ListensAt, ...]:
-    """The addresses that components are configured to use, and the node does not have; none where its addresses could not be listed."""
+    """The addresses that components are configured to use, and the node does not have; none if its addresses could not be listed."""
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
         return ()
@@ -88,7 +88,7 @@ def holder(address: str, node: Node, cluster: Cluster) -> str:
 
 
 def move_consent(node: Node, address: str) -> str:
-    """What allows to move it there."""
+    """The consent to move it there."""
     return _MOVE.replace("ADDRESS", address).replace("HOST", node.name)
 
 

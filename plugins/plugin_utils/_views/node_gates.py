@@ -44,7 +44,7 @@ def gone_consent(name: str) -> str:
 
 
 def is_gone(node: Node, cluster: Cluster) -> bool:
-    """Whether nobody reaches it and the operator has said so."""
+    """Whether it is unreachable and declared gone by the operator."""
     return not node.reachable and gone_consent(node.name) in cluster.allow
 
 
@@ -66,7 +66,7 @@ def is_short_of_room(node: Node, directory: str) -> bool:
 
 
 def lacks_inodes(disk: Disk) -> bool:
-    """At most 2 % of the inodes left, where the file system has a fixed number."""
+    """At most 2 % of the inodes left, if the file system has a fixed number."""
     return disk.inodes > 0 and disk.inodes_free <= disk.inodes * 0.02
 
 
@@ -124,7 +124,7 @@ def _off(seconds: float) -> str:
 
 
 def _vital(host: HostFacts, mount: str) -> bool:
-    """Whether something Kubernetes lives on lies at or below that mount point."""
+    """Whether a path that Kubernetes needs is at or below that mount point."""
     places = [path for disk in host.disks for path in disk.holds if path not in TEMPORARY]
     places += ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet", "/var/lib/containerd", "/var/lib/docker"]
     return any(_below(place, mount) for place in places)

@@ -1,4 +1,4 @@
-"""Whose a node's name is: what the node itself says, against the inventory, the cluster's Node objects and etcd's members. Pure."""
+"""Who owns a node name: the node's own claim, against the inventory, the cluster's Node objects and etcd's members. Pure."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _NAME = re.compile(r"[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
 
 
 def reported_names(node: Node) -> tuple[str, ...]:
-    """What it says that it is called; nothing where nobody could look."""
+    """The names that it reports; none if it was not inspected."""
     sources = node.kubelet.name_sources if node.kubelet is not None and node.reachable else ()
     return tuple(dict.fromkeys(source.partition("=")[2] for source in sources))
 
@@ -46,21 +46,21 @@ def certified(kubelet: KubeletFacts) -> tuple[str, ...]:
 
 
 def same_host(inventory: str, name: str) -> bool:
-    """Whether an inventory host and a node are called alike, with their domain or without."""
+    """Whether an inventory host and a node have the same name, with or without a domain."""
     short = (inventory.partition(".")[0], name.partition(".")[0])
     both_long = "." in inventory and "." in name
     return inventory == name or (short[0] == short[1] and not both_long and not short[0].isdigit())
 
 
 def _short(name: str) -> str:
-    """What names have in common of which same_host() says yes: all but the domain."""
+    """What names that match by same_host() share: all but the domain."""
     short = name.partition(".")[0]
     return name if short.isdigit() else short
 
 
 @once
 def named_twice(cluster: Cluster) -> dict[str, tuple[str, ...]]:
-    """Of each host that the inventory has under several names these names."""
+    """The names of each host that is in the inventory more than once."""
     names: dict[str, list[str]] = {}
     for node in cluster.nodes:
         if node.reachable and node.host is not None and node.host.machine:
@@ -70,7 +70,7 @@ def named_twice(cluster: Cluster) -> dict[str, tuple[str, ...]]:
 
 @once
 def _by_name(cluster: Cluster) -> dict[str, list[Node]]:
-    """The hosts by all that they may be called."""
+    """The hosts by all their possible names."""
     found: dict[str, list[Node]] = {}
     for node in (*cluster.nodes, *cluster.unseen):
         names = (node.name, *reported_names(node), *(certified(node.kubelet) if node.kubelet is not None else ()))
@@ -80,13 +80,13 @@ def _by_name(cluster: Cluster) -> dict[str, list[Node]]:
 
 
 def called(name: str, cluster: Cluster) -> list[Node]:
-    """The hosts that may be that node: no other is called so by the inventory, itself or a certificate."""
+    """The hosts that may be that node: no other has that name by the inventory, itself or a certificate."""
     return _by_name(cluster).get(_short(name), [])
 
 
 @once
 def names_unseen(cluster: Cluster) -> dict[str, str]:
-    """The node that each host outside --limit is by the inventory's name; empty: no node is called so."""
+    """The node that each host outside --limit is by the inventory's name; empty: no node has that name."""
     beats = heartbeats(cluster)
     by_short: dict[str, list[str]] = {}
     for name in beats.names if beats is not None else ():
@@ -99,7 +99,7 @@ def names_unseen(cluster: Cluster) -> dict[str, str]:
 
 @cache
 def plain(text: str) -> str:
-    """An address as everybody else here writes it; any other word as it is."""
+    """An address in canonical form; any other string unchanged."""
     try:
         return str(ipaddress.ip_address(text))
     except ValueError:
@@ -133,7 +133,7 @@ def _objects(cluster: Cluster) -> dict[str, dict[int, NodeObject]]:
 
 
 def objects_near(node: Node, cluster: Cluster) -> list[NodeObject]:
-    """The Node objects that may be this host by name or address; all where not all its addresses could be read."""
+    """The Node objects that may be this host by name or address; all if not all its addresses could be read."""
     kubelet, beats = node.kubelet, heartbeats(cluster)
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
         return list(beats.nodes.values()) if beats is not None else []
@@ -148,7 +148,7 @@ def objects_near(node: Node, cluster: Cluster) -> list[NodeObject]:
 
 
 def _claims(node: Node, name: str) -> str:
-    """By what this inventory host is the node of that name, in one clause; empty: it is not."""
+    """Why this inventory host is the node of that name, in one clause; empty: it is not."""
     kubelet = node.kubelet
     if kubelet is not None and node.reachable:
         mine = certified(kubelet)
@@ -164,7 +164,7 @@ def _claims(node: Node, name: str) -> str:
 
 
 def _holder(name: str, claiming: list[Node], beats: Heartbeats | None) -> Node | None:
-    """Whose it is of several: by the operator's inventory, else by the Node object's address, else by the CA's signature."""
+    """Which of several owns it: by the operator's inventory, else by the Node object's address, else by the CA's signature."""
     there = beats.nodes.get(name) if beats is not None else None
     for good in (
         [n for n in claiming if same_host(n.name, name)],
@@ -186,7 +186,7 @@ def taken(node: Node, name: str, cluster: Cluster) -> str:
 
 
 def may_be_taken(node: Node, name: str, cluster: Cluster) -> str:
-    """The same, or why it cannot be determined, in one clause: what acts by the name must not."""
+    """The same, or why it cannot be determined, in one clause: steps that use the name must not run."""
     hosts, here = _etcd_member(node, name, cluster)
     unsure = f"it is unknown whether it is the etcd member {name} at {hosts}: {_unread(node)}"
     return taken(node, name, cluster) or (unsure if here is None else "")
@@ -202,7 +202,7 @@ def _unread(node: Node) -> str:
 
 
 def _etcd_member(node: Node, name: str, cluster: Cluster) -> tuple[str, bool | None]:
-    """Where a member of that name lives that need not be this node's, and whether that is here; here where there is none."""
+    """Where a member of that name runs, which may not be this node's, and whether that is here (yes if there is none)."""
     if same_host(node.name, name) or (node.etcd is not None and node.etcd.name == name):
         return "", True
     for master in cluster.masters:
@@ -215,7 +215,7 @@ def _etcd_member(node: Node, name: str, cluster: Cluster) -> tuple[str, bool | N
 
 
 def name_to_sign(node: Node, cluster: Cluster) -> tuple[str, str]:
-    """(the one name a certificate may be signed for, why none may be): what several witnesses agree upon and nobody else holds."""
+    """(the one name a certificate may be signed for, why none may be): what several sources agree upon and nobody else holds."""
     kubelet = node.kubelet
     names = reported_names(node)
     if kubelet is None or not names:
@@ -233,7 +233,7 @@ def name_to_sign(node: Node, cluster: Cluster) -> tuple[str, str]:
 
 
 def _contradicted(node: Node, kubelet: KubeletFacts, name: str, cluster: Cluster) -> str:
-    """Which witness says otherwise, or that there is none beside the node's own word, in one clause."""
+    """Which source disagrees, or that there is none besides the node itself, in one clause."""
     alike = same_host(node.name, name)
     older = [w for w in kubelet.older_names if w.partition("=")[2] != name]
     if older and name not in certified(kubelet):
@@ -247,8 +247,8 @@ def _contradicted(node: Node, kubelet: KubeletFacts, name: str, cluster: Cluster
         return f"it uses the node name {name}, but the Node object with its address is {', '.join(others)}"
     if alike:
         pulse = beats.pulses.get(("kube-node-lease", name)) if beats is not None else None
-        lives = pulse is not None and pulse.fresh and there is not None and bool(there.addresses)
-        if lives and there is not None and holds(node, *there.addresses) is False:
+        is_running = pulse is not None and pulse.fresh and there is not None and bool(there.addresses)
+        if is_running and there is not None and holds(node, *there.addresses) is False:
             at = ", ".join(there.addresses)
             return f"it uses the node name {name}, and a running node with that name is at {at}, which is not this node"
         return ""

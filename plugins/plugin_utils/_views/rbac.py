@@ -1,4 +1,4 @@
-"""The cluster's roles and bindings beside those it started with. Pure."""
+"""The cluster's roles and bindings compared with the defaults. Pure."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ class RbacView:
         str, ...
     ]  # missing too, of those a starting kube-apiserver makes: it lets anonymous requests in by them
     unsure: tuple[str, ...]  # missing, or with a part missing, and it is not certain that this cluster has them
-    kubeadm_config: bool  # whether kubeadm's own memory of how it made the cluster is there, or kubeadm never was
+    kubeadm_config: bool  # whether the ConfigMap kubeadm-config exists, or kubeadm was never used
 
     @property
     def by(self) -> str:
@@ -116,7 +116,7 @@ def view(cluster: Cluster) -> RbacView | str:
 
 
 def _gates_set(cluster: Cluster) -> bool:
-    """Whether a kube-apiserver was told which features it has: roles, and rights in them, come and go with these."""
+    """Whether a kube-apiserver has feature gates set: roles, and rights in them, come and go with these."""
     flags = {f.removeprefix("--") for m in cluster.masters if m.apiserver is not None for f in m.apiserver.flags}
     return any(
         f.startswith("emulated-version=") or (f.startswith("feature-gates=") and "false" in f.lower()) for f in flags
@@ -137,7 +137,7 @@ def _unsure(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
 
 
 def _closed(defaults: Defaults, gone: tuple[str, ...]) -> tuple[str, ...]:
-    """Of kubeadm's what an administrator deletes to harden the cluster; with the binding its role, and what it gives to read."""
+    """The kubeadm objects that administrators delete to harden a cluster: a binding, its role, and what that exposes."""
     found = {key for key in gone if key in defaults.kubeadm and opens(defaults.kubeadm[key])}
     if f"RoleBinding {_READS_INFO}" in found:
         found |= {f"Role {_READS_INFO}", f"ConfigMap {_INFO}"}
@@ -151,7 +151,7 @@ def _version(node: Node) -> str:
 
 
 def _lacks(wanted: Meaning, there: RbacObject) -> tuple[str, ...]:
-    """In words; empty where nothing is missing, or only its name is known."""
+    """In words; empty if nothing is missing, or only its name is known."""
     if not there.meaning:
         return ()
     meaning: dict[str, Any] = json.loads(there.meaning)
@@ -180,7 +180,7 @@ def _kubeadm(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
 
 
 def _knows_kubeadm(defaults: Defaults, facts: RbacFacts) -> bool:
-    """Whether kubeadm ever was in this cluster: any of its objects is left, or any of its ConfigMaps."""
+    """Whether kubeadm was ever used in this cluster: any of its objects is left, or any of its ConfigMaps."""
     return any(key in facts.objects for key in defaults.kubeadm) or any(
         name in facts.config_maps for name in defaults.config_maps
     )
@@ -208,7 +208,7 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
 
 
 def restart_at(cluster: Cluster) -> Node | None:
-    """Whose kube-apiserver is best restarted: one that does not serve anyway, else one beside which nobody leads."""
+    """Whose kube-apiserver is best restarted: one that does not serve anyway, else one on a node without a leader."""
     there = [m for m in cluster.masters if m.reachable and m.apiserver is not None and m.apiserver.present]
     beats = heartbeats(cluster)
     leaders = set()
@@ -216,7 +216,7 @@ def restart_at(cluster: Cluster) -> Node | None:
         pulse = beats.component(name) if beats else None
         if pulse is not None:
             leaders.add(pulse.lease.holder.rpartition("_")[0])
-    # Where strangers may not see its health (403) kubelet's probes end it again and again.
+    # If anonymous health requests are forbidden (403), the kubelet keeps killing it.
     sick = [
         m for m in there if m.apiserver is not None and m.apiserver.listening and m.apiserver.readyz not in (200, 401)
     ]

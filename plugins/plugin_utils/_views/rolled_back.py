@@ -1,4 +1,4 @@
-"""What tells that the disk of a control plane node was put back from a snapshot or backup, beside its etcd data. Pure."""
+"""Signs that the disk of a control plane node was restored from a snapshot or backup, besides its etcd data. Pure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _IMAGE = re.compile(r"""^[\s-]*image: *["']?\S+:v?(\d+)\.(\d+)\.(\d+)""", re.MUL
 
 
 def older_than_others(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """What on this node is older than on each other control plane node that could be looked at."""
+    """What on this node is older than on each other control plane node that could be inspected."""
     others = [n for n in cluster.masters if n is not node and n.reachable]
     return tuple(_older(node, others)) if others else ()
 

@@ -53,7 +53,7 @@ class Expected:
 
 
 def expected(node: Node, cluster: Cluster) -> Expected | str:
-    """What was seen on the node and somebody beside it bears out, less what is also another's; or why that is unknown."""
+    """What was seen on the node and another source confirms, minus what is also another's; or why that is unknown."""
     kubelet = node.kubelet
     if not node.reachable or kubelet is None:
         return f"{node.name} could not be inspected, so its addresses are unknown"
@@ -75,7 +75,7 @@ def expected(node: Node, cluster: Cluster) -> Expected | str:
 
 
 def _names(node: Node, kubelet: KubeletFacts, name: str, known: Collection[str], cluster: Cluster) -> tuple[str, ...]:
-    """Its name, and its host name where that is the same one with a domain, or was in its certificate before."""
+    """Its name, and its host name if that is the same one with a domain, or was in its certificate before."""
     alike = same_host(kubelet.hostname, name) or kubelet.hostname in known
     names = (name, kubelet.hostname) if alike else (name,)
     foreign = _of_others(names, node, name, cluster)
@@ -96,7 +96,7 @@ def _addresses(kubelet: KubeletFacts) -> list[str]:
 
 
 def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
-    """Names and addresses that the cluster, the CA or the operator knows as this node's; its own interfaces bear nothing out."""
+    """Names and addresses that the cluster, the CA or the operator knows as this node's; its own interfaces confirm nothing."""
     kubelet, beats = node.kubelet, heartbeats(cluster)
     there = beats.nodes.get(name) if beats is not None else None
     known = {node.login, *(there.addresses if there is not None else ())}
@@ -183,7 +183,7 @@ def _certified(master: Node) -> set[str]:
 
 
 def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
-    """What the first master that could be asked tells; None: none could."""
+    """What the first master that could be asked reports; None: none could."""
     advertised = (m.controllers.requests for m in cluster.masters if m.controllers is not None)
     return next((requests for requests in advertised if requests is not None), None)
 
@@ -197,12 +197,12 @@ def _by_user(cluster: Cluster) -> dict[str, list[ServingRequest]]:
 
 
 def waiting_of(name: str, cluster: Cluster) -> tuple[ServingRequest, ...]:
-    """What of it this node asked, newest first."""
+    """This node's requests in it, newest first."""
     return requests_of(name, _by_user(cluster).get(f"system:node:{name}", ()))
 
 
 def requests_of(name: str, requests: Iterable[ServingRequest]) -> tuple[ServingRequest, ...]:
-    """Those that this node asked, newest first."""
+    """This node's requests, newest first."""
     own = [r for r in requests if r.username == f"system:node:{name}"]
     return tuple(sorted(own, key=lambda r: (str(r.created), r.name), reverse=True))
 

@@ -48,7 +48,7 @@ def unit_problems(node: Node) -> Iterator[UnitProblem]:
 
 
 def failed_time_units(host: HostFacts) -> tuple[Unit, ...]:
-    """None where another one is active: to start a second one could end that."""
+    """None if another one is active: starting a second one could stop it."""
     units = [unit for name in TIME_UNITS if (unit := host.unit(name)) is not None]
     return () if any(unit.active == "active" for unit in units) else tuple(u for u in units if u.active == "failed")
 

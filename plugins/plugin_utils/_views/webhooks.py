@@ -16,12 +16,12 @@ def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
 
 
 def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Webhooks that reject everything, because no pod stands behind their service, or nobody can trust it any more."""
+    """Webhooks that reject everything, because their service has no ready pod, or their CA bundle has expired."""
     return tuple(each for each in hooks(cluster) if each.closed and (each.ready is False or _is_over(each, cluster)))
 
 
 def _is_over(each: Webhook, cluster: Cluster) -> bool:
-    return each.ca_ended is not None and each.ca_ended <= cluster.now
+    return each.ca_expires is not None and each.ca_expires <= cluster.now
 
 
 def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:

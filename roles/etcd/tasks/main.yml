@@ -8,7 +8,7 @@
     survey_phases: [etcd]
 
 # Which data is the best may only be known after other members were started, in their turn.
-- name: Give the members before the source of a restore another turn
+- name: Revisit the members that were processed before the restore source
   ansible.builtin.add_host:
     name: "{{ etcd_earlier }}"
     groups: [kr_etcd_again]

@@ -22,7 +22,7 @@ argument_specs:
         type: int
         default: 240
       kuberevive_keep_runs:
-        description: For how many runs a node keeps the backups. They take at most 2 GiB and a tenth of the disk.
+        description: Number of runs whose backups a node keeps. They take at most 2 GiB and a tenth of the disk.
         type: int
         default: 10
       kuberevive_break_lock:
@@ -95,7 +95,7 @@ argument_specs:
     author: The Kuberevive engineers
     options: {}
   undo_plan:
-    short_description: List what a run changed and what of it can be undone
+    short_description: List what a run changed and which changes can be undone
     author: The Kuberevive engineers
     options: &survey_run
       kuberevive_run:

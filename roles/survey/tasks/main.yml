@@ -10,7 +10,7 @@
     survey_show: plan
 
 # Before anything is changed: a repair restarts containers, and their logs go with them.
-- name: Keep the logs of a cluster that is to be repaired
+- name: Save the logs before repairing the cluster
   ansible.builtin.include_tasks: logs.yml
   when:
     - kuberevive_evidence | bool

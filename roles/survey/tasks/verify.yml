@@ -22,7 +22,7 @@
     survey_show: end
     survey_look_age: "{{ survey_max_age if survey_settled is skipped else 0 }}" # nothing changed since the inspection above
 
-- name: Let other runs repair the cluster, and remove old backups
+- name: Release the cluster lock and remove old backups
   kuberevive.cluster.run_end:
     keep: "{{ kuberevive_keep_runs if survey_judgement.state == 'healthy' else 0 }}"
   when: survey_judgement.done > 0

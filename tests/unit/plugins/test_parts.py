@@ -273,7 +273,7 @@ def test_a_quota_that_the_data_itself_fills_is_raised_with_consent_one_member_at
         return
     with pytest.raises(
         PartFailed,
-        match=r"1\.9 GiB fills the quota of 2\.0 GiB; the most is in /registry/secrets .* allow etcd.quota_raise",
+        match=r"1\.9 GiB fills the quota of 2\.0 GiB; most of it is in /registry/secrets .* allow etcd.quota_raise",
     ):
         list(steps)
     assert done == []

@@ -18,7 +18,7 @@ from cryptography.hazmat.primitives.ciphers import Cipher
 from cryptography.hazmat.primitives.ciphers.algorithms import AES
 from cryptography.hazmat.primitives.ciphers.modes import CBC
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Opened
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import KeyRecords
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import encryption_merge as making
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import record_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import (
@@ -233,7 +233,7 @@ def test_a_configuration_behind_a_link_is_written_there_unless_an_agent_writes_i
 
 def test_the_union_opens_everything_and_the_single_key_only_its_own() -> None:
     prints = {key: hashlib.sha256(key).hexdigest() for key in (KEY, OTHER)}
-    opened = tuple(Opened("secrets", "aescbc", "key1", prints[key], 5) for key in (OTHER, KEY))
+    opened = tuple(KeyRecords("secrets", "aescbc", "key1", prints[key], 5) for key in (OTHER, KEY))
     keyring = Keyring()
     keys = {("aescbc", prints[key]): key for key in (KEY, OTHER)}
     keyring._files["m1", "f"] = configuration(KEY).encode()
@@ -242,14 +242,14 @@ def test_the_union_opens_everything_and_the_single_key_only_its_own() -> None:
     assert base is not None
     keep = making.keeper(base)
     assert keep == ("aescbc", "key1", prints[KEY])
-    content = making.union(keyring.document("m1", "f"), opened, keys)
+    content = making.transition_config(keyring.document("m1", "f"), opened, keys)
     keyring._files["m1", "f"] = content
     (again,) = keyring.candidates()
     assert again.union
     reported = [(p.kind, [k.fingerprint for k in p.keys]) for p in again.rules[0].providers]
     assert reported == [("aescbc", [prints[KEY]]), ("aescbc", [prints[OTHER]]), ("identity", [])]
-    assert making.union(keyring.document("m1", "f"), opened, keys) == content
-    left = printed_rules(yaml.safe_load(making.single(keyring.document("m1", "f"), keep)))
+    assert making.transition_config(keyring.document("m1", "f"), opened, keys) == content
+    left = printed_rules(yaml.safe_load(making.final_config(keyring.document("m1", "f"), keep)))
     assert [(p.kind, len(p.keys)) for p in left[0].providers] == [("aescbc", 1), ("identity", 0)]
 
 
@@ -257,7 +257,9 @@ def test_the_key_that_stays_is_one_of_that_name() -> None:
     document = yaml.safe_load(configuration(KEY))
     aescbc = document["resources"][0]["providers"][0]["aescbc"]["keys"]
     aescbc.append({"name": "key2", "secret": aescbc[0]["secret"]})
-    left = printed_rules(yaml.safe_load(making.single(document, ("aescbc", "key2", hashlib.sha256(KEY).hexdigest()))))
+    left = printed_rules(
+        yaml.safe_load(making.final_config(document, ("aescbc", "key2", hashlib.sha256(KEY).hexdigest())))
+    )
     assert [k.name for k in left[0].providers[0].keys] == ["key2"]
 
 

@@ -258,7 +258,7 @@ def test_nothing_is_touched_while_another_master_is_not_well(host: Host, silent:
     crt, key = host.sign("apiserver", "/CN=kube-apiserver", days="20")
     before = crt.read_text(), key.read_text()
     done = host.renew_working(host.row("apiserver", crt, key))
-    assert f"@refused not_well {parts}" in done.stdout
+    assert f"@refused unhealthy {parts}" in done.stdout
     assert (crt.read_text(), key.read_text()) == before
 
 

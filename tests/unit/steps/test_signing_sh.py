@@ -134,7 +134,7 @@ def test_behind_one_virtual_address_each_master_is_asked_by_itself(host: Host) -
         )
         asked = {"at": "127.0.0.1", "peers": ["https://10.0.0.1:6443|10.0.0.2"]}
         done = host.renew_working(host.row("apiserver", crt, key), **asked)
-        assert ("@refused not_well kube-apiserver at https://10.0.0.1:6443" in done.stdout) is (silent is not None), (
+        assert ("@refused unhealthy kube-apiserver at https://10.0.0.1:6443" in done.stdout) is (silent is not None), (
             done
         )
         assert (crt.read_text() == before) is (silent is not None)

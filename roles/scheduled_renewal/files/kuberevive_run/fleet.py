@@ -42,7 +42,7 @@ class Fleet:
             running.process.terminate()
 
     def run(self, tasks: Iterable[Task], reported: Callable[[Result], None]) -> None:
-        """Call told() with the result of each task, as they end."""
+        """Report the result of each task as it finishes."""
         waiting = deque(tasks)
         while waiting or self._running:
             if self.stopped_by:

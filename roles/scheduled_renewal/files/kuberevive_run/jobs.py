@@ -15,7 +15,7 @@ from kuberevive_run.outcome import STATES, BadInput, State
 __all__ = ["NAME", "Job", "Notify", "Settings", "metrics_dir", "parse", "read"]
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-# Told about unless the jobs file says otherwise: what changed a cluster, and what did not end well.
+# Notified unless the jobs file says otherwise: what changed a cluster, and what failed.
 NOTIFIED: tuple[State, ...] = ("changed", "refused", "cancelled", "unproven", "timeout", "failed", "broken")
 _TOP = ("state_dir", "metrics_dir", "min_free_mb", "ansible_config", "defaults", "jobs")
 _JOB = (
@@ -28,7 +28,7 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Notify:
-    """A command that is told how a job ended."""
+    """A command that receives the outcome of a job."""
 
     command: tuple[str, ...]
     outcomes: tuple[State, ...] = NOTIFIED

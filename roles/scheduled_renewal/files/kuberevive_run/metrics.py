@@ -71,7 +71,7 @@ def of_job(job: str, exit_code: int, now: float) -> bytes:
     for name, text, value in (
         (
             "kuberevive_run_exit_code",
-            "How kuberevive-run ended: 0 is well, 75 means that another job was there.",
+            "Exit code of kuberevive-run: 0 is success, 75 means that another job held the lock.",
             exit_code,
         ),
         ("kuberevive_run_timestamp_seconds", "When kuberevive-run last ended.", now),

@@ -58,7 +58,7 @@ class Result:
 
     @property
     def success(self) -> bool:
-        """Whether the cluster is well."""
+        """Whether the cluster is healthy."""
         return self.state in ("healthy", "changed")
 
     @property

@@ -147,7 +147,7 @@ def _certificates(data: Any) -> tuple[tuple[Certificate, ...], int]:
         if not node or not path or end is None:
             unexpected += 1
             continue
-        # A CA that lies beside another one, and that nothing needs, is not to hide when that one ends.
+        # An unused CA in the same file must not hide the expiry of the one in use.
         key = (str(node), str(path), str(row.get("kind", "")), str(row.get("relied_on", "")).lower())
         first[key] = min(end, first.get(key, end))
     found = sorted(first.items())

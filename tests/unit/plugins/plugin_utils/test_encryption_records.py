@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.ciphers.modes import CBC
 from cryptography.hazmat.primitives.padding import PKCS7
 from nacl.secret import SecretBox
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Opened
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import KeyRecords
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_merge import RecordIndex
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import (
     NEEDED,
@@ -94,12 +94,12 @@ def test_records_are_counted_by_key_and_names_what_none_opens() -> None:
     found = RecordCount({("aescbc", "a"): keys["a"], ("aescbc", "b"): keys["b"], ("secretbox", "c"): keys["a"]})
     found.add("secrets", (read(f"/registry/secrets/default/{i}", value) for i, value in enumerate(values)))
     assert found.opened == (
-        Opened("secrets", "aescbc", "key1", "a", 3),
-        Opened("secrets", "aescbc", "key1", "b", 2),
+        KeyRecords("secrets", "aescbc", "key1", "a", 3),
+        KeyRecords("secrets", "aescbc", "key1", "b", 2),
     )
     assert found.others == (
-        Opened("secrets", "identity", "", "", 1),
-        Opened("secrets", "kms", "vault", "", 2),
+        KeyRecords("secrets", "identity", "", "", 1),
+        KeyRecords("secrets", "kms", "vault", "", 2),
     )
     assert found.kms == ("v1 vault: 1 records", "v2 vault key k7: 1 records")
     assert (found.closed_count, found.closed) == (1, ["/registry/secrets/default/5"])
@@ -152,9 +152,9 @@ def test_one_look_tells_what_is_left_to_do_whichever_key_stays() -> None:
     )
     index.add("configmaps", [whole("/c0", not_passing(b, a))])
     assert index.opened == (
-        Opened("secrets", "aescbc", "key1", "a", 3),
-        Opened("secrets", "aescbc", "key1", "b", 2),
-        Opened("configmaps", "aescbc", "key1", "b", 1),
+        KeyRecords("secrets", "aescbc", "key1", "a", 3),
+        KeyRecords("secrets", "aescbc", "key1", "b", 2),
+        KeyRecords("configmaps", "aescbc", "key1", "b", 1),
     )
     keep_a, keep_b = ("aescbc", "key1", "a"), ("aescbc", "key1", "b")
     assert index.not_under(keep_a) == [("secrets", "/b0"), ("secrets", "/b1"), ("configmaps", "/c0")]

@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     EncryptionFacts,
     EncryptionProof,
     Key,
-    Opened,
+    KeyRecords,
     Provider,
     Rule,
 )
@@ -79,7 +79,7 @@ def proof(
 ) -> EncryptionProof:
     candidates = [Candidate(f"m{i}", PATH, True, r) for i, r in enumerate(reported, 1) if r]
     candidates += [Candidate("m2", f"{PATH}-bkp", False, beside)] if beside else []
-    counted = tuple(Opened("secrets", "aescbc", "key1", print_, n) for print_, n in opened.items())
+    counted = tuple(KeyRecords("secrets", "aescbc", "key1", print_, n) for print_, n in opened.items())
     more.setdefault("seen", ("secrets", "configmaps"))
     return EncryptionProof(NOW, read_at="m1", opened=counted, candidates=tuple(candidates), **more)
 
@@ -199,8 +199,10 @@ def test_a_key_that_was_not_read_may_be_the_one_of_the_closed_records() -> None:
     assert "m3: /data/kubernetes/secrets.conf cannot be parsed" in truth(cluster(unusual, rules(A), rules(A), None)).why
 
 
-@pytest.mark.parametrize("other", [Opened("secrets", "kms", "vault", "", 9), Opened("secrets", "identity", "", "", 9)])
-def test_what_a_plugin_encrypts_or_nothing_encrypts_has_to_be_readable_as_well(other: Opened) -> None:
+@pytest.mark.parametrize(
+    "other", [KeyRecords("secrets", "kms", "vault", "", 9), KeyRecords("secrets", "identity", "", "", 9)]
+)
+def test_what_a_plugin_encrypts_or_nothing_encrypts_has_to_be_readable_as_well(other: KeyRecords) -> None:
     bare = (Rule(("secrets",), (Provider("aescbc", (Key("key1", A),)),)),)
     reported = (bare, bare, rules(B))
     assert truth(cluster(proof({A: 40}, *reported), *reported)).candidate is not None
@@ -222,13 +224,13 @@ def test_what_a_plugin_encrypts_or_nothing_encrypts_has_to_be_readable_as_well(o
         ),
         (
             (rules(A), rules(A), (Rule(("secrets",), rules(B)[0].providers[:1]),)),
-            (Opened("secrets", "identity", "", "", 5),),
+            (KeyRecords("secrets", "identity", "", "", 5),),
             "not encrypted",
         ),
     ],
 )
 def test_what_a_union_would_not_do_justice_to_is_not_merged(
-    reported: tuple[tuple[Rule, ...], ...], others: tuple[Opened, ...], why: str
+    reported: tuple[tuple[Rule, ...], ...], others: tuple[KeyRecords, ...], why: str
 ) -> None:
     known = proof({A: 40, B: 3}, *reported, others=others)
     seen = cluster(known, *reported, allow=("apiserver.encryption_mixed_keys",))

@@ -30,20 +30,20 @@ FLOCKED = '{"level":"info","msg":"db file is flocked by another process, or taki
         (
             '{"level":"fatal","msg":"invalid downgrade; server version is lower than determined cluster version",'
             '"current-server-version":"3.5.24","determined-cluster-version":"3.6"}',
-            "its data is of etcd 3.6, and its own version is older",
+            "its data is from etcd 3.6, and its own version is older",
         ),
         (
             "2021-03-01 10:00:00.000000 C | etcdserver/membership: cluster cannot be downgraded (current version: 3.3.10 is lower than "
             "determined cluster version: 3.4).",
-            "its data is of etcd 3.4, and its own version is older",
+            "its data is from etcd 3.4, and its own version is older",
         ),
         (
             '{"level":"panic","msg":"unsupported storage version","storage-version":"3.6.0"}',
-            "its data is of etcd 3.6, and its own version is older",
+            "its data is from etcd 3.6, and its own version is older",
         ),
         (
             r'{"level":"fatal","msg":"discovery failed","error":"version \"3.7.0\" is not supported"}',
-            "its data is of etcd 3.7, and its own version is older",
+            "its data is from etcd 3.7, and its own version is older",
         ),
     ],
 )

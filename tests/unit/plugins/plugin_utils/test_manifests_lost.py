@@ -124,7 +124,7 @@ def test_of_a_component_without_members_nothing_else_changes() -> None:
             lambda text: text.replace("    - --initial-cluster=", "    - '--initial-cluster="),
             "on a line of its own|mapping|scalar",
         ),
-        (lambda text: text.replace("--name=m1", "--force-new-cluster"), "begin a cluster of its own"),
+        (lambda text: text.replace("--name=m1", "--force-new-cluster"), "start a cluster of its own"),
         (lambda text: "", "not a Pod"),
     ],
 )

@@ -53,7 +53,7 @@ YES_OR_NO = {
     "PkiFacts.openssl": _REPORTED,
     "Member.learner": "etcd leaves out what is false of an answer that came",
     "Probe.authorized": _FILE,
-    "Probe.kubelet": "the probe's mark is only missing where its answer is cut off",
+    "ProbeAnswer.kubelet": "the probe's mark is only missing where its answer is cut off",
     "RbacObject.autoupdate": "an annotation",
     "RuntimeFacts.config_secret": _FILE,
     "RuntimeFacts.live_restore": "no restart is made where it was not said",

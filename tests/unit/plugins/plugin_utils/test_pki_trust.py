@@ -65,11 +65,11 @@ def test_nothing_is_signed_by_a_ca_that_others_do_not_trust(name: str) -> None:
     rotated = replace(cluster, nodes=(others[0], cluster.node("m2"), others[1], *cluster.workers))
     found, refused = steps(rotated)
     assert found == []
-    assert "m1, m3 trust another CA than" in refused
+    assert "m1, m3 trust a different CA than" in refused
     if name == "apiserver":
         worker = replace(facts_of(cluster.node("w1"), KubeletFacts), ca_public=("x",))
         nodes = tuple(replace(n, kubelet=worker) if n.name == "w1" else n for n in cluster.nodes)
-        assert "the kubelets of w1 trust another CA" in steps(replace(cluster, nodes=nodes))[1]
+        assert "the kubelets of w1 trust a different CA" in steps(replace(cluster, nodes=nodes))[1]
 
 
 def test_without_the_key_of_the_ca_the_reason_is_given() -> None:

@@ -292,7 +292,7 @@ def test_unexpected_requests_are_reported_with_their_node_or_the_first_master() 
     assert [f.repair for f in findings] == ["", ""]
     summaries = " ".join(f.summary for f in findings)
     assert "forged, a request for a kubelet's serving certificate, is not approved: 'api' is not a name" in summaries
-    assert "no inspected node of the inventory" in summaries
+    assert "not an inspected node of the inventory" in summaries
     limited = replace(cluster, unseen=(Node("w9", ("workers",)),))
     assert set(found(limited)) == {("serving_csr_unexpected", "w1")}
 

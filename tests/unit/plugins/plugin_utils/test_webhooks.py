@@ -177,7 +177,7 @@ def test_a_webhook_whose_ca_has_expired_answers_nobody() -> None:
     for days, found in ((1, []), (-1, ["apiserver.webhook_unavailable"])):
         ended = subject.now + timedelta(days=days)
         nodes = [
-            replace(n, rbac=replace(n.rbac, webhooks=tuple(replace(w, ca_ended=ended) for w in n.rbac.webhooks)))
+            replace(n, rbac=replace(n.rbac, webhooks=tuple(replace(w, ca_expires=ended) for w in n.rbac.webhooks)))
             if n.rbac
             else n
             for n in subject.nodes
