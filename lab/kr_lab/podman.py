@@ -6,7 +6,9 @@ import functools
 import json
 import resource
 import subprocess
+import threading
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from kr_lab.host import run
@@ -50,8 +52,15 @@ def run_machine(name: str, root: Path, *, hostname: str, lab: str, extra: Sequen
     arguments += ["--privileged", "--systemd=false", "--cgroupns=private", "--no-hosts", "--log-driver", "none"]
     arguments += ["--env", "container=podman", "--stop-signal", "SIGRTMIN+3"]
     arguments += ["--tmpfs", "/run:rw,nosuid,nodev,mode=755", "--pids-limit", "-1", *limits(), *extra]
+    _coalesce_timers()
     podman(*arguments, "--rootfs", root, "/sbin/init")
     _favour_nodes()
+
+
+def _coalesce_timers() -> None:
+    """Timers of what this thread starts may be 4 ms late. The runtime of Go naps for 20 µs, which causes most context switches here."""
+    with suppress(OSError):  # the lab is only slower without it
+        Path(f"/proc/{threading.get_native_id()}/timerslack_ns").write_text("4000000", encoding="ascii")
 
 
 def _favour_nodes() -> None:
