@@ -4,6 +4,6 @@ kr_admin
 for kr_at in $KR_ARG_PATHS; do
   kr_with 8 PATCH "$kr_at" -H 'Content-Type: application/merge-patch+json' --data \
     '{"metadata":{"annotations":{"rbac.authorization.kubernetes.io/autoupdate":"true"}}}'
-  [ "$KR_CODE" = 200 ] || kr_fail "could not remove the autoupdate annotation of $kr_at: $(kr_answered)"
-  kr_did "removed the autoupdate annotation of ${kr_at##*/v1/}"
+  [ "$KR_CODE" = 200 ] || kr_fail "could not enable autoupdate for $kr_at: $(kr_answered)"
+  kr_did "enabled autoupdate for ${kr_at##*/v1/}"
 done

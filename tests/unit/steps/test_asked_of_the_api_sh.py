@@ -103,7 +103,7 @@ def test_protections_are_lifted_one_by_one_until_one_fails(machine: Machine) -> 
     answer = machine.run(f"{ADMIN} rbac_autoupdate.sh", paths=f"{at}/a\n{at}/b\n{at}/c")
     patch = '{"metadata":{"annotations":{"rbac.authorization.kubernetes.io/autoupdate":"true"}}}'
     assert machine.asked("PATCH") == [f"PATCH {at}/{name} {patch}" for name in "ab"]
-    assert answer.lines == ["removed the autoupdate annotation of clusterroles/a"]
+    assert answer.lines == ["enabled autoupdate for clusterroles/a"]
     assert f"{at}/b: HTTP 403" in answer.failure
 
 
