@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import ESSENTIAL, has_run_long
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
@@ -20,12 +21,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
-_STARTING = 300  # seconds in which pods may still be starting: the kubelet's maximum back-off
-_ADDONS = {
-    "coredns": "pods cannot resolve names",
-    "kube-dns": "pods cannot resolve names",
-    "kube-proxy": "services cannot be reached",
-}
 
 _NO_PODS = ("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any")
 
@@ -89,13 +84,13 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         again = f"create it again on a control plane node: kubeadm init phase addon {name} --config FILE (from ConfigMap kubeadm-config)"
         yield Found(
             "warning" if unsure else "critical",
-            f"{name} was deleted, so {_ADDONS[name]}{', unless Calico replaces it (eBPF)' if unsure else ''}",
+            f"{name} was deleted, so {ESSENTIAL[name]}{', unless Calico replaces it (eBPF)' if unsure else ''}",
             (again,),
             refs=("N01", "N03"),
             code="addon.missing",
         )
     for each in silent:
-        effect = f", so {_ADDONS[each.name]}" if each.name in _ADDONS else ""
+        effect = f", so {ESSENTIAL[each.name]}" if each.name in ESSENTIAL else ""
         yield Found(
             "critical" if effect else "warning",
             f"no pod of {each.name} is ready{effect}",
@@ -165,8 +160,7 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
 def _is_settled(cluster: Cluster) -> bool:
     """Every API server has been running for a while, and every node is Ready. An object without a host may be of a machine that is gone."""
     beats = heartbeats(cluster)
-    apis = [n.apiserver for n in cluster.masters if n.apiserver is not None]
-    if beats is None or not all(api.started and api.now - api.started > _STARTING for api in apis):
+    if beats is None or not has_run_long(cluster):
         return False
     objects = [beats.object(node) for node in cluster.nodes]
     return all(beats.is_healthy(each.name) for each in objects if each is not None)

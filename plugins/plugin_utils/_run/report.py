@@ -11,6 +11,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import playbook_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone, plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
@@ -83,7 +84,7 @@ def cannot_settle(judgement: Judgement) -> bool:
     """Whether waiting is futile: a critical finding neither resolves by itself nor is caused by one that does."""
     settling = {f.id for f in judgement.findings if f.settling}
     return any(
-        f.severity == "critical" and not f.settling and f.cause not in settling and f.code != "host.unreachable"
+        f.severity == "critical" and not f.settling and f.cause not in settling and f.code not in NO_OBSTACLE
         for f in judgement.findings
     )
 

@@ -12,10 +12,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserve
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import awaited
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of, unelected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
-__all__ = ["repaired", "stuck", "wait_args"]
+__all__ = ["NO_OBSTACLE", "repaired", "stuck", "wait_args"]
+
+# Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a repair.
+NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
 
 
 def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()) -> str:
@@ -29,7 +33,7 @@ def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (),
             continue
         root = _root(finding, known)
         is_due = root.repair in KINDS and KINDS[root.repair].phase in phases
-        if not root.settling and not is_due and root.code != "host.unreachable" and (root.host, root.code) not in done:
+        if not root.settling and not is_due and root.code not in NO_OBSTACLE and (root.host, root.code) not in done:
             return root.id
     return ""
 
@@ -68,6 +72,7 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
         or (["secrets"] if encryption is not None else []),
         "peers": [url for n in others if (url := peer_url(n, cluster))],
         "unasked": [n.name for n in others if not peer_url(n, cluster)],
+        "addons": awaited(cluster),
         "unelected": sorted(unelected(cluster)),
         "healthz": node.kubelet.healthz_at if node.kubelet else "",
         **asking_args(replace(node, apiserver=api)),

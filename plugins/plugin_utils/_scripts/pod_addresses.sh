@@ -14,6 +14,7 @@ kr_containers() {
 kr_known=$(kr_containers) && [ -n "$kr_known" ] ||
   kr_refuse no_list "the containers of this node could not be listed, so it is unknown which addresses are in use"
 kr_freed=0
+KR_BACKUP=$(kr_backup_dir) # once, not for each of hundreds of files
 for kr_d in $KR_ARG_DIRECTORIES; do
   # A pod that is being made has its address before the runtime has its container.
   # shellcheck disable=SC2044 # their names are addresses

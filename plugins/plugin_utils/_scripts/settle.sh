@@ -10,6 +10,7 @@
 # kubeconfigs), KR_ARG_NODES (Node names that should be up).
 # KR_ARG_LEADERS: also until controller-manager and scheduler lead and the nodes say Ready (a column that only leaders
 # write). KR_ARG_UNELECTED: those of them that work without a lease.
+# KR_ARG_ADDONS: API paths of Deployments and DaemonSets that must have a ready pod then.
 # KR_ARG_MORE: it is called again if that was not long enough, so that nothing is written yet.
 # KR_ARG_STUCK: a finding that does not resolve by itself and explains what is waited for, or empty.
 # All: KR_ARG_HEALTHZ, where kubelet says that it is healthy (ADDRESS:PORT), or empty.
@@ -85,7 +86,14 @@ kr_look() {
     $1 == "@wanted" { if (sub(/^kube-node-lease\//, "", $2)) w[++n] = $2; next }
     $2 ~ /^Ready(,|$)/ { ready[$1] = 1 }
     END { for (i = 1; i <= n; i++) if (!(w[i] in ready)) printf " %s", w[i] }')
-  [ -z "$kr_old" ] || KR_WAITS="these nodes to be Ready:$kr_old"
+  if [ -n "$kr_old" ]; then KR_WAITS="these nodes to be Ready:$kr_old"; return; fi
+  for kr_addon in ${KR_ARG_ADDONS:-}; do
+    kr_ask GET "$kr_addon"
+    case $KR_CODE:$KR_BODY in
+      200:*'"readyReplicas":'[1-9]* | 200:*'"numberReady":'[1-9]*) ;;
+      200:*) KR_WAITS="a pod of ${kr_addon##*/} to be ready" ;;
+    esac
+  done
 }
 
 # kr_ask METHOD PATH [curl word…]: the answer's code, its body in KR_BODY.

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from builders.captured import captured
 from builders.judged import judge
 from builders.probe_functions import probe_section
+from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import controllers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
@@ -16,7 +18,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     NodeObject,
     Workload,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import cannot_settle
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck, wait_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, facts_of
 
 PROXY = Workload("DaemonSet", "kube-proxy", 4, 4)
 
@@ -108,7 +112,33 @@ def test_the_object_of_a_machine_that_is_gone_hides_nothing() -> None:
     subject = cluster(PROXY, Workload("Deployment", "coredns", 0, 2))
     old = NodeObject("old-w9", "Unknown")
     nodes = [
-        replace(n, controllers=replace(n.controllers, nodes=(*n.controllers.nodes, old))) if n.controllers else n
+        replace(n, controllers=replace(n.controllers, nodes=(*n.controllers.nodes, old)))
+        if n.controllers and n.is_master
+        else n
         for n in subject.nodes
     ]
     assert ("addon.not_ready", "critical") in [each[:2] for each in found(replace(subject, nodes=tuple(nodes)))]
+
+
+@pytest.mark.parametrize(("status", "waits"), [("{}", "a pod of coredns to be ready"), ('{"readyReplicas":1}', None)])
+def test_after_a_repair_the_run_waits_for_them(
+    shell: list[str], tmp_path: Path, status: str, waits: str | None
+) -> None:
+    """The API servers kept running, and the only worker has just been repaired."""
+    subject = cluster(PROXY, Workload("Deployment", "coredns", 0, 2))
+    findings = tuple(f for f in judge(subject)[0] if f.code == "addon.not_ready")
+    assert (len(findings), stuck(findings), cannot_settle(Judgement(findings, (), (), ()))) == (1, "", False)
+    proxy, dns = wait_args(subject.nodes[0], list(subject.nodes), subject.now)["addons"]
+    machine = Machine(tmp_path, shell)
+    machine.answers({f"GET {proxy}": [(200, '{"numberReady":4}')], f"GET {dns}": [(200, status)]})
+    answer = machine.run(
+        "api.sh settle.sh",
+        "kr_leases() { echo @code=200 @code=200; }",
+        **dict.fromkeys(("healthz", "nodes", "canary", "stuck"), ""),
+        seconds=0,
+        leaders="yes",
+        unelected="kube-controller-manager\nkube-scheduler",
+        confs=tmp_path / "admin.conf",
+        addons=f"{proxy}\n{dns}",
+    )
+    assert (answer.done, answer.values.get("waits")) == (True, waits)
