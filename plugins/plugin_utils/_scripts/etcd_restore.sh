@@ -80,18 +80,18 @@ kr_trial_prove() {
 kr_take_tools() {
   kr_image=$(cat "$KR_ARG_MANIFEST" "$KR_HELD_ETCD" 2>/dev/null |
     sed -n "s/^ *\(- \)\{0,1\}image: *[\"']\{0,1\}\([^\"' ]*\).*/\2/p" | head -n 1)
-  mkdir "$KR_TRIAL/image"
+  mkdir "$KR_IMAGE"
   if [ -n "$KR_UNIT" ] || [ -z "$kr_image" ]; then :
-  elif kr_have ctr && kr_limit 60 ctr -n k8s.io images mount "$kr_image" "$KR_TRIAL/image" >/dev/null 2>&1; then
-    kr_take_from "$KR_TRIAL/image"
-    kr_limit 60 ctr -n k8s.io images unmount --rm "$KR_TRIAL/image" >/dev/null 2>&1 || umount "$KR_TRIAL/image"
+  elif kr_have ctr && kr_limit 60 ctr -n k8s.io images mount "$kr_image" "$KR_IMAGE" >/dev/null 2>&1; then
+    kr_take_from "$KR_IMAGE"
+    kr_limit 60 ctr -n k8s.io images unmount --rm "$KR_IMAGE" >/dev/null 2>&1 || umount "$KR_IMAGE"
   elif kr_have docker && kr_made=$(kr_limit 60 docker create "$kr_image" etcd 2>/dev/null); then
     for kr_dir in usr/local/bin usr/bin; do
-      mkdir -p "$KR_TRIAL/image/$kr_dir"
-      kr_limit 60 docker cp "$kr_made:/$kr_dir/." "$KR_TRIAL/image/$kr_dir" >/dev/null 2>&1
+      mkdir -p "$KR_IMAGE/$kr_dir"
+      kr_limit 60 docker cp "$kr_made:/$kr_dir/." "$KR_IMAGE/$kr_dir" >/dev/null 2>&1
     done
     kr_limit 60 docker rm "$kr_made" >/dev/null 2>&1
-    kr_take_from "$KR_TRIAL/image"
+    kr_take_from "$KR_IMAGE"
   fi
   for kr_name in etcdutl etcdctl; do
     [ -x "$KR_TRIAL/$kr_name" ] || ! kr_have "$kr_name" || cp "$(command -v "$kr_name")" "$KR_TRIAL/$kr_name"
@@ -183,7 +183,7 @@ kr_end_trial() {
     mv "$KR_TRIAL/member" "$KR_ARG_DATA_DIR/member"
   fi
   [ -n "$KR_TAKEN" ] || kr_value kept yes # the old data is in its place
-  if ! grep -qF " $KR_TRIAL/image " /proc/self/mounts || umount "$KR_TRIAL/image"; then rm -rf "$KR_TRIAL"; fi
+  if ! grep -qF " $KR_IMAGE " /proc/self/mounts || umount "$KR_IMAGE"; then rm -rf "$KR_TRIAL"; fi
   if [ -n "$KR_STOPPED$KR_MADE" ]; then
     (kr_back "$KR_UNIT" "$KR_HELD_ETCD" "$KR_ARG_MANIFEST")
     [ -z "$KR_API_UNIT$KR_HELD_API" ] || (kr_back "$KR_API_UNIT" "$KR_HELD_API" "$KR_ARG_APISERVER_MANIFEST")
@@ -207,6 +207,7 @@ kr_need=$(kr_limit 60 du -Lsk "$kr_data" | cut -f1)
 kr_room "$KR_ARG_DATA_DIR" $((${kr_need:-0} + 131072)) "" "a copy of the etcd data"
 # After a power cut between the two renames, that is the proven data: the look offers it as a source.
 [ -e "$KR_ARG_DATA_DIR/member/snap/db" ] || [ ! -f "$KR_TRIAL/member/restored-from" ] || KR_TRIAL=$KR_TRIAL-$KR_RUN
+KR_IMAGE=$KR_TRIAL/image-$(date +%s)-$$ # containerd 2.2 does not mount an image at the same path twice
 trap kr_end_trial EXIT
 rm -rf "$KR_TRIAL"
 mkdir "$KR_TRIAL" || kr_refuse no_room "could not create $KR_TRIAL"

@@ -194,6 +194,25 @@ def test_proven_data_that_a_power_cut_left_is_a_source(node: Node, shell: list[s
     assert (node.read("etcd/member/snap/db"), (left / "snap/db").stat().st_size) == ("new\n", 4096)
 
 
+CTR = """#!/bin/sh
+[ "$4" = mount ] || exit 0
+! grep -qsxF "$6" "$0.used" || exit 1
+echo "$6" >>"$0.used"
+mkdir -p "$6/usr/bin" && cp {home}/tools/etcdutl "$6/usr/bin"
+"""
+
+
+def test_the_image_is_mounted_again_after_the_rehearsal(node: Node, shell: list[str]) -> None:
+    """Like containerd 2.2, this one remembers a mount point after the unmount."""
+    survivor(node, "")
+    program(node.home / "tools" / "etcdutl", TOOL.format(home=node.home, keys=7))
+    program(node.home / "bin" / "ctr", CTR.format(home=node.home))
+    database = {**RESTORE, "SOURCE": "database", "DATABASE": f"{node.home}/etcd/member/snap/db", "NAME": "m2"}
+    for rehearsal in ("tools", ""):
+        answer = node.run(shell, "", **database, REHEARSAL=rehearsal)
+        assert answer.returncode == 0, answer.stdout + answer.stderr
+
+
 def test_without_a_tool_it_is_refused(node: Node, shell: list[str]) -> None:
     survivor(node, "")
     database = {"SOURCE": "database", "DATABASE": f"{node.home}/etcd/member/snap/db", "NAME": "m2"}
