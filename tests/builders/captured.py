@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from datetime import datetime
+from functools import cache
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Node
@@ -26,10 +27,15 @@ def answers(profile: str, situation: str) -> Iterator[tuple[str, tuple[str, ...]
 
 def captured(profile: str, situation: str) -> Cluster:
     """The four nodes of one situation, judged at the moment they were asked."""
+    return Cluster(*_parsed(profile, situation))
+
+
+@cache
+def _parsed(profile: str, situation: str) -> tuple[tuple[Node, ...], datetime]:
     nodes: list[Node] = []
     now = datetime.min
     for name, groups, moment, answer in answers(profile, situation):
         now = moment
         nodes.append(observe(name, groups, answer, LAYERS, now, now))
     assert len(nodes) == 4, f"{profile}/{situation}: four nodes were captured"
-    return Cluster(tuple(nodes), now)
+    return tuple(nodes), now

@@ -3,13 +3,17 @@
 # not help. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health. Needs api.sh.
 # Writes only: files that define the pod of kube-apiserver.
 
+kr_newline='
+'
 kr_copy_ready() { kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT"; }
 
 # kr_copy_each COMMAND…: for each copy.
 kr_copy_each() {
-  while IFS= read -r kr_copy; do "$@" "$kr_copy"; done <<EOF
-$KR_ARG_COPIES
-EOF
+  kr_copies="$KR_ARG_COPIES$kr_newline"
+  while [ -n "$kr_copies" ]; do
+    "$@" "${kr_copies%%"$kr_newline"*}"
+    kr_copies=${kr_copies#*"$kr_newline"}
+  done
 }
 
 kr_copy_check() {

@@ -14,13 +14,14 @@ from scenarios.conftest import selected
 from scenarios.story import Story, all_stories, read_story
 
 STORIES = all_stories()
+FAULTS = {fault.name for fault in catalogue()}
 
 
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
 def test_a_scenario_can_be_played(story: Story) -> None:
     """Its lab has its name, its faults exist, what it asks on nodes is sh and is asked on nodes that are on."""
     assert check_name(story.name) == story.name
-    assert {fault["fault"] for fault in story.breaks} <= {fault.name for fault in catalogue()}
+    assert {fault["fault"] for fault in story.breaks} <= FAULTS
     events = [(at, text) for at, *texts in story.meanwhile for text in texts]
     for at, script in (*story.interrupt, *events, *story.prove):
         assert at in story.on

@@ -42,7 +42,7 @@ def configured(
     found = webhooks("validatingwebhookconfigurations", [{"metadata": meta, "webhooks": [outside, hook]}], there)
     subject = captured("current", "healthy")
     nodes = [
-        replace(n, rbac=replace(n.rbac, webhooks=tuple(found))) if n.rbac is not None else n for n in subject.nodes
+        replace(n, rbac=replace(n.rbac, webhooks=tuple(found))) if n.rbac and n.is_master else n for n in subject.nodes
     ]
     return replace(subject, nodes=tuple(nodes))
 
@@ -164,7 +164,8 @@ def test_no_note_is_lost_while_another_webhook_is_ignored() -> None:
     (hook,) = next(n for n in subject.masters if n.rbac is not None).rbac.webhooks  # type: ignore[union-attr]
     earlier = replace(hook, place=0, name="earlier", closed=False, ignored=True, ready=False)
     nodes = [
-        replace(n, rbac=replace(n.rbac, webhooks=(earlier, hook))) if n.rbac is not None else n for n in subject.nodes
+        replace(n, rbac=replace(n.rbac, webhooks=(earlier, hook))) if n.rbac and n.is_master else n
+        for n in subject.nodes
     ]
     both = replace(subject, nodes=tuple(nodes), allow=ALLOW)
     (step,), _ = plan(both, judge(both)[0])
