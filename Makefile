@@ -1,6 +1,7 @@
 # make setup: packages, virtualenv. make test: the whole proof. make demo: the product, shown on the lab.
 PROFILE ?= current
 VENV := .venv/bin
+unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compiles the tests and the lab again
 
 .PHONY: setup lint unit generated docs test test-all demo bench lab-down clean
 
@@ -16,10 +17,11 @@ setup: .venv/.ready
 lint: setup
 	tests/lint.sh
 
-# The quick loop: lint, and the unit tests with one shell of the three.
+# The quick loop: lint, and the unit tests with one shell of the three. Many of them wait, hence four workers.
+# tests/inputs, which runs whole playbooks, is part of make test.
 unit: setup
 	tests/lint.sh
-	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 2 tests/unit tests/inputs
+	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 4 --dist worksteal tests/unit
 
 # Documentation and tables that follow from the code.
 generated: setup

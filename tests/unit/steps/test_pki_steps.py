@@ -253,7 +253,7 @@ def test_a_living_cluster_is_asked_before_and_after(host: Host) -> None:
         ("10.0.0.2:2379", "etcd at https://10.0.0.2:2379 does not reach a quorum"),
     ],
 )
-def test_nothing_is_touched_while_another_master_is_not_well(host: Host, silent: str, parts: str) -> None:
+def test_nothing_is_touched_while_another_master_is_unhealthy(host: Host, silent: str, parts: str) -> None:
     host.answers(silent)
     crt, key = host.sign("apiserver", "/CN=kube-apiserver", days="20")
     before = crt.read_text(), key.read_text()

@@ -87,7 +87,7 @@ def test_the_data_behind_a_linked_directory_stays_on_its_own_disk(shell: list[st
     (tmp_path / "etcd").symlink_to("other/etcd")
     hold = sh_file("etcd_hold.sh").read_text(encoding="utf-8")
     aside = hold[hold.index("kr_member_move_away() {") : hold.index("# kr_back UNIT")]
-    more = f"KR_ARG_DATA_DIR={tmp_path}/etcd\n{aside}\nkr_member_aside"
+    more = f"KR_ARG_DATA_DIR={tmp_path}/etcd\n{aside}\nkr_member_move_away"
     done = run(shell, tmp_path, "lib.sh", more)
     assert "@done" in done.stdout, done.stdout + done.stderr
     assert [p.name.partition("-")[0] for p in member.parent.iterdir()] == ["member.kuberevive"]
