@@ -101,7 +101,11 @@ class Cluster:
 
     def would(self, kind: str, host: str = "") -> bool:
         """Whether --check has predicted a step of that kind, on that host or on any."""
-        return (kind, host) in self.predicted if host else any(each == kind for each, _ in self.predicted)
+        return (kind, host) in self.predicted if host else kind in self._predicted_kinds
+
+    @cached_property
+    def _predicted_kinds(self) -> frozenset[str]:
+        return frozenset(kind for kind, _ in self.predicted)
 
     @cached_property
     def _by_name(self) -> dict[str, Node]:

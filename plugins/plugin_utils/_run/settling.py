@@ -64,14 +64,14 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
     encryption = api.encryption if api is not None else None
     rules = encryption.rules if encryption is not None else ()
     cluster = Cluster(tuple(nodes), now)
-    others = [n for n in nodes if encryption and n.name != node.name and _serves(n)]
+    urls = {n.name: peer_url(n, cluster) for n in nodes if encryption and n.name != node.name and _serves(n)}
     return {
         "image": _image(api),
         # A configuration that does not leave its node is assumed to cover Secrets, as nearly all do.
         "covered": list(dict.fromkeys(_plain(name) for rule in rules for name in rule.resources))
         or (["secrets"] if encryption is not None else []),
-        "peers": [url for n in others if (url := peer_url(n, cluster))],
-        "unasked": [n.name for n in others if not peer_url(n, cluster)],
+        "peers": [url for url in urls.values() if url],
+        "unasked": [name for name, url in urls.items() if not url],
         "addons": awaited(cluster),
         "unelected": sorted(unelected(cluster)),
         "healthz": node.kubelet.healthz_at if node.kubelet else "",
