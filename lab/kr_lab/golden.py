@@ -16,11 +16,11 @@ from kr_lab.health import wait_healthy
 from kr_lab.host import LAB_DIR, each, step
 from kr_lab.network import make_network, start_balancer
 from kr_lab.node import boot, halt, personalise, wait_booted
-from kr_lab.state import Lab
+from kr_lab.state import Lab, all_labs
 from kr_lab.store import STORE, attach, clone, detach
 from kr_lab.workload import apply_workload
 
-__all__ = ["copy_golden", "golden_indexes", "has_golden", "make_golden"]
+__all__ = ["copy_golden", "golden_indexes", "has_golden", "make_golden", "vacant_indexes"]
 
 _DAYS = 7
 # Raise it when the code makes another cluster than before from the same configuration.
@@ -55,6 +55,12 @@ def golden_indexes(profile: Profile, lab: Lab) -> list[int]:
     """The subnets that have a golden cluster of the lab's kind."""
     found = (STORE / "golden").glob(f"{_family(profile, lab)}-net*")
     return sorted(int(path.name.rsplit("-net", 1)[1]) for path in found if _fresh(path))
+
+
+def vacant_indexes(lab: Lab) -> list[int]:
+    """The subnets that have a golden cluster of the lab's kind and no lab. A hint: nothing is built to see that it is current."""
+    found = (STORE / "golden").glob(f"{_kind(lab)}-*-net?")
+    return sorted({int(path.name[-1]) for path in found if _fresh(path)} - {other.index for other in all_labs()})
 
 
 def has_golden(profile: Profile, lab: Lab) -> bool:

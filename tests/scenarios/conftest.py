@@ -31,7 +31,9 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     if request.session.testsfailed:
         pytest.exit("tests before the lab scenarios have failed: no lab was started", returncode=1)
     # A cluster of four nodes needs one processor even when nobody uses it, and what repairs it another.
-    labs = int(os.environ.get("KUBEREVIVE_LABS") or max(1, (os.cpu_count() or 1) // 2))
+    # Most of a scenario is waiting, though: where all are played, each processor gets a lab.
+    processors = 1 if os.environ.get("KUBEREVIVE_SCENARIOS") == "all" else 2
+    labs = int(os.environ.get("KUBEREVIVE_LABS") or max(1, (os.cpu_count() or 1) // processors))
     made = Pool(selected(request.session.items), labs)
     yield made
     made.stop()

@@ -8,12 +8,15 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections import Counter
 from collections.abc import Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass
 from pathlib import Path
-from threading import Lock, Thread
+from threading import Lock, Thread, get_ident
 
+from kr_lab.golden import vacant_indexes
+from kr_lab.state import Lab
 from scenarios.memory import passed, remember
 from scenarios.story import INHERITED, ROOT, Story
 
@@ -54,6 +57,10 @@ class Pool:
                 self._futures[story.name].set_result(result)
             else:
                 self._waiting.append(story)
+        self._subnets: dict[int, int] = {}  # by thread: the one that its lab is going to take
+        if width > 1:  # the short ones of the usual kind come last, so that all labs finish at about the same time
+            kinds = Counter(story.kind for story in self._waiting)
+            self._waiting.sort(key=lambda s: (not s.unattended, kinds[s.kind], not s.renews))
         self._lock = Lock()
         for _ in range(width):
             Thread(target=self._work, daemon=True).start()
@@ -91,10 +98,24 @@ class Pool:
     def _next(self, like: Story | None = None) -> Story | None:
         """like: only one that can take over the lab of that scenario. Jobs know a cluster by the name of their scenario."""
         with self._lock:
-            fitting = (s for s in self._waiting if like is None or (s.kind == like.kind and not s.unattended))
-            if story := next(fitting, None):
+            heirs = (s for s in self._waiting if like and s.kind == like.kind and not s.unattended)
+            if story := next(heirs, None) if like else self._cheapest():
                 self._waiting.remove(story)
             return story
+
+    def _cheapest(self) -> Story | None:
+        """A golden cluster belongs to a subnet. While another lab is there, a second one would be made, in minutes."""
+        self._subnets.pop(get_ident(), None)
+        for story in self._waiting:
+            if vacant := [index for index in _vacant(story) if index not in self._subnets.values()]:
+                self._subnets[get_ident()] = vacant[0]
+                return story
+        return next(iter(self._waiting), None)
+
+
+def _vacant(story: Story) -> list[int]:
+    size = (len(story.masters), len(story.nodes) - len(story.masters))
+    return vacant_indexes(Lab(story.name, story.profile, "", "", "", 0, *size, story.encryption, story.control_plane))
 
 
 def _down(*labs: str) -> None:
