@@ -4,6 +4,7 @@ requires_ansible: ">=2.16.0"
 plugin_routing:
   action:
     address_move: {redirect: kuberevive.cluster.step}
+    apiserver_etcd_servers: {redirect: kuberevive.cluster.step}
     apiserver_probes: {redirect: kuberevive.cluster.step}
     auth_config_reset: {redirect: kuberevive.cluster.step}
     bridge_netfilter: {redirect: kuberevive.cluster.step}

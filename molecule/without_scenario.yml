@@ -28,7 +28,6 @@
     - etcd.replacement_unfinished
     - host.run_in_progress
     - node.cache_outdated
-    - node.gone
     - pki.renewal_asked
     - pki.served_cert_stale
 - reason: Needs hours of history, or a machine that the lab is not (another distribution, cgroup v2, its own kernel or a slow disk).

@@ -8,3 +8,9 @@ steps:
       wal=$(ls /var/lib/etcd/member/wal/*.wal | tail -n 1)
       printf 'these bytes were never written' | dd of="$wal" bs=1 seek=20000 conv=notrunc 2>/dev/null
   - power: "on"
+  - sh: |
+      for _ in $(seq 120); do
+          grep -qsE 'level.{3,5}(fatal|panic)| C \| |panic: ' /var/log/pods/kube-system_etcd-*/etcd/*.log && exit 0
+          sleep 1
+      done
+      exit 1

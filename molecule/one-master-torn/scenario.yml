@@ -1,10 +1,15 @@
 says: >-
   The only control plane node has a truncated database. A snapshot is found where a nightly job keeps it, and restored with consent.
+  A torn one and that of another cluster are refused.
 profile: current
 topology: 1+0
 breaks:
+  - {fault: etcd.snapshots_useless}
   - {fault: etcd.database_torn}
 allow: ["etcd.snapshot_restore=m1:/var/backups/etcd/nightly.db"]
+rejects:
+  /srv/foreign.db: is from another cluster
+  /srv/torn.db: could not be restored
 finds:
   etcd.member_data_lost: [m1]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.start_overdue, etcd.member_unreachable]

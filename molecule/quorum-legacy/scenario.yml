@@ -1,6 +1,7 @@
 says: quorum-restored on Kubernetes 1.20 with Docker and etcd 3.4, where m2 is the survivor.
 profile: legacy
 breaks:
+  - {fault: etcd.leader_moved, at: [m2]} # the survivor was the leader
   - {fault: etcd.quorum_lost, at: [m1, m3]}
 allow: [etcd.quorum_restore=m2]
 finds:

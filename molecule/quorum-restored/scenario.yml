@@ -3,6 +3,7 @@ says: >-
   alone, and the others are added again.
 profile: current
 breaks:
+  - {fault: etcd.leader_moved, at: [m2]} # the survivor was a follower
   - {fault: incident.two_disks_lost}
 allow: [etcd.quorum_restore=m1]
 finds:

@@ -10,7 +10,9 @@ version_added: 0.1.0
 description:
   - "Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
     itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a linearizable
-    read. The previous data is moved to the backup directory."
+    read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup directory."
+  - "Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the other
+    members to another control plane node if not."
   - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database
     file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the
     highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not

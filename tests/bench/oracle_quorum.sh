@@ -9,9 +9,10 @@ on() { ssh -F "$CONFIG" "$1" sh -s; }
 
 for node in "$@"; do
   on "$node" <<'NODE' &
+systemctl stop kubelet
 mkdir -p /etc/kubernetes/aside
 mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/manifests/kube-apiserver.yaml /etc/kubernetes/aside/
-while pgrep -x etcd >/dev/null; do sleep 0.2; done
+while pkill -KILL -x "etcd|kube-apiserver"; do sleep 0.2; done
 rm -rf /var/lib/etcd/member
 NODE
 done
@@ -19,8 +20,9 @@ on "$SOURCE" <<'NODE'
 set -e
 cd /etc/kubernetes
 mkdir -p aside /run/image
+systemctl stop kubelet
 mv manifests/etcd.yaml aside/
-while pgrep -x etcd >/dev/null; do sleep 0.2; done
+while pkill -KILL -x "etcd|kube-apiserver"; do sleep 0.2; done
 flag() { sed -n "s/^ *- --$1=//p" aside/etcd.yaml; }
 ctr -n k8s.io images mount "$(sed -n 's/^ *image: //p' aside/etcd.yaml)" /run/image >/dev/null
 url=$(flag initial-advertise-peer-urls)

@@ -1,7 +1,7 @@
 """Restores a lost quorum of etcd in turn with Kuberevive, etcd-recovery (github.com/vmware/etcd-recovery) and an oracle, each on a fresh
 copy of the lab with the same fault. Prints a Markdown table; `run.py quorum` calls it.
 
-PYTHONPATH=collections:tests .venv/bin/python tests/bench/quorum.py RUNS PROFILE
+PYTHONPATH=collections:tests .venv/bin/python tests/bench/quorum.py RUNS PROFILE [CASE…]   (numbers from 1)
 
 The programs of etcd-recovery are the operator's to bring: etcd-recovery, etcd-diagnosis, and crictl where the nodes lack it, in
 $KUBEREVIVE_PEER (default: ~/.cache/kuberevive/peer). What is not there is not measured, and the table says so.
@@ -41,13 +41,14 @@ class Case:
     title: str
     fault: str
     best: str
+    intact: str  # the member whose log and database can both be read: etcd-recovery considers no other
     written: int = 0
 
 
 CASES = (
-    Case("two of three lost", "etcd.quorum_lost", "m1"),
-    Case("three damaged in different ways", "incident.etcd_data_damaged", "m2"),
-    Case("one rolled back, two lost", "incident.etcd_rolled_back", "m2", 20),
+    Case("two of three lost", "etcd.quorum_lost", "m1", "m1"),
+    Case("three damaged in different ways", "incident.etcd_data_damaged", "m2", ""),
+    Case("one rolled back, two lost", "incident.etcd_rolled_back", "m2", "m1", 20),
 )
 
 
@@ -74,12 +75,14 @@ def ours(case: Case, path: Path, folder: Path, made: Try) -> None:
         settings = json.dumps({"kuberevive_report_dir": str(folder), "kuberevive_allow": allow})
         (folder / "report.json").unlink(missing_ok=True)
         made.did += 1
+        start = time.monotonic()
         run([BIN / "ansible-playbook", "-i", path, "playbooks/recover_power_loss.yml", "-e", settings], check=False)
         report = folder / "report.json"
         told: dict[str, Any] = json.loads(report.read_text(encoding="utf-8")) if report.exists() else {}
         asked = [each for each in told.get("refused", ()) if _CONSENT.fullmatch(each["consent"])]
         if not asked:
             break
+        made.notes.append(f"asked for consent after {time.monotonic() - start:.0f} s")
         allow = [asked[0]["consent"]]
     if not allow:
         raise Ended("asked for no consent to restore etcd")
@@ -88,10 +91,7 @@ def ours(case: Case, path: Path, folder: Path, made: Try) -> None:
 
 def peer(case: Case, path: Path, folder: Path, made: Try) -> None:
     """As its README says: stop etcd and keep its data on each node by hand, hosts.json, select, repair."""
-    if not (PEER / "etcd-recovery").exists():
-        raise Ended(f"not measured: there is no {PEER / 'etcd-recovery'}")
     config, home = folder / "ssh_config", folder / "peer"
-    _prepare(path, config, home)
     for node in MASTERS:
         for command in (_STOP, _KEEP):
             made.did += 1
@@ -108,8 +108,8 @@ def peer(case: Case, path: Path, folder: Path, made: Try) -> None:
             raise Ended("names no member: none has both a readable log and a readable database")
         made.source = best[0]
     else:
-        made.notes.append("source given: no etcd-diagnosis here, with which it chooses")
-        made.source = case.best
+        made.notes.append("chosen by its rule, since etcd-diagnosis is missing")
+        made.source = case.intact
     answers = {
         "Select the member": ("\x1b[B" * MASTERS.index(made.source) + "\r", "Selected "),
         "The data directory": ("\r", "Selected "),
@@ -120,7 +120,8 @@ def peer(case: Case, path: Path, folder: Path, made: Try) -> None:
 
 
 _STOP = """mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml
-while pgrep -x etcd >/dev/null; do sleep 0.5; done"""
+timeout 120 sh -c 'while pgrep -x etcd || crictl pods --name ^etcd- --state ready -q | grep .; do sleep 0.5; done'
+"""
 _KEEP = "cp -a /var/lib/etcd /root/etcd-data"
 
 
@@ -145,8 +146,8 @@ def _prepare(path: Path, config: Path, home: Path) -> None:
     for node in MASTERS:
         if (PEER / "crictl").exists():
             run(["scp", "-q", "-F", config, PEER / "crictl", f"{node}:/usr/local/bin/crictl"])
-        endpoint = "runtime-endpoint: unix:///run/containerd/containerd.sock"
-        run(["ssh", "-F", config, node, f"echo '{endpoint}' >/etc/crictl.yaml; crictl --version"])
+        endpoint = "runtime-endpoint: unix:///run/containerd/containerd.sock\ntimeout: 10"
+        run(["ssh", "-F", config, node, f"echo '{endpoint}' >/etc/crictl.yaml; sync; crictl ps"])
 
 
 def oracle(case: Case, path: Path, folder: Path, made: Try) -> None:
@@ -166,21 +167,29 @@ CONTENDERS: dict[str, tuple[Contender, str]] = {
 def attempt(case: Case, repair: Contender, profile: str, folder: Path) -> Try:
     """One contender on a fresh copy of the lab; a failure is a result."""
     made = Try()
+    if repair is peer and not (PEER / "etcd-recovery").exists():
+        return Try(failed="not measured: etcd-recovery is missing")
+    if repair is peer and not case.intact and not (PEER / "etcd-diagnosis").exists():
+        return Try(failed="not run: it needs a member with both a readable log and a readable database")
     lab("down")
     lab("up", "--profile", profile)
     before = json.loads(lab("snapshot-data"))
-    lab("break", case.fault)
     path = inventory(folder, 4)
     config = ssh_config(folder)
-    time.sleep(60)  # until each member has said what is wrong with its data
+    if repair is peer:
+        _prepare(path, config, folder / "peer")
+    lab("break", case.fault)
+    time.sleep(30)  # until each member has said what is wrong with its data
     known = revisions(config)
     start = time.monotonic()
     try:
         repair(case, path, folder, made)
+        made.notes.append(f"exited after {time.monotonic() - start:.0f} s")
         run([HERE / "wait_well.sh", config, _WELL])
         made.seconds = time.monotonic() - start
         made.kept = kept(before, json.loads(lab("snapshot-data")), case.written)
     except (Ended, SystemExit) as error:
+        print(error, file=sys.stderr)
         lines = [line for line in str(error).splitlines() if line.strip()]
         made.failed = lines[-1][:160] if lines else "failed"
     made.revision = known.get(made.source, "")
@@ -220,7 +229,7 @@ def main() -> None:
         "\n| case | with | source | objects kept | time (÷ oracle) | typed or answered | way back, or why it failed |"
     )
     print("|---|---|---|---|---|---|---|", flush=True)
-    for case in CASES:
+    for case in [CASES[int(number) - 1] for number in sys.argv[3:]] or CASES:
         tries: dict[str, list[Try]] = {name: [] for name in CONTENDERS}
         for _ in range(runs):
             for name, (repair, _) in CONTENDERS.items():

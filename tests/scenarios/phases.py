@@ -21,6 +21,7 @@ __all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
 
 # Backups of earlier runs would be sources for this one, and a kubelet remembers how often a container has failed.
 _AS_NEW = "rm -rf /var/lib/kuberevive && systemctl restart kubelet"
+_DATA = "stat -c %i /var/lib/etcd/member /var/lib/etcd/member/snap/db"
 
 
 def create(story: Story) -> None:
@@ -81,6 +82,7 @@ def converge(story: Story) -> bool:
             for place, (at, when) in enumerate(story.interrupt, 1):
                 interrupt(story, place, at, when)
             kill_at_random(story)
+            _try_snapshots(story)
         with served(story, story.served and first) as tallies, meanwhile(story, first):
             run = _run(story, number, debug)
         if story.undone and first:
@@ -104,6 +106,16 @@ def _run(story: Story, number: int, debug: bool) -> Run:
     if not story.unattended:
         return play(story, story.playbook, name, debug=debug)
     return unattended.by_timer(story, "renew", name) if number == 1 else unattended.by_hand(story, "renew", name)
+
+
+def _try_snapshots(story: Story) -> None:
+    """Each is refused in spite of the consent, and the data of etcd stays in its place."""
+    for number, (path, reason) in enumerate(story.rejects.items(), 1):
+        before = ask(story, "m1", _DATA)
+        named = {"kuberevive_etcd_snapshot": path, "kuberevive_allow": [f"etcd.snapshot_restore=m1:{path}"]}
+        run = play(story, story.playbook, f"rejected-{number}", "-e", json.dumps(named))
+        if run.rc != 2 or reason not in json.dumps(run.report["done"]) or ask(story, "m1", _DATA) != before:
+            raise SystemExit(f"scenario {story.name}: {path} was not rejected with {reason!r}; see {run.log}")
 
 
 def _undo(story: Story, repair: Run) -> None:

@@ -55,6 +55,7 @@ class Story:
     meanwhile: tuple[
         tuple[str, str, str], ...
     ] = ()  # (host, sh that succeeds once it is time, sh that runs there then; none: another operator starts the same playbook)
+    rejects: dict[str, str] = field(default_factory=dict)  # snapshot on m1 that is tried first -> words of the reason
     undone: bool = False  # the repair is undone, which brings the findings back, and made again
     kills: int = 0  # before the repair, so many others are killed at a moment nobody chose
     debug: bool = False  # the repair runs with every switch that makes Ansible talkative
@@ -141,8 +142,10 @@ class Story:
 
 
 def read_story(path: Path) -> Story:
-    """The story in that file; a word it does not know is an error."""
+    """The story in that file; a word it does not know is an error. `like: NAME`: what it does not say is as in that scenario."""
     raw: dict[str, Any] = yaml.safe_load(path.read_text(encoding="utf-8"))
+    while like := raw.pop("like", ""):
+        raw = {**yaml.safe_load((path.parents[1] / like / path.name).read_text(encoding="utf-8")), **raw}
     known = set(Story.__dataclass_fields__) - {"name"}
     if unknown := set(raw) - known:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")

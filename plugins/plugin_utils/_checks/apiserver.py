@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import backing_off
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import gone_servers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -309,4 +310,20 @@ def canary_failed(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         "kube-apiserver answers, but the canary through it failed",
         (f"{facts_of(node, ApiserverFacts).endpoint}: {canary}",),
+    )
+
+
+@check("apiserver.etcd_server_gone", on="masters", needs=("apiserver",))
+def etcd_server_gone(node: Node, cluster: Cluster) -> Verdict:
+    """`--etcd-servers` of kube-apiserver still has a control plane node that will not come back according to the consent `host.gone=HOST`.
+
+    Repair: `apiserver_etcd_servers`: removes it, on one node at a time.
+    """
+    gone = gone_servers(node, cluster)
+    if not gone:
+        return Ok()
+    return Found(
+        "warning",
+        f"kube-apiserver still connects to etcd at {', '.join(gone)}, which will not come back",
+        (f"--etcd-servers={','.join(facts_of(node, ApiserverFacts).etcd_servers)}",),
     )

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import link
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import joining, still_named
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import joining
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_gone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     LAYERS,
@@ -221,7 +221,7 @@ def _unreachable(node: Node, cluster: Cluster) -> Finding:
 
     Repair: reported only; the other nodes are repaired as far as the etcd quorum allows.
     """
-    more = (*joining(cluster), *still_named(node, cluster)) if is_gone(node, cluster) else (_GONE.format(node=node),)
+    more = joining(cluster) if is_gone(node, cluster) else (_GONE.format(node=node),)
     return Finding(
         code="host.unreachable",
         host=node.name,

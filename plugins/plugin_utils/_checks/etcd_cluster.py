@@ -197,11 +197,22 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     if not boolean(cluster.settings.get("kuberevive_etcd_restore") or False, strict=False):
         return NotApplicable("it was not requested")
     known = [n.etcd for n in cluster.masters if n.etcd is not None]
+    is_named = cluster.settings.get("kuberevive_etcd_snapshot") or any(facts.snapshot_named for facts in known)
+    if not is_named and (view.reference(cluster) is None or any(_has_allowed(n, cluster) for n in cluster.masters)):
+        return NotApplicable("no snapshot was named: a lost quorum is restored from the best source")
     if any(facts.has_restored for facts in known) or cluster.would("etcd_quorum_restore"):
         return Ok()
     revision = max((facts.status.revision for facts in known if facts.status is not None), default=0)
     evidence = (f"etcd is at revision {revision}", *map(str, sources(cluster, snapshot_only=True)))
     return Found("info", "etcd is to be restored from a snapshot", evidence)
+
+
+def _has_allowed(node: Node, cluster: Cluster) -> bool:
+    """Whether its data was already restored from the source that the consent names."""
+    path = "?".join(node.etcd.restored.split()[3:]) if node.etcd else ""
+    return bool(
+        path and {f"etcd.quorum_restore={node.name}", f"etcd.snapshot_restore={node.name}:{path}"} & cluster.allow
+    )
 
 
 def _survivor(node: Node) -> str:

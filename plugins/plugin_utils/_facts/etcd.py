@@ -9,8 +9,10 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached, unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import (
+    Position,
     Resource,
     hashes,
+    position,
     resources,
     used,
 )
@@ -82,6 +84,7 @@ class EtcdFacts:
     ca_file: str = ""
     data_there: bool = False  # <data_dir>/member exists
     wal_files: int = 0
+    wal_end: Position | None = None  # None: not readable, or the member reads with a quorum
     db_size: int = 0  # bytes of member/snap/db; 0: missing
     db_revision: int = 0  # of the last change in that file; 0: not reported, or the member reads with a quorum
     db_damaged: bool = False  # a run found that it cannot be restored
@@ -287,6 +290,7 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
         data_there=states[1] == "ok",
         data_unreadable=_not_looked_at(facts, directory, wal) or unreadable,
         wal_files=section.number("wal_files"),
+        wal_end=position(section.value("position")),
         db_size=db.size,
         db_used=used(section.value("db_meta")),
         db_revision=section.number("db_revision"),

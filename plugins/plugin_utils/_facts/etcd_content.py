@@ -1,4 +1,4 @@
-"""What the members of etcd hold, as collected by their leader (`_look/etcd_content.sh`)."""
+"""What the members of etcd hold, by their leader (`_look/etcd_content.sh`) and by their files (`_look/etcd_files.sh`)."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
 
-__all__ = ["COMPARABLE", "NEARLY_FULL", "Resource", "hashes", "resources", "used"]
+__all__ = ["COMPARABLE", "NEARLY_FULL", "Position", "Resource", "hashes", "position", "resources", "used"]
 
 COMPARABLE = 1 << 30  # bytes up to which keys are selected by revision, for which etcd reads all values into its memory
 NEARLY_FULL = 0.8  # of the quota: the next alarm is near
@@ -21,6 +21,24 @@ class Resource:
     path: str  # /registry/secrets, /registry/cert-manager.io/certificates
     objects: int
     size: int  # bytes, estimated from the first ten
+
+
+@dataclass(frozen=True)
+class Position:
+    """Where the write-ahead log of a member ends. Read without its checksums, so it is reported, and no repair depends on it."""
+
+    term: int
+    commit: int  # index of the last entry that it knew to be committed
+    last: int  # index of its last entry; 0: unknown
+
+    def __str__(self) -> str:
+        return f"term {self.term}, commit index {self.commit}, last index {self.last or 'unknown'}"
+
+
+def position(text: str) -> Position | None:
+    """Of "TERM COMMIT LAST"; None: the log could not be read."""
+    numbers = [int(word) for word in text.split() if word.isdigit()]
+    return Position(*numbers) if len(numbers) == 3 else None
 
 
 def hashes(text: str) -> tuple[tuple[str, str], ...]:

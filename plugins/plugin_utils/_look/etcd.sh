@@ -204,7 +204,8 @@ kr_etcd_tail() {
   kr_limit 3 tail -n 400 "$1" | grep -E "$KR_ETCD_FATAL" | tail -n 30 | cut -c1-700
   kr_limit 3 tail -n 30 "$1" | cut -c1-700
 }
-KR_ETCD_FATAL='panic: |"level":"(fatal|panic|error)"|^[^{]*(\[signal SIG|go\.etcd\.io/bbolt\.)'
+# Docker puts each line into a string of JSON.
+KR_ETCD_FATAL='panic: |"level\\?":\\?"(fatal|panic|error)|^([{]"log":")?[^{]*(\[signal SIG|go\.etcd\.io/bbolt\.)'
 
 kr_etcd_unit_log() {
   kr_lines=$(kr_unit_log "$ETCD_UNIT" 400 | cut -c1-800)
@@ -249,6 +250,7 @@ kr_section_etcd() {
   case $KR_ETCD_SAID in *'curl: (7)'*) ;; *) kr_etcd_peers "$kr_how" ;; esac
   [ "$kr_how" = healthy ] || { kr_etcd_logs; kr_etcd_blocked; }
   [ "$kr_how$kr_db_state" != unhealthyok ] || kr_val db_revision "$(kr_etcd_revision "$kr_db")"
+  [ "$kr_how$kr_wal_state" != unhealthyok ] || kr_val position "$(kr_etcd_position "$kr_wal")"
   [ "$kr_how$KR_SET_SNAPSHOT" = healthy ] || kr_etcd_snapshots
   return 0
 }

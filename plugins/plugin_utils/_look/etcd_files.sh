@@ -81,6 +81,41 @@ kr_etcd_revision() {
     }'
 }
 
+# kr_etcd_position DIRECTORY: "TERM COMMIT LAST" by the end of the newest WAL there: of its last raft state, and the
+# index of its last entry (0: none near the end). Nothing if there is no state. The file is allocated in advance, so
+# its end is found by leaving out all zero bytes, which no number above 0 has in protobuf. Checksums are not verified.
+kr_etcd_position() {
+  for kr_newest_wal in "$1"/*.wal; do :; done
+  [ -f "$kr_newest_wal" ] || return 0
+  { kr_limit 3 tr -d '\000' <"$kr_newest_wal" || printf '\000'; } | tail -c 32768 | od -An -v -tu1 | awk '
+    function field(tag,   sum, unit) {
+      if (byte[at++] != tag) wrong = 1
+      for (unit = 1; byte[at] > 127; unit *= 128) sum += (byte[at++] - 128) * unit
+      return sum + byte[at++] * unit
+    }
+    function state(voted,   term, commit) {
+      at = data; wrong = 0; term = field(8)
+      if (voted) field(16); else if (byte[at++] != 16) wrong = 1
+      commit = field(24)
+      if (!wrong && at - data + !voted == size) found = sprintf("%.0f %.0f", term, commit)
+    }
+    { for (i = 1; i <= NF; i++) byte[n++] = $i + 0 }
+    END {
+      if (!byte[n - 1]) exit # it was not read to its end
+      while (n-- > 0 && !(found && last)) {
+        if (byte[n] != 8) continue
+        at = n; wrong = 0; kind = field(8); field(16); size = field(26); data = at
+        if (wrong) continue
+        if (kind == 3 && !found) { state(0); state(1) }
+        if (kind == 2 && !last && byte[at++] == 8) {
+          at += byte[at] < 3; field(16); number = field(24)
+          if (!wrong) last = number
+        }
+      }
+      if (found) printf "%s %.0f", found, last
+    }'
+}
+
 # What is on the disk. If all of it can be listed at once, nothing is asked one by one.
 kr_etcd_data() {
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
@@ -98,11 +133,12 @@ kr_etcd_data() {
   kr_val wal_dir "$kr_wal"
   if kr_l=$(kr_limit 3 ls -A "$kr_dir" "$kr_dir/member" "$kr_wal" "$kr_db" 2>&1); then
     for kr_w in data member wal db; do kr_val "${kr_w}_state" ok; done
-    kr_db_state=ok
+    kr_db_state=ok kr_wal_state=ok
   else
     kr_val data_state "$(kr_etcd_dir "$kr_dir")"
     kr_val member_state "$(kr_etcd_dir "$kr_dir/member")"
-    kr_val wal_state "$(kr_etcd_dir "$kr_wal")"
+    kr_wal_state=$(kr_etcd_dir "$kr_wal")
+    kr_val wal_state "$kr_wal_state"
     kr_db_state=$(kr_etcd_dir "$kr_db")
     for kr_f in "$kr_dir" "$kr_dir/member"; do
       if [ -L "$kr_f" ] && [ ! -e "$kr_f" ]; then kr_val dangling "$kr_f -> $(readlink "$kr_f" 2>/dev/null)"; fi

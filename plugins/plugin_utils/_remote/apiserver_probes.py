@@ -21,7 +21,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """First the manifest of this node; once its API server is ready again, the ConfigMap kubeadm-config."""
     args = dict(step.args)
     kubeadm = dict(args.pop("kubeadm", {}))
-    yield work.outcome(work.pipe("api.sh apiserver_probes.sh", args), step.title)
+    yield work.outcome(work.pipe("api.sh apiserver_manifest.sh", args), step.title)
     if kubeadm.get("remove") or kubeadm.get("add"):
         yield _update_kubeadm(work, args, kubeadm, step.title)
 

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from functools import partial
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     EtcdClient,
     PartFailed,
     did,
+    wait,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quota import ensure_room
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
@@ -34,9 +37,25 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         raise PartFailed(f"etcd could not be compacted: {compacted.error or compacted.http}")
     yield did(compacted.ok, f"compacted etcd up to revision {status.revision}")
     for member in sorted(etcd.members(), key=lambda m: m.id == status.leader):
-        yield _defragment(etcd, member.name or member.id, list(member.client_urls[:1]))
+        name, url = member.name or member.id, list(member.client_urls[:1])
+        if member.id in step.args["room"] and (
+            why := wait(20, partial(_lacks, etcd, url, step.args["room"][member.id]))
+        ):
+            raise PartFailed(f"not enough disk space to defragment etcd member {name}: {why}")
+        yield _defragment(etcd, name, url)
     yield did(etcd.disarm("NOSPACE"), "disarmed the NOSPACE alarm")
     yield from ensure_room(etcd, step.args)
+
+
+def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
+    """Why the new copy of its database does not fit into so many bytes; empty: it does, or the member does not answer."""
+    status = next((gateway.status(answer) for answer in etcd.ask(url, "/v3/maintenance/status", limit=_LONG)), None)
+    missing = (status.in_use or status.db_size) - room if status else 0
+    if missing <= 0:
+        return ""
+    # etcd 3.4 only counts compacted pages as free after a write. This is one, and the next client raises the alarm again.
+    etcd.disarm("NOSPACE")
+    return f"free {human(missing)} more for the new copy of its database"
 
 
 def _defragment(etcd: EtcdClient, name: str, url: list[str]) -> Part:

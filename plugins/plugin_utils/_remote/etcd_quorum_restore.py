@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     wait,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import later_changes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import KEEP, keep
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_replacement import heard
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import (
     stored_members,
@@ -23,11 +24,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["apply"]
+__all__ = ["RESTART_CLIENTS", "apply"]
 
 _HOLD = "unit_hold.sh etcd_hold.sh etcd_member.sh"
-_RESTORE = "unit_hold.sh etcd_hold.sh etcd_restore.sh"
-_CLIENTS = (
+_RESTORE = f"unit_hold.sh etcd_hold.sh {KEEP} etcd_restore.sh"
+RESTART_CLIENTS = (
     "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
     "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"
 )
@@ -62,8 +63,11 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             yield work.outcome(work.pipe(_HOLD, hold, at=host), f"keep etcd on {host} from starting")
         if running := etcd.answering(sorted(others)) or _heard_elsewhere(work, step, sorted(others)):
             raise StepRefused("alive", f"another etcd member still answers at {', '.join(running)}")
+        for host, args in step.args["others"].items():
+            peers = [name for name in (*step.args["others"], step.host) if name != host]
+            yield from keep(work, host, args["data_dir"], peers)
         stopped, held[:] = list(held), []
-        answer = work.pipe(_RESTORE, {**step.args, "revision": revision}, _LIMIT)
+        answer = work.pipe(_RESTORE, {**step.args, "revision": revision, "host": step.host}, _LIMIT)
         if answer.values.get("kept") and not answer.late:
             held[:] = stopped
         yield work.outcome(answer, step.title)
@@ -73,6 +77,11 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         yield work.outcome(
             work.pipe(_HOLD, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
         )
+    yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
+
+
+def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
+    own = [str(step.args["peer_endpoint"])]
     why = wait(180, lambda: "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http))
     if why:
         raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
@@ -81,8 +90,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield did(False, f"a value was written to etcd on {etcd.peer} and read again")
     if hosts := ", ".join(step.args["restart"]):
         yield did(False, f"restart kube-apiserver on {hosts}, which may wait for changes that are lost")
-    if not answer.values.get("bumped"):  # kubelets are restarted later in the run (kubelet_relist)
-        yield did(False, _CLIENTS)
+    if not is_bumped:  # kubelets are restarted later in the run (kubelet_relist)
+        yield did(False, RESTART_CLIENTS)
 
 
 def _heard_elsewhere(work: StepBase, step: Step, urls: list[str]) -> list[str]:

@@ -9,6 +9,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quorum_restore import RESTART_CLIENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import api_args, own_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -93,6 +94,7 @@ def apply(work: StepBase, run: str, cluster: Cluster) -> Iterator[Part]:
         if name not in lost:
             answer = work.pipe(_HOLD, {**args[name], "do": "release"}, at=name)
             yield work.outcome(answer, f"let etcd on {name} start again")
+    yield did(False, RESTART_CLIENTS)
     if lost:
         yield did(False, f"etcd on {', '.join(lost)} is kept from starting: its data was lost before the run, too")
     if others := [n.name for n in cluster.masters if n.name not in judged and n.apiserver is not None]:

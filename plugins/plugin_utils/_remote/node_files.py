@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -26,9 +27,9 @@ class Source:
     path: str
     sha256: str
     size: int  # bytes
-    mode: str
-    owner: str  # USER:GROUP
-    machine: str  # as uname -m says
+    mode: str = ""
+    owner: str = ""  # USER:GROUP
+    machine: str = ""  # as uname -m says
 
 
 def agreed(work: StepBase, path: str, hosts: Sequence[str], machine: str = "") -> Source:
@@ -54,9 +55,12 @@ def _seen(work: StepBase, path: str, host: str) -> Source | None:
     return None
 
 
-def transfer(work: StepBase, source: Source, staged: str) -> None:
-    """Copy it to that path of the task's own host. Raises AnsibleError."""
-    where = {"path": source.path, "count": _COUNT}
+def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: bool = False) -> None:
+    """Copy it to that path of a host (default: that of the task). Raises AnsibleError.
+
+    secret: it is encrypted on the way, because -vvv prints what a node answers. The password is only in what the nodes are sent.
+    """
+    where = {"path": source.path, "count": _COUNT, "password": secrets.token_hex(32) if secret else ""}
     for number in range(0, max(1, -(-source.size // _MIB)), _COUNT):
         piece = work.pipe(_SCRIPT, {**where, "do": "piece", "number": number}, 120, at=source.host).values.get("piece")
         if not piece:
@@ -65,6 +69,7 @@ def transfer(work: StepBase, source: Source, staged: str) -> None:
             _SCRIPT,
             {**where, "do": "take", "number": number, "staged": staged, "size": source.size, "data": piece},
             120,
+            at=to,
         )
         _complete(work, taken)
 

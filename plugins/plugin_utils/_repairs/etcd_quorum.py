@@ -34,6 +34,7 @@ __all__: list[str] = []
 
 _CONSENT = "etcd.quorum_restore=HOST"
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
+_BUMP = 1_000_000_000  # revisions, as etcd.io recommends
 _OFFERS = {
     "member": (
         "etcd has lost its quorum. If no other member can be repaired, for example by mounting its disk, the cluster can continue with the "
@@ -108,11 +109,20 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "source_revision": best.revision if is_earlier and not is_foreign else 0,
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
         "foreign": is_foreign,
+        "bump": _bump(best, cluster),
+        "unfenced": not all(each.reachable for each in cluster.masters),
     }
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
     if args["has_quorum"]:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
     return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
+
+
+def _bump(best: Source, cluster: Cluster) -> int:
+    """Beyond every revision that clients may have seen, also after an earlier restore, even one that was undone."""
+    seen = max(best.newest, *(each.revision for each in (best, *sources(cluster))))
+    was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.masters)
+    return seen - best.revision + _BUMP * (2 if was_rewound else 1)
 
 
 def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
@@ -154,7 +164,7 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
         )
     if found is None and snapshot_only:
         raise Refuse(
-            "the data of etcd is gone: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
+            "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
         )
     if found is None:
         raise Refuse(
@@ -187,7 +197,10 @@ register(
 
 Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
 itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a
-linearizable read. The previous data is moved to the backup directory.
+linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup directory.
+
+Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the other members
+to another control plane node if not.
 
 If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database file or a
 snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the highest revision, or

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
@@ -29,9 +28,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     readers = equals(cluster)
     if not readers:
         raise Refuse("no etcd member reaches a quorum")
+    room: dict[str, int] = {}  # by member ID; how much the new file needs is only known after the compaction
     for each in readers:
-        free = _free(each)
-        if each.etcd is not None and free is not None and free < max(_in_use(each.etcd), 0) + _SPARE:
+        if (free := _free(each)) is None or each.etcd is None or each.etcd.status is None:
+            continue
+        room[each.etcd.status.member_id] = free - _SPARE
+        if free < _SPARE:
             raise Refuse(
                 f"not enough disk space on {each.name} to defragment etcd, which writes a new copy of its database: free some first"
             )
@@ -41,6 +43,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     largest = next((facts.resources[0] for _, facts in known if facts.resources), None)
     args = {
         **peer_args(readers[0]),
+        "room": room,
         "raise": _RAISE in cluster.allow,
         "quota": min((facts.quota for _, facts in known if facts.status is not None), default=0),
         "manifests": [
@@ -49,11 +52,6 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "largest": f"{largest.path} ({human(largest.size)})" if largest else "",
     }
     return Planned("compact and defragment etcd, and disarm its NOSPACE alarm", args)
-
-
-def _in_use(facts: EtcdFacts) -> int:
-    """Bytes that the new file will have. By its meta pages, a file only grows."""
-    return facts.status.in_use if facts.status is not None and facts.status.in_use else facts.db_used
 
 
 def _free(node: Node) -> int | None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import base64
-import hashlib
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
@@ -13,9 +11,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserve
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import manifest_edit as edit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, keep_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver_manifest import (
+    encoded,
+    replacing_args,
+    rewritable,
+    sha256,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Option,
     Planned,
     Refuse,
@@ -24,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected, unauthorized
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 # Since this version, anonymous requests can be allowed for single paths without a feature gate.
 _CONDITIONS_SINCE = 32
@@ -51,20 +53,8 @@ class _Change:
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    api = node.apiserver
-    if api is None or api.manifest is None or not api.manifest.usable:
-        raise Refuse("the manifest of kube-apiserver could not be read")
-    if api.manifest.size > len(api.manifest.content.encode()) or "blanked" in api.manifest.content:
-        raise Refuse(
-            f"{api.manifest.path} contains environment variables or secrets, which never leave the node, so it cannot be rewritten:"
-            " change its probes manually"
-        )
-    if api.manifest_held:
-        raise Refuse(f"an earlier run moved the manifest of kube-apiserver away ({api.manifest_held}); {LATER}")
-    if node.kubelet is not None and not node.kubelet.running:
-        raise Refuse(f"the kubelet is not running, so it would not start the changed kube-apiserver; {LATER}")
-    keep_keys(node, cluster)
-    found = _IMAGE.search(api.manifest.content)
+    manifest, api = rewritable(node, cluster, "its probes"), facts_of(node, ApiserverFacts)
+    found = _IMAGE.search(manifest.content)
     minor = minor_of(found.group(1) if found else node.kubelet.version if node.kubelet else "")
     if minor is None:
         raise Refuse("the version of kube-apiserver is unknown, and the possible configurations depend on it")
@@ -72,7 +62,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         anonymous = str(cluster.settings.get("kuberevive_anonymous_auth", "")).lower() in ("true", "yes", "1")
         change = _change(api, minor, anonymous, _conf_dir(node))
     except edit.ManifestError as error:
-        raise Refuse(f"{api.manifest.path}: {error}") from None
+        raise Refuse(f"{manifest.path}: {error}") from None
     return Planned("; ".join(change.says), _args(node, api, change))
 
 
@@ -119,7 +109,7 @@ def _allow_health(api: ApiserverFacts, change: _Change, minor: int, place: str) 
     says = "allow anonymous requests to kube-apiserver for /livez, /readyz and /healthz only"
     if api.authn_path and api.authn_file is not None and api.authn_file.usable:
         change.authn_file, change.authn = api.authn_file.path, edit.allow_health(api.authn_file.content)
-        digest = hashlib.sha256(change.authn.encode()).hexdigest()[:16]
+        digest = sha256(change.authn)[:16]
         # kube-apiserver does not start with both.
         flags = tuple(name for name in _FLAGS if flag_value(api.flags, name))
         change.remove = (*change.remove, *flags)
@@ -139,31 +129,16 @@ def _args(node: Node, api: ApiserverFacts, change: _Change) -> dict[str, Any]:
     patch = edit.patch_for_kubeadm(change.text, change.patched) if change.patched else ""
     old = api.authn_file.content if api.authn_file is not None and change.authn_file == api.authn_file.path else ""
     return {
-        **asking_args(node),
-        "file": api.manifest.path,
-        "sha256": _sha256(api.manifest.content),
-        "content": _b64(change.text),
-        "new_sha256": _sha256(change.text),
-        "mode": api.manifest.mode or "600",
-        "owner": api.manifest.owner or "root:root",
+        **replacing_args(node, api.manifest, change.text),
         "authn_file": change.authn_file,
-        "authn": _b64(change.authn),
-        "authn_sha256": _sha256(old) if old else "",
+        "authn": encoded(change.authn),
+        "authn_sha256": sha256(old) if old else "",
         "patch_file": f"{_conf_dir(node)}/patches/kube-apiserver+strategic.yaml" if patch else "",
-        "patch": _b64(patch),
+        "patch": encoded(patch),
         "started": api.started,
         "conf_dir": _conf_dir(node),
-        "ca_key": "",
         "kubeadm": {"remove": list(change.remove), "add": change.add, "mount": change.mount},
     }
-
-
-def _sha256(text: str) -> str:
-    return hashlib.sha256(text.encode()).hexdigest()
-
-
-def _b64(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+    ManifestUnreadable,
+    component_of,
+    pod_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
@@ -84,8 +88,10 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
 def _image(api: ApiserverFacts | None) -> str:
     """The image of the API server, which admission policies of this cluster allow. It is never pulled, because there are no replicas."""
     content = api.manifest.content if api is not None and api.manifest is not None else ""
-    found = re.search(r"^[ -]*image: *[\"']?([^\s\"']+)", content, re.MULTILINE)
-    return found[1] if found else "registry.k8s.io/pause"
+    try:
+        return str(component_of(pod_of(content), "kube-apiserver")["image"])
+    except (ManifestUnreadable, KeyError):
+        return "registry.k8s.io/pause"
 
 
 def _plain(resource: str) -> str:

@@ -1,10 +1,12 @@
 # shellcheck shell=sh
-# Makes this node's etcd member the only one of its cluster (needs etcd_hold.sh) while all others are held. The new
-# data is made beside the old, which it replaces only when it is proven; the old is kept, and after any failure all is
-# as it was.
+# Makes this node's etcd member the only one of its cluster (needs etcd_hold.sh, etcd_keep.sh) while all others are
+# held. The new data is made beside the old, which it replaces only when it is proven; the old is kept, and after any
+# failure all is as it was.
 # KR_ARG_SOURCE: member, which runs: etcd itself does it with a copy (--force-new-cluster), and the copy must answer a
 # linearizable read. KR_ARG_REVISION: what the member had; KR_ARG_ENDPOINT, KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: how it
 # is asked. Or database or snapshot, if none starts: etcd's tool makes new data of the file KR_ARG_DATABASE.
+# KR_ARG_BUMP: by how much the revision is raised. KR_ARG_UNFENCED: some members could not be held; a survivor then
+# keeps its cluster ID and its revision, so that they learn of their removal if they ever return.
 # KR_ARG_REHEARSAL: nothing is stopped or replaced. tools: there are room and a program for it; whole: the file can be
 # restored, too.
 
@@ -112,37 +114,72 @@ kr_tool() { kr_limit 900 "$KR_TRIAL/$KR_RESTORES" "$@"; }
 # kr_choose_tool: into KR_RESTORES, with what it says of itself.
 kr_choose_tool() {
   kr_take_tools
-  KR_RESTORES=
+  KR_RESTORES='' kr_can=''
   for kr_name in etcdctl etcdutl; do
     kr_help=$(kr_limit 20 "$KR_TRIAL/$kr_name" snapshot restore --help 2>&1)
     case $kr_help in *--skip-hash-check*) KR_RESTORES=$kr_name kr_can=$kr_help ;; esac
   done
-  [ -n "$KR_RESTORES" ] ||
-    kr_refuse no_tool "there is no etcdutl in the image of etcd, and none on this node: install it"
+  [ -n "$KR_RESTORES" ]
+}
+
+# kr_restore_file FILE FLAG…: into $KR_TRIAL/new.
+kr_restore_file() {
+  kr_cluster=$(printf '%s\n' "$KR_ARG_PEER_URLS" | sed "s#^#$KR_ARG_NAME=#" | tr '\n' ',')
+  kr_urls=$(printf '%s\n' "$KR_ARG_PEER_URLS" | tr '\n' ',')
+  # Watchers must not mistake a new revision for one they have seen.
+  case $kr_can in
+    *--bump-revision*) KR_BUMPED=yes; set -- "$@" --bump-revision "$KR_ARG_BUMP" --mark-compacted ;;
+  esac
+  # Without a token of its own, the first member gets its old IDs again, and old members that return overwrite its data.
+  kr_tool snapshot restore "$@" --data-dir "$KR_TRIAL/new" --name "$KR_ARG_NAME" --initial-cluster-token "$KR_RUN" \
+    --initial-cluster "${kr_cluster%,}" --initial-advertise-peer-urls "${kr_urls%,}" >"$KR_TRIAL/log" 2>&1
+}
+
+# kr_restored_status: reads every page of the new database; its keys and revision into kr_keys and kr_revision.
+kr_restored_status() {
+  kr_said=$(kr_tool snapshot status "$KR_TRIAL/new/member/snap/db" -w json 2>"$KR_TRIAL/log") || return
+  kr_keys=$(printf '%s\n' "$kr_said" | sed -n 's/.*"totalKey":\([0-9]*\).*/\1/p')
+  kr_revision=$(printf '%s\n' "$kr_said" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+  [ "${kr_keys:-0}" -gt 0 ]
+}
+
+kr_minor_version() { sed -n '1s/^[^0-9]*\([0-9]*\.[0-9]*\).*/\1/p'; }
+
+# kr_bump: etcd has replayed its log into the database of the proven copy, whose revision is raised now. Without a
+# tool of the same version, or without room, the copy is used as it is, and the kubelets are restarted instead.
+kr_bump() {
+  kr_idle=$(kr_df "$KR_TRIAL" 4)
+  [ -z "${KR_ARG_UNFENCED:-}" ] && [ "${kr_idle:-0}" -gt $((2 * ${kr_need:-0} + 262144)) ] || return 0
+  kr_choose_tool
+  case $kr_can in *--bump-revision*) ;; *) return 0 ;; esac
+  [ "$(kr_tool version | kr_minor_version)" = "$("$KR_TRIAL/etcd" --version | kr_minor_version)" ] || return 0
+  kr_proven_at=$kr_revision
+  if kr_restore_file "$KR_TRIAL/member/snap/db" --skip-hash-check && kr_restored_status &&
+    [ "${kr_revision:-0}" -ge $((kr_proven_at + KR_ARG_BUMP)) ]; then
+    mv "$KR_TRIAL/member" "$KR_TRIAL/replayed" && mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" ||
+      kr_fail "could not move $KR_TRIAL/new/member"
+    kr_note "raised the revision to $kr_revision, so that all clients read their objects again"
+  else
+    KR_BUMPED='' kr_revision=$kr_proven_at
+    rm -rf "$KR_TRIAL/new"
+    kr_note "the revision could not be raised: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
+  fi
 }
 
 kr_from_database() {
-  kr_cluster=$(printf '%s\n' "$KR_ARG_PEER_URLS" | sed "s#^#$KR_ARG_NAME=#" | tr '\n' ',')
-  kr_urls=$(printf '%s\n' "$KR_ARG_PEER_URLS" | tr '\n' ',')
-  set -- --data-dir "$KR_TRIAL/new" --name "$KR_ARG_NAME" --initial-cluster "${kr_cluster%,}" \
-    --initial-advertise-peer-urls "${kr_urls%,}"
   # A snapshot ends with its checksum; a database that was copied has none.
   case $KR_ARG_SOURCE:$(($(stat -L -c %s "$KR_ARG_DATABASE") % 512)) in
     *:32) ;;
-    database:* | *:0) set -- --skip-hash-check "$@" ;;
+    database:* | *:0) set -- --skip-hash-check ;;
     *) echo "error: it ends in the middle of a page" >"$KR_TRIAL/log"; kr_not_restored 1 ;;
   esac
-  # Watchers must not mistake a new revision for one they have seen.
-  case $kr_can in
-    *--bump-revision*) KR_BUMPED=yes; set -- "$@" --bump-revision 1000000000 --mark-compacted ;;
-  esac
-  kr_tool snapshot restore "$KR_ARG_DATABASE" "$@" >"$KR_TRIAL/log" 2>&1 || kr_not_restored "$?"
-  mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" || kr_fail "$KR_TRIAL/new/member does not exist"
-  # It reads every page of the file.
-  kr_said=$(kr_tool snapshot status "$KR_TRIAL/member/snap/db" -w json 2>"$KR_TRIAL/log") || kr_not_restored "$?"
-  kr_keys=$(printf '%s\n' "$kr_said" | sed -n 's/.*"totalKey":\([0-9]*\).*/\1/p')
-  [ "${kr_keys:-0}" -gt 0 ] || kr_not_restored 1
-  kr_revision=$(printf '%s\n' "$kr_said" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+  kr_restore_file "$KR_ARG_DATABASE" "$@" && kr_restored_status || kr_not_restored "$?"
+  # Not the etcd for events, or that of a network plugin. Kubernetes lets nobody delete this namespace.
+  tr '\000' '\n' <"$KR_TRIAL/new/member/snap/db" | grep -qF /namespaces/kube-system || {
+    echo "error: it has no namespace kube-system" >"$KR_TRIAL/log"
+    kr_not_restored 1
+  }
+  mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" || kr_fail "could not move $KR_TRIAL/new/member"
   kr_note "restored $KR_ARG_DATABASE: $kr_keys keys"
 }
 
@@ -211,7 +248,10 @@ KR_IMAGE=$KR_TRIAL/image-$(date +%s)-$$ # containerd 2.2 does not mount an image
 trap kr_end_trial EXIT
 rm -rf "$KR_TRIAL"
 mkdir "$KR_TRIAL" || kr_refuse no_room "could not create $KR_TRIAL"
-if [ "$KR_ARG_SOURCE" = member ]; then kr_take_program; else kr_choose_tool; fi
+if [ "$KR_ARG_SOURCE" = member ]; then kr_take_program
+elif ! kr_choose_tool; then
+  kr_refuse no_tool "there is no etcdutl in the image of etcd, and none on this node: install it"
+fi
 if [ -n "${KR_ARG_REHEARSAL:-}" ]; then
   [ "$KR_ARG_REHEARSAL" != whole ] || kr_from_database
   echo @done
@@ -219,10 +259,12 @@ if [ -n "${KR_ARG_REHEARSAL:-}" ]; then
 fi
 if kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST"; then KR_STOPPED=1; fi # one that was held stays so after a failure
 kr_hold
+kr_keep_member
 if [ "$KR_ARG_SOURCE" = member ]; then
   kr_copy
   kr_try
   kr_trial_prove
+  kr_bump
 else
   kr_from_database
 fi

@@ -4,6 +4,7 @@
 # piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it
 # take    KR_ARG_DATA behind what is in KR_ARG_STAGED; number 0 begins it again
 # place   what is there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
+# With KR_ARG_PASSWORD, the pieces are encrypted.
 # Writes only: what is missing or empty, and named for a component of the same node.
 
 kr_file_seen() {
@@ -12,9 +13,15 @@ kr_file_seen() {
   kr_value meta "$(stat -L -c '%s %a %U:%G' "$KR_ARG_PATH") $(uname -m)"
 }
 
+# kr_file_cipher -e|-d: as OpenSSL 1.0.2 to 3 all do it.
+kr_file_cipher() {
+  if [ -z "${KR_ARG_PASSWORD:-}" ]; then cat; return; fi
+  KR_PASSWORD=$KR_ARG_PASSWORD openssl enc "$1" -aes-256-cbc -md sha256 -pass env:KR_PASSWORD 2>/dev/null
+}
+
 kr_file_piece() {
   kr_value piece "$(dd if="$KR_ARG_PATH" bs=1048576 skip="$KR_ARG_NUMBER" count="$KR_ARG_COUNT" 2>/dev/null |
-    base64 | tr -d '\n')"
+    kr_file_cipher -e | base64 | tr -d '\n')"
 }
 
 kr_file_take() {
@@ -23,7 +30,7 @@ kr_file_take() {
     kr_room "${KR_ARG_STAGED%/*}" "$((KR_ARG_SIZE / 1024 + 1))" "" "a copy of ${KR_ARG_PATH##*/}"
     : >"$KR_ARG_STAGED"
   fi
-  printf %s "$KR_ARG_DATA" | base64 -d >>"$KR_ARG_STAGED" || {
+  printf %s "$KR_ARG_DATA" | base64 -d | kr_file_cipher -d >>"$KR_ARG_STAGED" || {
     rm -f "$KR_ARG_STAGED"
     kr_fail "could not write $KR_ARG_STAGED: no space, or the file system is read-only"
   }

@@ -7,7 +7,9 @@ from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
-__all__ = ["asks_others_too", "hosts_of", "own_names", "users_of", "uses_others"]
+__all__ = ["LOCAL", "asks_others_too", "hosts_of", "own_names", "users_of", "uses_others"]
+
+LOCAL = ("localhost", "127.0.0.1", "::1")
 
 
 def uses_others(node: Node) -> bool:
@@ -15,7 +17,7 @@ def uses_others(node: Node) -> bool:
     api = node.apiserver
     if api is None or not api.etcd_servers or node.etcd is None or node.etcd.here:
         return False
-    return not hosts_of(api.etcd_servers) & {*own_names(node), "localhost", "127.0.0.1", "::1"}
+    return not hosts_of(api.etcd_servers) & {*own_names(node), *LOCAL}
 
 
 def own_names(node: Node) -> set[str]:
@@ -27,7 +29,7 @@ def own_names(node: Node) -> set[str]:
 def asks_others_too(node: Node) -> bool:
     """Whether this master's API server may use members on other machines: it works without the one here."""
     servers = node.apiserver.etcd_servers if node.apiserver is not None else ()
-    return bool(hosts_of(servers) - {*own_names(node), "localhost", "127.0.0.1", "::1"})
+    return bool(hosts_of(servers) - {*own_names(node), *LOCAL})
 
 
 def users_of(hosts: set[str], cluster: Cluster) -> list[str]:

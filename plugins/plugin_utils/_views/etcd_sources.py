@@ -41,6 +41,7 @@ class Source:
     when: str = ""  # the same in words, with its age
     newest: int = 0  # the highest revision that is known of any data of this cluster
     later: str = ""  # a node whose data, of an unknown revision, was written later
+    ahead: str = ""  # whose write-ahead log has committed entries that this lacks, in words
 
     @property
     def lacks(self) -> str:
@@ -50,11 +51,13 @@ class Source:
         if self.later:
             return f"the data of {self.later}, which cannot be read, was written later: it is unknown how many changes are missing"
         if self.revision >= self.newest:
-            return "nothing newer is known"
+            return self.ahead or "nothing newer is known"
         return f"it lacks all changes after that, up to revision {self.newest}"
 
     def __str__(self) -> str:
         revision = f"revision {self.revision}" if self.revision else "revision unknown"
+        if self.kind != "snapshot" and (end := facts_of(self.node, EtcdFacts).wal_end):
+            revision += f" (WAL: {end})"
         return f"{self.node.name}: {self.kind} {self.path}: {revision}, written {self.when}; {self.lacks}"
 
 
@@ -81,7 +84,13 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
     newest = max((*_known(cluster), *(each.revision for each in own)), default=0)
     found.sort(key=lambda each: (each in own, *_rank(each, highest, cluster)), reverse=True)
     return tuple(
-        replace(each, when=_when(each.written, cluster.now), newest=newest, later=_later(each, cluster))
+        replace(
+            each,
+            when=_when(each.written, cluster.now),
+            newest=newest,
+            later=_later(each, cluster),
+            ahead=_ahead(each, cluster),
+        )
         for each in found
     )
 
@@ -91,6 +100,26 @@ def _later(source: Source, cluster: Cluster) -> str:
     known = ((n.name, n.etcd) for n in cluster.masters if n.etcd is not None and source.kind == "snapshot")
     unread = ((name, facts) for name, facts in known if facts.db_size and not facts.db_revision and not facts.status)
     return next((name for name, facts in unread if facts.data_mtime > source.written + _SOON), "")
+
+
+def _ahead(source: Source, cluster: Cluster) -> str:
+    """The log of a member with a damaged database is no source, but shows what the cluster had committed."""
+    facts = facts_of(source.node, EtcdFacts)
+    own = max(facts.status.raft_index if facts.status else 0, facts.wal_end.commit if facts.wal_end else 0)
+    others = (n for n in cluster.masters if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
+    commit, name = max(((n.etcd.wal_end.commit, n.name) for n in others if n.etcd and n.etcd.wal_end), default=(0, ""))
+    if source.kind != "member":
+        has_log = source.kind == "database" and (facts.wal_files or commit)
+        return "it lacks the last changes, if they were only in a write-ahead log" if has_log else ""
+    if commit > own:
+        more = f"{commit - own} more than this member" if own else "and it is unknown how many of them this lacks"
+        return f"the write-ahead log of {name} has {commit} committed entries, {more}"
+    unsure = facts.wal_end.last - facts.wal_end.commit if facts.wal_end else 0
+    return (
+        f"up to {unsure} entries at the end of its log are not known to be committed, and are lost"
+        if unsure > 0
+        else ""
+    )
 
 
 def _known(cluster: Cluster) -> Iterator[int]:

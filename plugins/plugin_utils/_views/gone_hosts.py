@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import users_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import LOCAL, hosts_of, own_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, is_gone
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_gone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import called, same_host
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["joining", "left_objects", "still_named"]
+__all__ = ["gone_servers", "joining", "left_objects"]
 
 
 @once
@@ -27,11 +27,16 @@ def left_objects(cluster: Cluster) -> dict[str, NodeObject]:
     return found
 
 
-def still_named(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Which API servers still list its etcd member, for the operator. They work with the other members meanwhile."""
-    there = left_objects(cluster).get(node.name)
-    users = users_of({node.name, node.login, *(there.addresses if there else ())} - {""}, cluster)
-    return (f"remove it from --etcd-servers of kube-apiserver on {briefly(users)}, one at a time",) if users else ()
+def gone_servers(node: Node, cluster: Cluster) -> list[str]:
+    """The URLs in --etcd-servers of this node that belong to such hosts; none that a remaining member has taken over."""
+    names: set[str] = set()
+    for each in (each for each in cluster.masters if is_gone(each, cluster)):
+        there = left_objects(cluster).get(each.name)
+        names |= {each.name, each.login, *((there.name, *there.addresses) if there else ())}
+    for each in (each for each in cluster.masters if each.reachable):
+        names -= own_names(each) | hosts_of(each.etcd.client_urls if each.etcd else ())
+    names -= {"", *LOCAL}  # the inventory may reach a host through a tunnel
+    return [url for url in (node.apiserver.etcd_servers if node.apiserver else ()) if hosts_of([url]) <= names]
 
 
 def joining(cluster: Cluster) -> tuple[str, ...]:

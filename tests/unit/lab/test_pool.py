@@ -38,6 +38,16 @@ def test_a_lab_serves_the_next_of_its_kind_only_after_a_traceless_one_has_passed
 
     monkeypatch.setattr(pool, "_molecule", molecule)
     monkeypatch.setattr(pool, "_down", lambda name: events.append(f"-{name}"))
+    monkeypatch.setattr(pool, "_vacant", lambda story: [])
     made = pool.Pool(STORIES, 1)
     assert "".join(story.name for story in STORIES if made.result(story.name).rc) == failing
     assert " ".join(events) == expected
+
+
+def test_one_whose_golden_cluster_is_vacant_goes_first(monkeypatch: pytest.MonkeyPatch) -> None:
+    events: list[str] = []
+    monkeypatch.setattr(pool, "_molecule", lambda story, lab: pool.Result(1, 1, Path()))
+    monkeypatch.setattr(pool, "_down", events.append)
+    monkeypatch.setattr(pool, "_vacant", lambda story: [1] if story.profile == "legacy" else [])
+    pool.Pool(STORIES[:2], 1).result("a")
+    assert events == ["b", "a"]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+from contextlib import nullcontext
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
@@ -228,13 +229,31 @@ def test_etcd_is_compacted_defragmented_with_its_leader_last_and_takes_writes_ag
         output = json.dumps({"header": header, **reply(args["path"], args)})
         return f"@value reply_0 {base64.b64encode(f'{output}{HTTP_OK}'.encode()).decode()}\n@done\n"
 
-    args = {**PEER, "quota": 2 << 30, "largest": "", "raise": True}
+    args = {**PEER, "quota": 2 << 30, "largest": "", "raise": True, "room": {"1": 64 << 20, "3": 64 << 20}}
     parts = list(etcd_defragment.apply(Work(node), planned("etcd_defragment", args)))
     others = ["defragmentm1", *([] if down else ["defragmentm3"])]
     assert done == ["compactionm2", *others, "defragmentm2", "putm2", "rangem2", "deleterangem2"]
     assert alarms == []
     assert parts[0].lines == ("compacted etcd up to revision 900",)
     assert parts[1].lines == ("defragmented etcd member m1: 64 MiB, now 64 MiB",)
+
+
+@pytest.mark.parametrize("left", [10, 900])
+def test_the_room_for_a_defragmentation_counts_after_the_compaction(monkeypatch: pytest.MonkeyPatch, left: int) -> None:
+    asked: list[str] = []
+
+    def node(script: str, args: dict[str, Any], host: str) -> str:
+        asked.append(args["path"].rpartition("/")[2])
+        body = {"header": {"cluster_id": "1", "member_id": "1"}, "members": [{"ID": "1", "clientURLs": ["https://m1"]}]}
+        output = json.dumps({**body, "dbSizeInUse": str((left if "compaction" in asked else 2048) << 20)})
+        return f"@value reply_0 {base64.b64encode(f'{output}{HTTP_OK}'.encode()).decode()}\n@done\n"
+
+    monkeypatch.setattr(etcd_defragment, "wait", lambda seconds, attempt: attempt())
+    parts = etcd_defragment.apply(Work(node), planned("etcd_defragment", {**PEER, "room": {"1": 500 << 20}}))
+    next(parts)
+    with pytest.raises(PartFailed, match="free 400") if left > 500 else nullcontext():
+        next(parts)
+    assert ("defragment" in asked) is (left < 500)
 
 
 @pytest.mark.parametrize("allowed", [False, True])
@@ -262,6 +281,7 @@ def test_a_quota_that_the_data_itself_fills_is_raised_with_consent_one_member_at
     args = {
         **PEER,
         "raise": allowed,
+        "room": {},
         "quota": 2 << 30,
         "largest": "/registry/secrets (1.5 GiB)",
         "manifests": manifests,

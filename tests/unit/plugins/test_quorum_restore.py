@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Fi
 
 OTHER = "https://10.77.0.12:2380"
 REFUSED = Reply(0, {}, "curl: (7) Connection refused")
-HELD = ("hold m2", "hold m3", "hold m4")
+HELD = ("hold m2", "hold m3", "hold m4", "keep m2", "keep m3", "keep m4")
 
 
 class Nodes:
@@ -73,7 +73,7 @@ def test_members_that_had_their_data_run_again_after_a_failure(
 
 
 def restore(has_quorum: bool) -> Step:
-    files = dict.fromkeys(("ca", "cert", "key"), "/x")
+    files = dict.fromkeys(("ca", "cert", "key", "data_dir"), "/x")
     others = {name: {"do": "hold", "why": "empty" if name == "m4" else "", **files} for name in ("m2", "m3", "m4")}
     args: dict[str, Any] = {
         "source": "snapshot",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import json
 import os
 import shlex
 from pathlib import Path
@@ -46,10 +47,15 @@ def test_the_revision_of_a_database_is_read_from_its_file(shell: list[str], tmp_
     assert probe_section(shell, script).all("revision") == ("61", "", "", "")
 
 
-def test_a_torn_database_is_recognized_in_what_go_says_of_it(shell: list[str], tmp_path: Path) -> None:
+@pytest.mark.parametrize("runtime", ["containerd", "docker"])
+def test_a_torn_database_is_recognized_in_what_go_says_of_it(shell: list[str], tmp_path: Path, runtime: str) -> None:
     """The log of etcd 3.6 whose database was cut short: a signal, and the stack of whoever read it."""
     log = tmp_path / "0.log"
     log.write_bytes(gzip.decompress((ROOT / "tests/fixtures/etcd/torn-database.log.gz").read_bytes()))
+    if runtime == "docker":
+        lines = (line.partition(" stderr F ")[2] or line for line in log.read_text().splitlines())
+        wrapped = ({"log": f"{line}\n", "stream": "stderr", "time": "2026-12-25T03:00:00.1Z"} for line in lines)
+        log.write_text("".join(json.dumps(each, separators=(",", ":")) + "\n" for each in wrapped))
     section = probe_section(shell, f"kr_out log_0 kr_etcd_tail {log}\nkr_val manifest {log}")
     said = log_verdict(parse(section))
     assert said is not None
@@ -101,3 +107,19 @@ def test_whose_its_data_is_is_only_asked_where_it_may_not_use_it(shell: list[str
         script = f"{places} KR_ETCD_WORDS='{words}'\nkr_etcd_blocked\nkr_val unit etcd"
         seen = parse(probe_section(shell, script, systemctl)).blocked
         assert (seen.user, len(seen.data)) == ("somebody" if count else "", count)
+
+
+@pytest.mark.parametrize("version", ["3.4", "3.6"])
+def test_where_a_write_ahead_log_ends(shell: list[str], tmp_path: Path, version: str) -> None:
+    """Of a real member after 200 writes, whose status had term 2 and index 204."""
+    whole = gzip.decompress((ROOT / f"tests/fixtures/etcd/{version}.wal.gz").read_bytes())
+    no_vote = bytes.fromhex("0803 1001 1a0a 0807 1000 188080808020")  # term 7, commit 2 ** 33
+    files = (whole, whole.rstrip(b"\0")[:-2], whole + no_vote, no_vote, b"", b"\x08\x03" * 99)
+    for number, content in enumerate(files):
+        (tmp_path / str(number)).mkdir()
+        (tmp_path / f"{number}/0-0.wal").write_bytes(no_vote)
+        (tmp_path / f"{number}/1-0.wal").write_bytes(content)
+    script = "\n".join(f'kr_val end "$(kr_etcd_position {tmp_path}/{n})"' for n in range(len(files) + 1))
+    first, torn, *rest = probe_section(shell, script).all("end")
+    assert (first, torn.split()[:2]) == ("2 204 204", ["2", "203"])
+    assert rest == ["7 8589934592 204", "7 8589934592 0", "", "", ""]

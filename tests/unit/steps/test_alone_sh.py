@@ -16,7 +16,7 @@ from builders.sh_files import SH_FOLDER, sh_file
 SCRIPTS = {
     "address_move.sh": "KR_ARG_DO=move KR_ARG_MANIFEST=@/x",
     "component_restart.sh": "KR_ARG_COMPONENTS=kube-apiserver",
-    "apiserver_probes.sh": "KR_ARG_FILE=@/x KR_ARG_NEW_SHA256=0",
+    "apiserver_manifest.sh": "KR_ARG_FILE=@/x KR_ARG_NEW_SHA256=0",
     "encryption_config.sh": "KR_ARG_FILE=@/x KR_ARG_CONTENT=eA==",
     "etcd_restore.sh": "KR_ARG_DATA_DIR=@/held",
     "etcd_member.sh": "KR_ARG_DO=hold KR_ARG_HELD_DIR=@/held KR_ARG_MANIFEST=@/x KR_ARG_APISERVER_MANIFEST=",

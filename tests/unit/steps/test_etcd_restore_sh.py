@@ -19,7 +19,9 @@ def node(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Node]:
 
 
 RESTORE = {
-    "script": "etcd_restore.sh",
+    "script": "etcd_files.sh etcd_keep.sh etcd_restore.sh",
+    "HOST": "m2",
+    "BUMP": "1000000000",
     "SOURCE": "member",
     "ENDPOINT": "https://127.0.0.1:2379",
     "PEER_URLS": "https://10.77.0.12:2380",
@@ -83,13 +85,14 @@ def test_after_a_copy_that_lacks_something_all_is_as_it_was(node: Node, shell: l
     assert node.read("kubelet") == "active\n"
 
 
+NEW = "/registry/namespaces/kube-system\n"
 TOOL = """#!/bin/bash
 case "$2 $3" in
   "restore --help") echo "--skip-hash-check --bump-revision" ;;
   restore*)
     echo "$*" >{home}/asked
     while [ "$1" != --data-dir ]; do shift || exit 1; done
-    mkdir -p "$2/member/snap" && echo new >"$2/member/snap/db" ;;
+    mkdir -p "$2/member/snap" && echo /registry/namespaces/kube-system >"$2/member/snap/db" ;;
   status*) echo '{{"revision":9,"totalKey":{keys}}}' ;;
 esac
 """
@@ -104,11 +107,12 @@ def test_data_that_does_not_start_is_made_anew_from_the_database(node: Node, she
     answer = node.run(shell, "", **{**RESTORE, **database})
     assert "--skip-hash-check" in node.read("asked")
     assert "--initial-cluster m2=https://10.77.0.12:2380 " in node.read("asked")
+    assert "--initial-cluster-token try " in node.read("asked"), "old members that return would overwrite it"
     assert "--bump-revision 1000000000 --mark-compacted" in node.read("asked")
     assert [p.name for p in (node.home / "etcd").iterdir()] == ["member"]
     assert (node.home / "manifests/etcd.yaml").exists() is (keys > 0)
     assert (node.home / "kuberevive-held/etcd-why").exists() is (keys == 0)
-    assert node.read("etcd/member/snap/db") == ("new\n" if keys else "old")
+    assert node.read("etcd/member/snap/db") == (NEW if keys else "old")
     if keys:
         assert answer.returncode == 0, answer.stdout + answer.stderr
         assert "@value bumped yes" in answer.stdout
@@ -154,9 +158,9 @@ def test_where_nothing_is_left_it_is_made_from_a_snapshot(node: Node, shell: lis
     saved.write_bytes(b"x" * (512 * 9 + 32))  # with its checksum
     answer = node.run(shell, "", **{**RESTORE, "SOURCE": "snapshot", "DATABASE": str(saved), "NAME": "m2"})
     assert answer.returncode == 0, answer.stdout + answer.stderr
-    assert node.read("asked").startswith(f"snapshot restore {saved} --data-dir ")
+    assert node.read("asked").startswith(f"snapshot restore {saved} --bump-revision ")
     assert "--skip-hash-check" not in node.read("asked")
-    assert node.read("etcd/member/snap/db") == "new\n"
+    assert node.read("etcd/member/snap/db") == NEW
     assert (node.home / "manifests/etcd.yaml").exists()
 
 
@@ -191,7 +195,7 @@ def test_proven_data_that_a_power_cut_left_is_a_source(node: Node, shell: list[s
     assert f"{left}/snap/db" in probe_section(shell, look).all("snapshot")
     answer = node.run(shell, "", **{**RESTORE, "SOURCE": "snapshot", "DATABASE": f"{left}/snap/db", "NAME": "m2"})
     assert answer.returncode == 0, answer.stdout + answer.stderr
-    assert (node.read("etcd/member/snap/db"), (left / "snap/db").stat().st_size) == ("new\n", 4096)
+    assert (node.read("etcd/member/snap/db"), (left / "snap/db").stat().st_size) == (NEW, 4096)
 
 
 CTR = """#!/bin/sh
@@ -249,3 +253,38 @@ def test_the_program_is_proven_before_anything_is_stopped(node: Node, shell: lis
     assert "@changed" not in answer.stdout
     assert [p.name for p in (node.home / "etcd").iterdir()] == ["member"]
     assert (node.home / "manifests/etcd.yaml").exists()
+
+
+@pytest.mark.parametrize(
+    ("version", "revision", "is_raised"),
+    [("bash --version", 1_000_000_042, True), ("bash --version", 1_000_000_041, False), ("echo 0.1", 10**10, False)],
+    ids=["raised", "it lacks a change", "tool of another version"],
+)
+def test_the_revision_of_a_survivor_is_raised(
+    node: Node, shell: list[str], version: str, revision: int, is_raised: bool
+) -> None:
+    survivor(node, '{"header":{"revision":"42"},"count":"7"}')  # its etcd is a bash
+    tool = TOOL.format(home=node.home, keys=7).replace(":9,", f":{revision},")
+    program(node.home / "image" / "etcdutl", tool.replace("esac", f"*) {version} ;; esac"))
+    answer = node.run(shell, "", **RESTORE, NAME="m2")
+    assert (answer.returncode, "@value bumped yes" in answer.stdout) == (0, is_raised), answer.stdout
+    assert node.read("etcd/member/snap/db") == (NEW if is_raised else "old")
+    assert f"restored etcd at revision {revision if is_raised else 42}\n" in node.read("vault/try/journal")
+
+
+def test_a_survivor_keeps_its_cluster_while_members_may_return(node: Node, shell: list[str]) -> None:
+    survivor(node, '{"header":{"revision":"42"},"count":"7"}')
+    program(
+        node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7).replace("esac", "*) bash --version; esac")
+    )
+    assert node.run(shell, "", **RESTORE, NAME="m2", UNFENCED="true").returncode == 0
+    assert not (node.home / "asked").exists()
+
+
+def test_the_snapshot_of_an_etcd_for_events_is_not_restored(node: Node, shell: list[str]) -> None:
+    survivor(node, "")
+    program(node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7).replace("namespaces", "events"))
+    saved = node.home / "events.db"
+    saved.write_bytes(b"x" * (512 * 9 + 32))
+    done = node.run(shell, "", **{**RESTORE, "SOURCE": "snapshot", "DATABASE": str(saved), "NAME": "m2"})
+    assert ("it has no namespace kube-system" in done.stdout, node.read("etcd/member/snap/db")) == (True, "old")

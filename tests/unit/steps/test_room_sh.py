@@ -100,7 +100,7 @@ def test_a_manifest_is_made_ready_where_a_rename_can_bring_it_from(
 ) -> None:
     """A directory that is mounted onto itself is on the same device, and nothing can be renamed into it."""
     (tmp_path / "manifests").mkdir()
-    text = sh_file("apiserver_probes.sh").read_text(encoding="utf-8")
+    text = sh_file("apiserver_manifest.sh").read_text(encoding="utf-8")
     swap = text[text.index("kr_swap() {") : text.index("kr_ready() {")]
     df = f"""df() {{ echo head; case $2 in */manifests) echo "dev 9 9 9 9% {mounted}" ;; *) echo "dev 9 9 9 9% /" ;; esac; }}
     kr_limit() {{ shift; "$@"; }}

@@ -9,6 +9,7 @@ import pytest
 from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, decide, facts, members, status
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import position
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
@@ -112,3 +113,33 @@ def test_what_etcd_says_while_it_cannot_copy_or_compare_condemns_no_data() -> No
     seen = cluster(facts(1, **SILENT, log_tail=differs), facts(2, **SILENT, log_tail=differs), facts(3, **ALONE))
     assert [condition(node, seen).state for node in seen.masters] == ["unknown", "unknown", "good"]
     assert "etcd_hold" not in {step.kind for step in decide(seen)[1]}
+
+
+@pytest.mark.parametrize(
+    ("commit", "lacks"), [(700, "up to 1 entries at the end of its log"), (730, "30 more than this member")]
+)
+def test_the_log_of_a_member_without_a_database_shows_what_the_survivor_lacks(commit: int, lacks: str) -> None:
+    survivor = facts(1, **SILENT, db_revision=600, wal_end=position("3 700 701"))
+    torn = facts(2, **TORN, wal_end=position(f"3 {commit} {commit}"))
+    (source,) = sources(cluster(survivor, torn, facts(3, **EMPTY)))
+    assert "revision 600 (WAL: term 3, commit index 700, last index 701)" in str(source)
+    assert lacks in source.lacks
+
+
+def test_restore_etcd_without_a_snapshot_restores_a_lost_quorum_once() -> None:
+    def asked(*each: Any) -> Any:
+        seen = cluster(*each, allow=("etcd.quorum_restore=m1",))
+        return decide(replace(seen, settings={"kuberevive_etcd_restore": True}))
+
+    _, steps, _ = asked(facts(1, **ALONE), facts(2, **TORN), facts(3, **TORN))
+    assert [step.args["source"] for step in steps if step.kind == "etcd_quorum_restore"] == ["member"]
+    assert asked(facts(1, restored="run7 9 9 /db"), facts(2), facts(3)) == ((), (), ())
+
+
+@pytest.mark.parametrize(
+    ("earlier", "bump"), [({"db_revision": 1_000_009_000}, 2_000_005_000), ({"rewound": 5}, 2 * 10**9)]
+)
+def test_a_second_restore_ends_beyond_the_revisions_of_the_first(earlier: dict[str, Any], bump: int) -> None:
+    torn = facts(1, **TORN, **earlier, snapshots=(Snapshot("/x.db", 10**7, 100, 4000),))
+    _, steps, _ = decide(cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db",)))
+    assert [step.args["bump"] for step in steps if step.kind == "etcd_quorum_restore"] == [bump]

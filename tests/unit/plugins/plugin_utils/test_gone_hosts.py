@@ -127,13 +127,31 @@ def test_kubeadm_forgets_it_after_its_node_object_was_deleted(known: bool) -> No
         assert yaml.safe_load(patch["data"]["ClusterStatus"]) == {"apiEndpoints": {"m1": {"bindPort": 1}}}
 
 
-@pytest.mark.parametrize(("server", "named"), [("10.77.1.13", True), ("m3", True), ("10.77.1.12", False)])
-def test_api_servers_that_still_list_its_member_are_named(server: str, named: bool) -> None:
+def using(*servers: str, login: str = "10.77.1.13", allow: str = HOST) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
+    """The plan for the API server of m1 with these etcd servers."""
     subject = captured("current", "healthy")
     first = subject.node("m1")
     assert first.apiserver is not None
-    api = replace(first.apiserver, etcd_servers=("https://127.0.0.1:2379", f"https://{server}:2379"))
-    away = Node("m3", ("masters",), reachable=False, login="10.77.1.13")
-    subject = replace(subject, nodes=(replace(first, apiserver=api), subject.node("m2"), away), allow=frozenset({HOST}))
-    (found,) = (each for each in judge(subject)[0] if each.code == "host.unreachable")
-    assert ("--etcd-servers of kube-apiserver on m1," in found.evidence[-1]) is named
+    assert first.apiserver.manifest is not None
+    urls = tuple(f"https://{server}:2379" for server in servers)
+    text = first.apiserver.manifest.content.replace("https://127.0.0.1:2379", ",".join(urls))
+    manifest = replace(first.apiserver.manifest, content=text, size=len(text))
+    first = replace(first, apiserver=replace(first.apiserver, etcd_servers=urls, manifest=manifest))
+    away = Node("m3", ("masters",), reachable=False, login=login)
+    subject = replace(subject, nodes=(first, subject.node("m2"), away), allow=frozenset({allow}))
+    return plan(subject, tuple(each for each in judge(subject)[0] if each.code == "apiserver.etcd_server_gone"))
+
+
+@pytest.mark.parametrize("servers", ["127.0.0.1 10.77.1.13", "m3 127.0.0.1", "m3 127.0.0.1 10.77.1.13"])
+def test_it_is_removed_from_the_etcd_servers(servers: str) -> None:
+    (step,), _ = using(*servers.split())
+    assert "- --etcd-servers=https://127.0.0.1:2379\n" in base64.b64decode(step.args["content"]).decode()
+
+
+def test_servers_that_stay() -> None:
+    assert using("127.0.0.1", "10.77.1.13", allow="") == using("127.0.0.1", "10.77.1.130") == ((), ())
+    assert (
+        using("127.0.0.1", "10.77.1.12", login="10.77.1.12") == using("127.0.0.1", "m2", login="127.0.0.1") == ((), ())
+    )
+    steps, (refusal,) = using("m3")
+    assert (steps, "no other etcd server" in refusal.reason) == ((), True)

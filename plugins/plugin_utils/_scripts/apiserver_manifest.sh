@@ -27,7 +27,7 @@ kr_ready() {
   kr_newer kube-apiserver "$kr_before" && kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT"
 }
 
-kr_probes_back() {
+kr_manifest_back() {
   kr_old=$(kr_kept "$KR_ARG_FILE") || kr_fail "$1; there is no copy of the old manifest"
   # The old kube-apiserver may not start with the new one.
   if [ -n "$KR_ARG_AUTHN_SHA256" ] && kr_authn=$(kr_kept "$KR_ARG_AUTHN_FILE"); then
@@ -61,6 +61,6 @@ else
   [ -z "$KR_ARG_PATCH_FILE" ] ||
     kr_note "kubeadm-config cannot contain probes: use --patches ${KR_ARG_PATCH_FILE%/*} for the next kubeadm upgrade"
   kr_wait 180 "a new kube-apiserver to be ready at $KR_ARG_ADDRESS:$KR_ARG_PORT" kr_ready ||
-    kr_probes_back "the new kube-apiserver is not ready within 180 s"
+    kr_manifest_back "the new kube-apiserver is not ready within 180 s"
   kr_note "kube-apiserver is ready"
 fi

@@ -1,0 +1,18 @@
+says: |
+  Beside the snapshot of last night, there are one whose transfer was interrupted, and one of another cluster.
+nodes: [m1]
+steps:
+  - fault: etcd.snapshot_saved
+  - sh: |
+      image=/proc/$(pgrep -x etcd)/root
+      export PATH=$image/usr/local/bin:$image/usr/bin:$PATH ETCDCTL_API=3 ETCDCTL_ENDPOINTS=http://127.0.0.1:3379
+      cd /srv
+      head -c 1000001 /var/backups/etcd/nightly.db >torn.db
+      etcd --name other --data-dir other --listen-client-urls $ETCDCTL_ENDPOINTS --advertise-client-urls $ETCDCTL_ENDPOINTS \
+          --listen-peer-urls http://127.0.0.1:3380 --initial-advertise-peer-urls http://127.0.0.1:3380 \
+          --initial-cluster other=http://127.0.0.1:3380 >/dev/null 2>&1 &
+      etcdctl --dial-timeout 60s --command-timeout 60s put /registry/namespaces/kube-system other
+      etcdctl snapshot save foreign.db
+      kill $!
+      wait
+      rm -rf other

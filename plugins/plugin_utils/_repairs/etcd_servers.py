@@ -1,0 +1,68 @@
+"""Repair apiserver_etcd_servers: when it is possible."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver_manifest import (
+    replacing_args,
+    rewritable,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    LATER,
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import gone_servers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+
+__all__ = ["without_servers"]
+
+
+def without_servers(text: str, urls: Iterable[str]) -> str:
+    """The text without these URLs in its comma-separated lists, and the same otherwise. The last one of a list stays."""
+    for url in map(re.escape, urls):
+        text = re.sub(rf"""(?<=[=,\s"']){url},|,{url}(?=[\s"']|$)""", "", text)
+    return text
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    api, gone = facts_of(node, ApiserverFacts), gone_servers(node, cluster)
+    title = f"remove {', '.join(gone)} from --etcd-servers of kube-apiserver"
+    if api.unit:
+        raise Refuse(f"the flags of the unit {api.unit} are not changed: {title}, and restart one at a time")
+    if set(api.etcd_servers) <= set(gone):
+        raise Refuse("it has no other etcd server: set --etcd-servers to the remaining members")
+    if reference(cluster) is None:
+        raise Refuse(f"no etcd member reaches a quorum, so a new kube-apiserver would not become ready; {LATER}")
+    manifest = rewritable(node, cluster, "--etcd-servers")
+    text = without_servers(manifest.content, gone)
+    if text == manifest.content:
+        raise Refuse(f"{manifest.path} does not have them in one list: {title}")
+    return Planned(title, {**replacing_args(node, manifest, text), "gone": gone, "working": True})
+
+
+register(
+    StepKind(
+        "apiserver_etcd_servers",
+        "apiserver",
+        6,
+        _plan,
+        answers=("apiserver.etcd_server_gone",),
+        alone=True,
+        undo=Undoing("never", "the etcd member that it removed from the list no longer exists"),
+        doc="""Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver.
+
+Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time. If the new one is not
+ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
+
+The same list in the C(extraArgs) of C(kubeadm-config) is changed, too, so that the next upgrade keeps the repair.
+""",
+    )
+)

@@ -1,0 +1,70 @@
+# shellcheck shell=sh
+# Copies the data of a stopped etcd member before a restore (needs etcd_files.sh). KR_ARG_HOST: whose data it is.
+# KR_ARG_DO: keep (on its own node, of KR_ARG_DATA_DIR); and on a node that takes the copy instead: offer (a place for
+# KR_ARG_KIB), check (against KR_ARG_SUMS; KR_ARG_ABOUT: what it is).
+# Writes only: the run's backup directory.
+
+# kr_keep_place KIB: into KR_KEEP_IN. Not in memory; the new data of the member must still fit, and below 15 % the
+# kubelet would delete images.
+kr_keep_place() {
+  KR_KEEP_IN=$(kr_backup_dir) || return 1
+  case $KR_KEEP_IN in /var/lib/kuberevive/*) ;; *) return 1 ;; esac
+  rm -rf /var/lib/kuberevive/*/etcd-copy/*.part # of runs that were killed
+  kr_all=$(kr_df "$KR_KEEP_IN" 2) kr_idle=$(kr_df "$KR_KEEP_IN" 4)
+  [ $((${kr_idle:-0} - 4 * $1 - 524288)) -ge $((${kr_all:-0} * 15 / 100)) ] || return 1
+  KR_KEEP_IN=$KR_KEEP_IN/etcd-copy/$KR_ARG_HOST-$$
+  mkdir -p "$KR_KEEP_IN.part"
+}
+
+# kr_keep_prove SUMS ABOUT: only a whole copy gets its name.
+kr_keep_prove() {
+  if ! (cd "$KR_KEEP_IN.part" && printf '%s\n' "$1" >SHA256SUMS && printf '%s\n' "$2" >README &&
+    sha256sum -c SHA256SUMS && find . -type f -exec sync {} +) >/dev/null 2>&1 || ! mv "$KR_KEEP_IN.part" "$KR_KEEP_IN"; then
+    rm -rf "$KR_KEEP_IN.part"
+    return 1
+  fi
+  kr_journal "copied $KR_KEEP_IN"
+  kr_note "copied the etcd data of $KR_ARG_HOST to $(uname -n):$KR_KEEP_IN: $2"
+}
+
+# kr_keep_about DIRECTORY KIB
+kr_keep_about() {
+  kr_revision=$(kr_etcd_revision "$1/snap/db")
+  kr_written=$(stat -c %y "$1/snap/db" "$1"/wal/*.wal 2>/dev/null | sort | sed -n '$s/\.[0-9]*//p')
+  printf '%s, last written %s, ' "$(kr_mib "$2")" "${kr_written:-unknown}"
+  printf 'revision %s (by the pages of snap/db), ' "${kr_revision:-unknown}"
+  # shellcheck disable=SC2046 # numbers
+  set -- $(kr_etcd_position "$1/wal" | sed 's/ 0$//')
+  echo "term ${1:-unknown}, commit index ${2:-unknown}, last index ${3:-unknown} (by the end of the WAL)"
+}
+
+# kr_keep_member: if there is no room, it lists the files for another node. The data itself is only ever renamed.
+kr_keep_member() {
+  kr_old=$KR_ARG_DATA_DIR/member
+  [ -d "$kr_old" ] || return 0
+  kr_sums=$(cd "$kr_old" && kr_limit 300 find . -type f ! -name '*.tmp' -exec sha256sum {} + 2>/dev/null) ||
+    kr_note "not all files of $kr_old can be read; its copy lacks them"
+  [ -n "$kr_sums" ] || return 0
+  kr_kib=$(kr_limit 60 du -sk "$kr_old/" 2>/dev/null | cut -f1)
+  kr_about=$(kr_keep_about "$kr_old" "${kr_kib:-0}")
+  if [ -n "$kr_kib" ] && kr_keep_place "$kr_kib"; then
+    printf '%s\n' "$kr_sums" | while read -r _ kr_f; do
+      mkdir -p "$KR_KEEP_IN.part/${kr_f%/*}"
+      cp -p --reflink=auto "$kr_old/$kr_f" "$KR_KEEP_IN.part/$kr_f" || cp -p "$kr_old/$kr_f" "$KR_KEEP_IN.part/$kr_f"
+    done 2>/dev/null
+    kr_keep_prove "$kr_sums" "$kr_about" && return 0
+  fi
+  kr_note "$KR_ARG_HOST has no room for a second copy of its etcd data: $kr_about"
+  kr_value about "$kr_about"
+  kr_value files "$(printf '%s\n' "$kr_sums" | while read -r kr_sum kr_f; do
+    printf '%s %s %s\t' "$kr_sum" "$(stat -c %s "$kr_old/$kr_f")" "$kr_f"
+  done)"
+}
+
+case $KR_ARG_DO in
+  keep) kr_keep_member ;;
+  offer) ! kr_keep_place "$KR_ARG_KIB" || kr_value place "$KR_KEEP_IN" ;;
+  check)
+    KR_KEEP_IN=$KR_ARG_PLACE
+    kr_keep_prove "$KR_ARG_SUMS" "$KR_ARG_ABOUT" || kr_fail "the copy does not match its checksums" ;;
+esac
