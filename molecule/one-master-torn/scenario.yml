@@ -1,6 +1,6 @@
 says: >-
   The only control plane node has a truncated database. A snapshot is found where a nightly job keeps it, and restored with consent.
-  A torn one and that of another cluster are refused.
+  A torn one, that of another cluster, and one for which the disk is too small are refused.
 profile: current
 topology: 1+0
 breaks:
@@ -9,6 +9,7 @@ breaks:
 allow: ["etcd.snapshot_restore=m1:/var/backups/etcd/nightly.db"]
 rejects:
   /srv/foreign.db: is from another cluster
+  /srv/large.db: a copy of the etcd data needs
   /srv/torn.db: could not be restored
 finds:
   etcd.member_data_lost: [m1]

@@ -12,6 +12,11 @@ __all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered"]
 
 OLDEST_CORE = (2, 16)
 _VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}  # of consents
+# Nothing reads these. Ignoring them would do the opposite of what the operator wants, or nothing.
+_INSTEAD = {
+    "kuberevive_gone": "add host.gone=HOST to kuberevive_allow for each of these hosts",
+    "kuberevive_restore_undo": "run rollback.yml -e kuberevive_run=RUN, with a run that runs.yml lists",
+}
 # Run-wide variables: one host's value must not decide for the others.
 OF_THE_RUN = (
     "kuberevive_allow",
@@ -19,6 +24,7 @@ OF_THE_RUN = (
     "kuberevive_max_clock_skew",
     "kuberevive_renew_all",
     "kuberevive_renew_within",
+    *_INSTEAD,
 )
 
 
@@ -29,7 +35,7 @@ def problems(
     own: Mapping[str, Mapping[str, object]] | None = None,
 ) -> list[str]:
     """One sentence for each problem: what, where, what to do. Empty: go on. own: OF_THE_RUN as each host has them."""
-    return [*_inventory(groups), *_consents(allow, groups.get("masters", [])), *_uneven(own or {}), *_core(core)]
+    return [*_inventory(groups), *_consents(allow, groups.get("masters", [])), *_variables(own or {}), *_core(core)]
 
 
 def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limit: str) -> list[str]:
@@ -78,13 +84,15 @@ def _consents(allow: object, masters: Collection[str]) -> list[str]:
     return found
 
 
-def _uneven(own: Mapping[str, Mapping[str, object]]) -> list[str]:
+def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
     found: list[str] = []
     for name in OF_THE_RUN:
         hosts: dict[str, list[str]] = {}
         for host, values in own.items():
             hosts.setdefault(f"{values[name]!r}" if values.get(name) else "not set", []).append(host)
-        if len(hosts) > 1:
+        if name in _INSTEAD and set(hosts) - {"not set"}:
+            found.append(f"{name} is not a variable of Kuberevive: {_INSTEAD[name]}")
+        elif len(hosts) > 1:
             given = "; ".join(f"{briefly(those)}: {value}" for value, those in hosts.items())
             found.append(
                 f"{name} applies to the whole run, but the hosts have different values ({given}): set it with -e or in the group all"
