@@ -8,7 +8,7 @@ steps:
       image=/proc/$(pgrep -x etcd)/root
       export PATH=$image/usr/local/bin:$image/usr/bin:$PATH ETCDCTL_API=3 ETCDCTL_ENDPOINTS=http://127.0.0.1:3379
       cd /srv
-      head -c 1000001 /var/backups/etcd/nightly.db >torn.db
+      head -c $(($(stat -c %s /var/backups/etcd/nightly.db) / 2)) /var/backups/etcd/nightly.db >torn.db
       cp /var/backups/etcd/nightly.db large.db
       fallocate --keep-size -l "$(($(df -Pk . | awk 'NR == 2 { print $4 }') / 2))KiB" large.db
       etcd --name other --data-dir other --listen-client-urls $ETCDCTL_ENDPOINTS --advertise-client-urls $ETCDCTL_ENDPOINTS \
