@@ -13,9 +13,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_fi
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
-__all__ = ["KEEP", "keep"]
+__all__ = ["keep"]
 
-KEEP = "etcd_files.sh etcd_keep.sh"
+_KEEP = "etcd_files.sh etcd_keep.sh"
 _LIMIT = 1800  # seconds
 _FILE = re.compile(r"([0-9a-f]{64}) (\d+) (\.(?:/[^./][^/]*)+)")  # only below member/: another node writes these paths
 
@@ -23,7 +23,7 @@ _FILE = re.compile(r"([0-9a-f]{64}) (\d+) (\.(?:/[^./][^/]*)+)")  # only below m
 def keep(work: StepBase, host: str, data_dir: str, peers: Sequence[str]) -> Iterator[Part]:
     """Without room anywhere the restore continues, and says so: the data itself is moved away later, not deleted."""
     args = {"host": host, "data_dir": data_dir}
-    answer = work.pipe(KEEP, {**args, "do": "keep"}, _LIMIT, at=host)
+    answer = work.pipe(_KEEP, {**args, "do": "keep"}, _LIMIT, at=host)
     part = work.outcome(answer, f"the etcd data of {host} could not be copied, and is only kept on its own disk")
     yield Part(lines=(part.failed,)) if part.failed else part  # it may be lost because its disk hangs
     listed = map(_FILE.fullmatch, answer.values.get("files", "").split("\t"))
@@ -39,7 +39,7 @@ def keep(work: StepBase, host: str, data_dir: str, peers: Sequence[str]) -> Iter
 
 def _sent(work: StepBase, args: dict[str, Any], files: dict[str, Source], peer: str) -> Part:
     kib = sum(each.size for each in files.values()) >> 10
-    place = work.pipe(KEEP, {**args, "do": "offer", "kib": kib}, at=peer).values.get("place")
+    place = work.pipe(_KEEP, {**args, "do": "offer", "kib": kib}, at=peer).values.get("place")
     if not place:
         raise StepRefused("no_room", f"{peer} has no room")
     work.say("etcd", f"copying the etcd data of {args['host']} to {peer} ({kib >> 10} MiB)")
@@ -48,7 +48,7 @@ def _sent(work: StepBase, args: dict[str, Any], files: dict[str, Source], peer: 
             transfer(work, source, f"{place}.part/{name}", to=peer, secret=True)
     finally:  # it also removes a partial copy
         sums = [f"{source.sha256}  {name}" for name, source in files.items()]
-        checked = work.pipe(KEEP, {**args, "do": "check", "place": place, "sums": sums}, _LIMIT, at=peer)
+        checked = work.pipe(_KEEP, {**args, "do": "check", "place": place, "sums": sums}, _LIMIT, at=peer)
     part = work.outcome(checked, "copy")
     if part.failed:
         raise AnsibleError(part.failed)

@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     wait,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import later_changes
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import KEEP, keep
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import keep
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_replacement import heard
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import (
     stored_members,
@@ -27,7 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["RESTART_CLIENTS", "apply"]
 
 _HOLD = "unit_hold.sh etcd_hold.sh etcd_member.sh"
-_RESTORE = f"unit_hold.sh etcd_hold.sh {KEEP} etcd_restore.sh"
+_RESTORE = "unit_hold.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_restore.sh"
 RESTART_CLIENTS = (
     "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
     "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"

@@ -19,10 +19,11 @@ kr_keep_place() {
 # kr_keep_prove SUMS ABOUT: only a whole copy gets its name.
 kr_keep_prove() {
   if ! (cd "$KR_KEEP_IN.part" && printf '%s\n' "$1" >SHA256SUMS && printf '%s\n' "$2" >README &&
-    sha256sum -c SHA256SUMS && find . -type f -exec sync {} +) >/dev/null 2>&1 || ! mv "$KR_KEEP_IN.part" "$KR_KEEP_IN"; then
+    sha256sum -c SHA256SUMS) >/dev/null 2>&1 || ! mv "$KR_KEEP_IN.part" "$KR_KEEP_IN"; then
     rm -rf "$KR_KEEP_IN.part"
     return 1
   fi
+  find "$KR_KEEP_IN" -exec sync {} + 2>/dev/null || sync
   kr_journal "copied $KR_KEEP_IN"
   kr_note "copied the etcd data of $KR_ARG_HOST to $(uname -n):$KR_KEEP_IN: $2"
 }
