@@ -119,8 +119,9 @@ def peer(case: Case, path: Path, folder: Path, made: Try) -> None:
     made.did += asked
 
 
+# Without an API server, a kubelet that was just started does not stop the pod of a manifest that is moved away.
 _STOP = """mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml
-timeout 120 sh -c 'while pgrep -x etcd || crictl pods --name ^etcd- --state ready -q | grep .; do sleep 0.5; done'
+timeout 120 sh -c 'while crictl pods --name ^etcd- --state ready -q | xargs -r crictl stopp; pgrep -x etcd; do sleep 0.5; done' >/dev/null
 """
 _KEEP = "cp -a /var/lib/etcd /root/etcd-data"
 
