@@ -49,7 +49,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 
 def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
     """Why the new copy of its database does not fit into so many bytes; empty: it does, or the member does not answer."""
-    status = next((gateway.status(answer) for answer in etcd.ask(url, "/v3/maintenance/status", limit=_LONG)), None)
+    status = _status(etcd, url)
     missing = (status.in_use or status.db_size) - room if status else 0
     if missing <= 0:
         return ""
@@ -74,5 +74,9 @@ def _defragment(etcd: EtcdClient, name: str, url: list[str]) -> Part:
 
 def _size(etcd: EtcdClient, url: list[str]) -> int | None:
     """Size of its database in MiB; None: it does not answer."""
-    status = next((gateway.status(answer) for answer in etcd.ask(url, "/v3/maintenance/status", limit=_LONG)), None)
+    status = _status(etcd, url)
     return status.db_size >> 20 if status is not None else None
+
+
+def _status(etcd: EtcdClient, url: list[str]) -> gateway.Status | None:
+    return next((gateway.status(answer) for answer in etcd.ask(url, "/v3/maintenance/status", limit=_LONG)), None)

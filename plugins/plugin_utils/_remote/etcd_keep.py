@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import Source, transfer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import Source, completed, transfer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
@@ -49,7 +49,4 @@ def _sent(work: StepBase, args: dict[str, Any], files: dict[str, Source], peer: 
     finally:  # it also removes a partial copy
         sums = [f"{source.sha256}  {name}" for name, source in files.items()]
         checked = work.pipe(_KEEP, {**args, "do": "check", "place": place, "sums": sums}, _LIMIT, at=peer)
-    part = work.outcome(checked, "copy")
-    if part.failed:
-        raise AnsibleError(part.failed)
-    return part
+    return completed(work, checked)

@@ -12,7 +12,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
-__all__ = ["Source", "agreed", "copied", "transfer"]
+__all__ = ["Source", "agreed", "completed", "copied", "transfer"]
 
 _SCRIPT = "file_copy.sh"
 _MIB = 1048576
@@ -71,12 +71,15 @@ def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: 
             120,
             at=to,
         )
-        _complete(work, taken)
+        completed(work, taken)
 
 
-def _complete(work: StepBase, answer: Answer) -> None:
-    if failed := work.outcome(answer, "copy").failed:
-        raise AnsibleError(failed)
+def completed(work: StepBase, answer: Answer) -> Part:
+    """The result of a script that copies. Raises AnsibleError if it failed."""
+    part = work.outcome(answer, "copy")
+    if part.failed:
+        raise AnsibleError(part.failed)
+    return part
 
 
 def copied(work: StepBase, source: Source, path: str, title: str) -> Part:
