@@ -18,3 +18,4 @@ steps:
   kubeadm_config: [m1]
 also: [controller_backoff_reset]
 everyday: false # rbac-deleted and units-rbac cover its ground
+traceless: true

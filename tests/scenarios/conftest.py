@@ -12,6 +12,7 @@ from scenarios.client import CLIENT
 from scenarios.pool import Pool
 from scenarios.story import Story, all_stories
 
+_MOST = 4  # labs at once: each needs a subnet, and one scenario takes three
 _SLOWEST = pytest.StashKey[list[tuple[float, str]]]()
 
 
@@ -31,9 +32,9 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     if request.session.testsfailed:
         pytest.exit("tests before the lab scenarios have failed: no lab was started", returncode=1)
     # A cluster of four nodes needs one processor even when nobody uses it, and what repairs it another.
-    # Most of a scenario is waiting, though: where all are played, each processor gets a lab.
-    processors = 1 if os.environ.get("KUBEREVIVE_SCENARIOS") == "all" else 2
-    labs = int(os.environ.get("KUBEREVIVE_LABS") or max(1, (os.cpu_count() or 1) // processors))
+    # Most of a scenario is waiting, though: where all are played, three labs share two processors.
+    per_two = 3 if os.environ.get("KUBEREVIVE_SCENARIOS") == "all" else 1
+    labs = int(os.environ.get("KUBEREVIVE_LABS") or max(1, min(_MOST, (os.cpu_count() or 1) * per_two // 2)))
     made = Pool(selected(request.session.items), labs)
     yield made
     made.stop()

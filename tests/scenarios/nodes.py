@@ -16,7 +16,8 @@ from scenarios.story import Story
 
 __all__ = ["ask", "connect", "digest", "forget", "journals", "key_material", "node_address", "put", "succeeds"]
 
-# Configuration by content; etcd's files by identity only, for a living member writes into them all the time.
+# Configuration by content; etcd's files by identity only, for a living member writes into them all the time. What is enabled or
+# masked is read from the links: systemd needs a second to list it.
 _DIGEST = r"""
 find /etc /data /var/lib/kubelet/pki /root/.kube -xdev -path '*/member/*' -prune -o -type f -print 2>/dev/null |
   sort | xargs -d '\n' sha256sum
@@ -24,7 +25,7 @@ find /etc/kubernetes /var/lib/kubelet/pki -xdev -printf '%p %m %u:%g %y %l\n' 2>
 find -H /var/lib/etcd -maxdepth 2 -printf '%p %i %m %u:%g\n' 2>/dev/null | sort
 find /var/lib/kuberevive -printf '%p %y %s\n' 2>/dev/null | sort
 grep -v Filename /proc/swaps
-systemctl list-unit-files --no-legend --state=enabled,disabled,masked | sort
+find /etc/systemd /run/systemd/system /usr/lib/systemd/system -printf '%p %y %l\n' | sort
 ls /tmp /var/tmp /dev/shm /root
 """
 _PEM = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)

@@ -60,7 +60,7 @@ class Pool:
         self._subnets: dict[int, int] = {}  # by thread: the one that its lab is going to take
         if width > 1:  # the short ones of the usual kind come last, so that all labs finish at about the same time
             kinds = Counter(story.kind for story in self._waiting)
-            self._waiting.sort(key=lambda s: (not s.unattended, kinds[s.kind], not s.renews))
+            self._waiting.sort(key=lambda s: (not s.unattended, kinds[s.kind], not s.renews, not s.traceless))
         self._lock = Lock()
         for _ in range(width):
             Thread(target=self._work, daemon=True).start()
