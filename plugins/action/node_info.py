@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
@@ -18,7 +19,7 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("sections", "host", "max_age"))
+    _VALID_ARGS = frozenset(("sections", "host", "max_age", "control_plane"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Observe one node once."""
@@ -26,7 +27,8 @@ class ActionModule(ActionBase):
         args, variables = self._task.args, task_vars or {}
         host = str(args.get("host") or variables.get("inventory_hostname", ""))
         asked = tuple(s for s in LAYERS if s in (args.get("sections") or LAYERS))
-        node, size = look(self, host, variables, asked, float(args.get("max_age") or 0))
+        others = _other_masters(host, variables) if boolean(args.get("control_plane", False)) else []
+        node, size = look(self, [host, *others], variables, asked, float(args.get("max_age") or 0))
         return {
             **result,
             "changed": False,
@@ -37,3 +39,10 @@ class ActionModule(ActionBase):
             "bytes": size,
             "sections": node.sections,
         }
+
+
+def _other_masters(host: str, variables: dict[str, Any]) -> list[str]:
+    """The control plane nodes on which the task does not run. The first host of the batch inspects them."""
+    batch = variables.get("ansible_play_batch") or [host]
+    masters = variables.get("groups", {}).get("masters", ())
+    return [str(name) for name in masters if name not in batch] if host == batch[0] else []

@@ -19,6 +19,12 @@ options:
   host:
     description: Inventory name the facts belong to; set it when the task is delegated.
     type: str
+  control_plane:
+    description:
+      - Also inspect the control plane nodes on which the task does not run, because of C(--limit), C(serial) or the hosts of the play.
+      - M(kuberevive.cluster.judge) needs all of them to count the quorum of etcd.
+    type: bool
+    default: false
   max_age:
     description:
       - Seconds for which this run's last inspection of the node is reused, unless a step ran since on any node.

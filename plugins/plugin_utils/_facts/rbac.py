@@ -28,6 +28,7 @@ _OF_RESOURCE = {
     "configmaps": "ConfigMap",
 }
 _WHY = {
+    "skipped": "the first control plane node was to read them",
     "none": "this node has no control plane components",
     "no_tool": "there is no curl on the node to query it with",
     "not_listening": "kube-apiserver is not listening",
@@ -80,6 +81,7 @@ class RbacFacts:
     webhooks: tuple[Webhook, ...] = ()
     terminating: tuple[str, ...] = ()  # namespaces that are being deleted
     oldest: datetime | None = None  # when the first of the objects was created; None: only names are known
+    skipped: bool = False  # another control plane node was to read them
 
     @property
     def enforced(self) -> bool:
@@ -99,7 +101,7 @@ def parse(section: Section) -> RbacFacts:
         values = {}
     refused = section.all("refused")
     why = "" if state == "asked" else "; ".join([_WHY.get(state, state), *refused])
-    return RbacFacts(refused=refused, modes=modes, why=why, **values)
+    return RbacFacts(refused=refused, modes=modes, why=why, skipped=state == "skipped", **values)
 
 
 def _answers(text: str) -> list[tuple[int, str]]:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import ipaddress
-from collections.abc import Mapping
+import multiprocessing
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
+from functools import partial
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -32,12 +34,69 @@ _OVERRIDES = {
 
 
 def look(
-    action: Any, host: str, task_vars: Mapping[str, Any], sections: tuple[str, ...] = LAYERS, max_age: float = 0
+    action: Any,
+    hosts: Sequence[str],
+    task_vars: Mapping[str, Any],
+    sections: tuple[str, ...] = LAYERS,
+    max_age: float = 0,
 ) -> tuple[Node, int]:
-    """The facts of the node, and the size of its answer in bytes. Never raises: an unreachable node is a fact, too.
+    """Inspects the hosts in parallel. Returns the facts of the first, and the size of its answer in bytes. An unreachable node is a
+    fact, not an error.
 
     max_age: seconds for which the facts of this run are reused (0 bytes then), if no step was applied on any node since.
     """
+    first = _in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
+    masters = _masters(task_vars)
+    store = RunStore.of_this_run()
+    has_failed = "rbac" in sections and masters and masters[0] in hosts and not _has_roles(store.node(masters[0]))
+    if has_failed and (others := [name for name in masters[1:] if _has_skipped_roles(store, name)]):
+        _in_parallel(others, partial(_inspect, action, task_vars, sections, 0))
+    return first
+
+
+def _in_parallel(hosts: Sequence[str], inspect: Callable[[str], tuple[Node, int]]) -> tuple[Node, int]:
+    """Processes, not threads: the time limit of a connection is a signal. Their results are in the run store."""
+    others = {name: multiprocessing.get_context("fork").Process(target=inspect, args=(name,)) for name in hosts[1:]}
+    for process in others.values():
+        process.start()
+    try:
+        first = inspect(hosts[0])
+    finally:
+        for process in others.values():
+            process.join()
+    for name, process in others.items():
+        if process.exitcode:  # again in this process, so that Ansible shows the error
+            inspect(name)
+    return first
+
+
+def _masters(task_vars: Mapping[str, Any]) -> list[str]:
+    return [str(name) for name in task_vars.get("groups", {}).get("masters", ())]
+
+
+def _has_roles(node: Node | None) -> bool:
+    return node is not None and node.rbac is not None and node.rbac.source == "api"
+
+
+def _has_skipped_roles(store: RunStore, host: str) -> bool:
+    """Waits for an inspection that is under way; a later one knows that it may not skip them."""
+    with store.locked(f"look-{host}"):
+        node = store.node(host)
+    return node is not None and node.rbac is not None and node.rbac.skipped
+
+
+def _may_skip_roles(host: str, task_vars: Mapping[str, Any]) -> bool:
+    """Roles are the same through every API server. The first control plane node reads them; the others only if it could not."""
+    masters = _masters(task_vars)
+    if host not in masters[1:]:
+        return False
+    first = RunStore.of_this_run().node(masters[0])
+    return _has_roles(first) if first else masters[0] in (task_vars.get("ansible_play_batch") or ())
+
+
+def _inspect(
+    action: Any, task_vars: Mapping[str, Any], sections: tuple[str, ...], max_age: float, host: str
+) -> tuple[Node, int]:
     store = RunStore.of_this_run()
     with store.locked(f"look-{host}"):  # two workers may need the same host at once
         known = store.node(host)
@@ -77,6 +136,7 @@ def _ask(
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
     given["GONE"] = "yes" if "host.gone=" in _variable(action, own, "kuberevive_allow") else ""
     given["FSYNCS"] = "known" if known and known.etcd and known.etcd.fsyncs else ""
+    given["ROLES"] = "known" if _may_skip_roles(host, task_vars) else ""
     script = assemble(asked, given)
     sent = datetime.now(timezone.utc)
     there = action

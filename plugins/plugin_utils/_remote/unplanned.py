@@ -32,8 +32,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     store = RunStore.of_this_run()
     # Steps that are applied to one node at a time are planned after the previous node is finished.
     with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
-        for name in dict.fromkeys([*groups["masters"], host]):
-            look(work, name, task_vars, max_age=_AGE)
+        look(work, list(dict.fromkeys([host, *groups["masters"]])), task_vars, max_age=_AGE)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings], **_diff(work, findings)}

@@ -7,15 +7,7 @@
 - name: Inspect the certificates of every node
   kuberevive.cluster.node_info:
     sections: [pki, kubelet]
-
-- name: Inspect control plane nodes outside --limit
-  kuberevive.cluster.node_info:
-    host: "{{ survey_master }}"
-    sections: [pki, kubelet]
-  loop: "{{ groups['masters'] | difference(ansible_play_hosts_all) }}"
-  loop_control:
-    loop_var: survey_master
-  run_once: true
+    control_plane: true
 
 - name: Report the certificates
   kuberevive.cluster.expiry_calendar:

@@ -2,15 +2,7 @@
 - name: Inspect every node
   kuberevive.cluster.node_info:
     max_age: "{{ survey_look_age | default(0) }}"
-
-- name: Inspect control plane nodes outside --limit
-  kuberevive.cluster.node_info:
-    host: "{{ survey_master }}"
-    max_age: "{{ survey_look_age | default(0) }}"
-  loop: "{{ groups['masters'] | difference(ansible_play_hosts_all) }}"
-  loop_control:
-    loop_var: survey_master
-  run_once: true
+    control_plane: true
 
 - name: Find out which encryption key decrypts which record in etcd
   ansible.builtin.import_tasks: proof.yml

@@ -89,7 +89,7 @@ def test_a_node_that_froze_while_it_was_looked_at_is_one_that_cannot_be_reached(
     monkeypatch.setattr(look, "_PATIENCE", 1)
     action = looking(monkeypatch, tmp_path, lambda *_, **__: time.sleep(20))
     began = time.monotonic()
-    node, _ = look.look(action, "m1", {"inventory_hostname": "m1", "groups": {"masters": ["m1"]}}, ("host",))
+    node, _ = look.look(action, ["m1"], {"inventory_hostname": "m1", "groups": {"masters": ["m1"]}}, ("host",))
     assert (node.reachable, node.why) == (False, "no answer within 1 s")
     assert time.monotonic() - began < 5
 
@@ -100,7 +100,7 @@ def test_whom_the_limit_leaves_out_is_known_in_later_plays_as_well(
     monkeypatch.setattr(look, "_ask", lambda action, host, *_: (Node(host, ("masters",), sections={"host": "ok"}), 0))
     action = looking(monkeypatch, tmp_path, lambda *_, **__: {})
     for hosts, asked in ((["m1", "m3"], "m1"), (["m1", "m3"], "m2"), (["m3"], "m1"), (["m3"], "m3")):
-        look.look(action, asked, {"inventory_hostname": hosts[0], "ansible_play_hosts_all": hosts})
+        look.look(action, [asked], {"inventory_hostname": hosts[0], "ansible_play_hosts_all": hosts})
     store = RunStore(tmp_path)
     assert {name: (store.node(name) or Node("", ())).outside for name in ("m1", "m2", "m3")} == {
         "m1": False,
