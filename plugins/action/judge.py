@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeco
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import repaired, stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_restore, repaired, stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Paint, Tone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import leaders
@@ -134,6 +134,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         "warning": sum(f.severity == "warning" for f in judgement.findings),
         "settling": sum(f.settling for f in judgement.findings),
         "cannot_settle": report.cannot_settle(judgement),
+        "awaits_restore": awaits_restore(judgement),
         "keep_logs_of": _log_sources(judgement, cluster),
         "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
     }

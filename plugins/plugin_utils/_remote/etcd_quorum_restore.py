@@ -41,7 +41,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     own = [str(step.args["peer_endpoint"])]
     revision = "0"
     if step.args["source"] == "member":
-        if not wait(15, lambda: "" if etcd.reads(own)[0].ok else "no quorum"):  # it may be electing a leader
+        if not wait(_election(step), lambda: "" if etcd.reads(own)[0].ok else "no quorum"):
             yield did(False, f"the etcd member on {etcd.peer} reaches a quorum")
             return
         # One that was restarted without a quorum answers nothing; the plan has compared the databases.
@@ -78,6 +78,12 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             work.pipe(_HOLD, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
         )
     yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
+
+
+def _election(step: Step) -> int:
+    """Seconds in which the member may still elect a leader: none if all others have lost their data."""
+    others = step.args["others"].values()
+    return 0 if others and all(args["why"] for args in others) else 15
 
 
 def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:

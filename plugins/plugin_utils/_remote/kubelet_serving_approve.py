@@ -62,7 +62,7 @@ def _ask_again(work: StepBase, args: dict[str, Any], title: str, seen: Collectio
         if time.monotonic() > until:
             waited = f"{args['node_name']} created no CSR that can be approved within {_PATIENCE} s"
             raise StepRefused("request", f"{waited}: {asked.why}")
-        time.sleep(2)
+        time.sleep(0.5)
     return asked
 
 

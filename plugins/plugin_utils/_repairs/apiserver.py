@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import last_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -112,7 +113,7 @@ def keep_keys(node: Node, cluster: Cluster) -> None:
         raise Refuse(why, _KEYS)
 
 
-def restart_args(node: Node, components: tuple[str, ...]) -> dict[str, Any]:
+def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> dict[str, Any]:
     """Arguments of component_restart.sh. Refuses if the restart is impossible."""
     runtime, kubelet, api = node.runtime, node.kubelet, node.apiserver
     units = [_unit(node, name) or "-" for name in components]
@@ -130,6 +131,8 @@ def restart_args(node: Node, components: tuple[str, ...]) -> dict[str, Any]:
         **asking_args(node),
         "started": [str(_started(node, name)) for name in components],
         "working": "yes" if any(_works(node, name) for name in components) else "",
+        # The kubelet may be restarted to end a back-off, if it can start again. It then starts etcd, too.
+        "may_reset": "" if unheld(node, cluster) or needed_to_start(node, cluster) else "yes",
     }
 
 
@@ -170,7 +173,7 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             " certificate on disk"
         )
     keep_keys(node, cluster)
-    return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, (_APISERVER,)))
+    return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, cluster, (_APISERVER,)))
 
 
 def _waited(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -198,6 +201,8 @@ def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
     if node.kubelet is not None and not node.kubelet.running:
         raise Refuse("the kubelet is not running; its start resets CrashLoopBackOff anyway")
+    if node.kubelet is not None and (first := needed_to_start(node, cluster)):
+        raise Refuse(f"the kubelet could not start again before {' and '.join(first)} is applied; {LATER}")
     return Planned(
         "restart the kubelet to reset CrashLoopBackOff",
         {

@@ -7,7 +7,6 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
     Planned,
@@ -40,8 +39,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
             raise Refuse(why)
         later = f", once {_ENOUGH:.0%} of the nodes send heartbeats"
     # The controller-manager last.
-    args = restart_args(node, tuple(sorted(wanted, reverse=True)))
-    args["may_reset"] = "" if unheld(node, cluster) else "yes"  # a new kubelet also starts etcd
+    args = restart_args(node, cluster, tuple(sorted(wanted, reverse=True)))
     return Planned(f"restart {' and '.join(args['components'])} with the renewed certificate{later}", args)
 
 

@@ -64,7 +64,7 @@ def _put_args(
     keep_keys(node, cluster)
     mode, owner = _owned(facts, source, cluster)
     return {
-        **restart_args(node, ("kube-apiserver",)),
+        **restart_args(node, cluster, ("kube-apiserver",)),
         "started": ["0"],  # restart it even if the process is new: it read the old file
         "unserved": True,
         "file": path,

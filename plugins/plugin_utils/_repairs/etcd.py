@@ -66,6 +66,8 @@ def own_args(node: Node) -> dict[str, Any]:
         "unit": facts.unit,
         "join_file": facts.join_files[0] if facts.join_files else "",
         "apiserver_unit": "" if left_alone else facts.apiserver_unit,
+        # One that waits for etcd has no requests to finish, and ignores TERM.
+        "apiserver_grace": 15 if node.apiserver is None or node.apiserver.serves else 2,
     }
 
 

@@ -52,12 +52,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import logs_in_as_admin
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
-    rejected_driver,
-    rejected_flag,
+    needed_to_start,
     rejected_setting,
-    rejects_cgroup,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
@@ -80,7 +77,7 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         raise Refuse(problem)
     if setting := rejected_setting(kubelet):
         raise Refuse(f"the kubelet exits immediately with its configuration: {setting}. Correct it first")
-    for kind in _blocking(node, cluster):
+    for kind in needed_to_start(node, cluster):
         try:
             if kind == "kubelet_credential" and (why := clock_problem(node, cluster)):
                 raise Refuse(why)
@@ -95,25 +92,6 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     if args["etcd_overdue"]:
         title = "stop the kube-apiserver that keeps the kubelet from starting etcd, and restart the kubelet"
     return Planned(title, args)
-
-
-def _blocking(node: Node, cluster: Cluster) -> list[str]:
-    """The kinds of repair without which this kubelet would not start, or not with all that it had."""
-    kubelet = facts_of(node, KubeletFacts)
-    kinds: list[str] = ["kubelet_flags"] if rejected_flag(kubelet) else []
-    kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or rejected_driver(kubelet)[1] else []
-    cert = kubelet.client
-    if kubelet.config_named and (not kubelet.config_kind_ok or lost_settings(node, cluster)):
-        kinds.append("kubelet_config")
-    if kubelet.kubeconfig_problem:
-        kinds.append("kubelet_kubeconfig")
-    if (kubelet.kubeconfig_problem or kubelet.kubeconfig_cert) and (
-        cert is None or cert.state != "ok" or cert.key_state not in ("ok", "unknown") or cert.expired(cluster.now)
-    ):
-        kinds.append("kubelet_credential")
-    if any(c.problem for c in kubelet.checkpoints):
-        kinds.append("kubelet_checkpoint")
-    return kinds
 
 
 def _dead_etcd(node: Node) -> str:

@@ -85,7 +85,7 @@ def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if api is None or not api.listening:
         raise Refuse(_SILENT)
     keep_keys(node, cluster)
-    args = restart_args(node, ("kube-apiserver",))
+    args = restart_args(node, cluster, ("kube-apiserver",))
     others = [m for m in cluster.masters if m.name != node.name and m.apiserver is not None and m.apiserver.listening]
     gap = "" if others else " (there is no other one, so the API is unavailable meanwhile)"
     return Planned(f"restart one kube-apiserver, which recreates the bootstrap roles and bindings{gap}", args)

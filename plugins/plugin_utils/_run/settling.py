@@ -18,9 +18,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import awaited
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of, unelected
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node
 
-__all__ = ["NO_OBSTACLE", "repaired", "stuck", "wait_args"]
+__all__ = ["NO_OBSTACLE", "awaits_restore", "repaired", "stuck", "wait_args"]
 
 # Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a repair.
 NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
@@ -40,6 +40,13 @@ def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (),
         if not root.settling and not is_due and root.code not in NO_OBSTACLE and (root.host, root.code) not in done:
             return root.id
     return ""
+
+
+def awaits_restore(judgement: Judgement) -> bool:
+    """Whether no API server can become ready before the operator allows a restore of etcd."""
+    return any(
+        r.kind == "etcd_quorum_restore" and r.consent and "etcd.quorum_lost" in r.codes for r in judgement.refusals
+    )
 
 
 def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, str]]:

@@ -156,7 +156,7 @@ kr_begin() {
 kr_await() {
   kr_name=${1%%|*} kr_from=${1%|*} kr_unit=${1##*|}
   if [ -n "${KR_ARG_MAY_RESET:-}" ] && [ "$kr_unit" = - ] &&
-    ! kr_wait 45 "the kubelet to start a new $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
+    ! kr_wait 25 "the kubelet to start a new $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
     kr_journal "restart kubelet"
     kr_limit 60 systemctl restart kubelet && kr_did "restarted the kubelet to reset the back-off of $kr_name"
   fi

@@ -2,7 +2,7 @@
 # Keeps an etcd member and its API server from starting, and lets them start again. Works on the member's own node,
 # needs unit_hold.sh. KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
 # KR_ARG_APISERVER_MANIFEST (where they belong), KR_ARG_HELD_DIR; instead of a manifest KR_ARG_UNIT and
-# KR_ARG_APISERVER_UNIT.
+# KR_ARG_APISERVER_UNIT. KR_ARG_APISERVER_GRACE: seconds in which that may finish its requests.
 # Writes only: etcd's own manifest and data.
 
 KR_MARK=$KR_ARG_HELD_DIR/etcd-readd
@@ -113,7 +113,7 @@ kr_hold() {
     if [ -n "$KR_API_UNIT" ]; then kr_unit_hold "$KR_API_UNIT"
     else kr_move_manifest "$KR_ARG_APISERVER_MANIFEST" "$KR_HELD_API"; fi
     KR_HOLDING=1
-    kr_end kr_api_pids kube-apiserver 15
+    kr_end kr_api_pids kube-apiserver "${KR_ARG_APISERVER_GRACE:-15}"
     kr_end kr_etcd_pids etcd 15
     kr_member_note
     KR_HOLDING=

@@ -1,12 +1,15 @@
-"""Why a kubelet exits right after its start, according to its log. Pure."""
+"""Why a kubelet exits right after its start, according to its log and its files. Pure."""
 
 from __future__ import annotations
 
 import re
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
+__all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
+
 
 _CGROUP = "configured to not run on a host using cgroup v1"
 _UNKNOWN = re.compile(r"unknown flag: --([a-z0-9-]+)")
@@ -37,3 +40,22 @@ def rejected_setting(kubelet: KubeletFacts) -> str:
 def rejects_cgroup(kubelet: KubeletFacts) -> bool:
     """Whether it last exited because the machine uses cgroup v1."""
     return not kubelet.healthy and bool(kubelet.log_tail) and _CGROUP in kubelet.log_tail[-1]
+
+
+def needed_to_start(node: Node, cluster: Cluster) -> list[str]:
+    """The kinds of repair without which this kubelet would not start, or not with all that it had."""
+    kubelet = facts_of(node, KubeletFacts)
+    kinds: list[str] = ["kubelet_flags"] if rejected_flag(kubelet) else []
+    kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or rejected_driver(kubelet)[1] else []
+    cert = kubelet.client
+    if kubelet.config_named and (not kubelet.config_kind_ok or lost_settings(node, cluster)):
+        kinds.append("kubelet_config")
+    if kubelet.kubeconfig_problem:
+        kinds.append("kubelet_kubeconfig")
+    if (kubelet.kubeconfig_problem or kubelet.kubeconfig_cert) and (
+        cert is None or cert.state != "ok" or cert.key_state not in ("ok", "unknown") or cert.expired(cluster.now)
+    ):
+        kinds.append("kubelet_credential")
+    if any(c.problem for c in kubelet.checkpoints):
+        kinds.append("kubelet_checkpoint")
+    return kinds

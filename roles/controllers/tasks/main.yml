@@ -16,6 +16,8 @@
     - not ansible_check_mode
     - survey_judgement.done > 0
     - survey_judgement.settling > 0
+    - not survey_judgement.awaits_restore
+  register: controllers_settled
 
 - name: Inspect the nodes again
   ansible.builtin.include_role:
@@ -24,10 +26,7 @@
   vars:
     survey_phases: [controllers]
     survey_max_age: 0
-  when:
-    - not ansible_check_mode
-    - survey_judgement.done > 0
-    - survey_judgement.settling > 0
+  when: controllers_settled is not skipped
 
 - name: Run the due repairs
   ansible.builtin.include_role:

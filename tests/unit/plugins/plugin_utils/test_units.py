@@ -46,7 +46,7 @@ def test_a_unit_is_restarted_by_its_name_whatever_kubelet_does() -> None:
     node = masters().node("m1")
     assert node.kubelet
     stopped = replace(node, kubelet=replace(node.kubelet, running=False))
-    args = restart_args(stopped, ("kube-scheduler", "kube-controller-manager"))
+    args = restart_args(stopped, masters(), ("kube-scheduler", "kube-controller-manager"))
     assert args["units"] == ["kube-scheduler", "kube-controller-manager"]
 
 
