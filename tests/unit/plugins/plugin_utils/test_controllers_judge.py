@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     NodeObject,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, Served
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Planned, Refuse, load
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import backoff
@@ -111,6 +112,15 @@ def test_backoff_is_ended_where_its_cause_is_gone() -> None:
     assert refusals == ()
     after = KINDS["kubelet_backoff_reset"].after(given.node("m1"), steps[0].args)
     assert "apiserver.crash_loop_backoff@m1" not in found(replace(given, nodes=(after, *given.nodes[1:])))
+
+
+@pytest.mark.parametrize("can_start", [True, False])
+def test_no_backoff_is_ended_by_stopping_a_kubelet_for_good(can_start: bool) -> None:
+    load()
+    kubelet = replace(parsed_kubelet(running=True), config_kind_ok=can_start)
+    given = cluster(m1={"apiserver": held_back(), "kubelet": kubelet})
+    assert isinstance(tried(KINDS["kubelet_backoff_reset"].plan, given.node("m1"), given), Planned) is can_start
+    assert bool(restart_args(given.node("m1"), given, ("kube-apiserver",))["may_reset"]) is can_start
 
 
 def test_backoff_is_left_alone_while_its_cause_lasts() -> None:

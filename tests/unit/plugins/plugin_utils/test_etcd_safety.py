@@ -125,9 +125,8 @@ def test_no_other_repair_starts_or_lets_in_an_empty_member(kind: str) -> None:
     """renew-certificates held none: with a certificate that is valid again a survivor fills it."""
     lost = captured("current", "power-loss")
     seen = lost.node("m2")
-    assert seen.kubelet
     assert seen.etcd
-    m2 = replace(seen, kubelet=replace(seen.kubelet, running=True))
+    m2 = replace(seen, kubelet=captured("current", "healthy").node("m2").kubelet)
     held = replace(m2, etcd=replace(seen.etcd, **ETCD_HELD))
     for node, waits in ((m2, "m2"), (held, "")):
         planned = tried(KINDS[kind].plan, node, replace(lost, nodes=(lost.nodes[0], node, *lost.nodes[2:])))

@@ -14,9 +14,9 @@ from builders.sh_files import sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import repaired, stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_restore, repaired, stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node, Refusal
 
 STUCK = "kubelet.down@w1"
 NEVER = "its kubelet to be healthy"
@@ -108,3 +108,16 @@ def test_what_was_repaired_since_it_was_seen_or_is_due_next_keeps_nobody_from_wa
     assert stuck((old,), repaired(cluster, [replace(step, ended=seen - timedelta(seconds=9))])) == "kubelet.down@w1"
     assert stuck((due,)) == "controllers.unauthorized@w1"
     assert stuck((due,), phases=["controllers"]) == ""
+
+
+@pytest.mark.parametrize(
+    ("code", "consent", "awaits"),
+    [
+        ("etcd.quorum_lost", "etcd.quorum_restore=m1", True),
+        ("etcd.quorum_lost", "", False),
+        ("etcd.restore_asked", "x", False),
+    ],
+)
+def test_no_api_server_is_waited_for_while_a_lost_quorum_awaits_consent(code: str, consent: str, awaits: bool) -> None:
+    refusal = Refusal("etcd_quorum_restore", "m1", (code,), "why", consent)
+    assert awaits_restore(Judgement((), (), (refusal,), ())) is awaits

@@ -1,0 +1,69 @@
+"""Which nodes are inspected at once, and which of them read the roles of the cluster."""
+
+from __future__ import annotations
+
+import multiprocessing
+from dataclasses import replace
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+from builders.captured import captured
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+
+MASTERS = ["m1", "m2", "m3"]
+ACTION = SimpleNamespace(_task=SimpleNamespace(check_mode=False))
+VARIABLES = {"groups": {"masters": MASTERS}, "ansible_play_batch": MASTERS}
+
+
+@pytest.fixture
+def store(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> RunStore:
+    made = RunStore(tmp_path)
+    monkeypatch.setattr(RunStore, "of_this_run", lambda: made)
+    return made
+
+
+def test_no_node_waits_for_another(monkeypatch: pytest.MonkeyPatch, store: RunStore) -> None:
+    together = multiprocessing.get_context("fork").Barrier(len(MASTERS))
+
+    def ask(action: Any, host: str, *_: Any) -> tuple[Node, int]:
+        together.wait(30)
+        return Node(host, ("masters",)), 7
+
+    monkeypatch.setattr(look, "_ask", ask)
+    assert look.look(ACTION, ["m2", "m1", "m3"], VARIABLES) == (Node("m2", ("masters",)), 7)
+    assert all(store.node(name) for name in MASTERS)
+
+
+def test_an_error_with_another_node_is_not_lost(monkeypatch: pytest.MonkeyPatch, store: RunStore) -> None:
+    monkeypatch.setattr(look, "_ask", lambda _, host, *more: {"m1": (Node("m1", ()), 0)}[host])
+    with pytest.raises(KeyError, match="m2"):
+        look.look(ACTION, ["m1", "m2"], VARIABLES)
+
+
+@pytest.mark.parametrize("order", [MASTERS, MASTERS[::-1], ["m2", "m1", "m3"]])
+@pytest.mark.parametrize(("off", "readers"), [("", ["m1"]), ("m1", ["m2", "m3"])])
+def test_the_others_read_the_roles_only_if_the_first_could_not(
+    monkeypatch: pytest.MonkeyPatch, store: RunStore, order: list[str], off: str, readers: list[str]
+) -> None:
+    healthy = captured("current", "healthy")
+    skipped = rbac.parse(Section("rbac", values={"api": "skipped"}))
+
+    def ask(action: Any, host: str, *_: Any) -> tuple[Node, int]:
+        node = Node(host, ("masters",), reachable=False) if host == off else healthy.node(host)
+        return replace(node, rbac=skipped) if look._may_skip_roles(host, VARIABLES) else node, 1
+
+    monkeypatch.setattr(look, "_ask", ask)
+    for host in order:
+        look.look(ACTION, [host], VARIABLES)
+    assert [name for name in MASTERS if look._has_roles(store.node(name))] == readers
+
+
+def test_nothing_is_left_to_a_node_that_is_not_inspected(store: RunStore) -> None:
+    assert not look._may_skip_roles("m2", {**VARIABLES, "ansible_play_batch": ["m2"]})
