@@ -94,13 +94,10 @@ kill() {
 
 
 def test_the_note_is_written_only_when_etcd_has_ended(node: Node, shell: list[str]) -> None:
-    """D1: an API server that outlives its 15 s of TERM must not bring the note about before etcd's last write."""
+    """D1: an API server that outlives its grace period must not bring the note about before etcd's last write."""
     member = sh_file("etcd_hold.sh").read_text(encoding="utf-8")
-    assert "kr_end kr_api_pids kube-apiserver 15" in member
-    slow = member.replace("kube-apiserver 15", "kube-apiserver 1").replace(
-        "\nkr_none()", ENDING.replace("{home}", str(node.home)) + "\nkr_none()"
-    )
-    answer = node.run(shell, "hold", text=slow, WHY="rogue it is a cluster of its own")
+    slow = member.replace("\nkr_none()", ENDING.replace("{home}", str(node.home)) + "\nkr_none()")
+    answer = node.run(shell, "hold", text=slow, WHY="rogue it is a cluster of its own", APISERVER_GRACE="1")
     assert answer.returncode == 0, answer.stdout + answer.stderr
     assert "@did waited 1 s for: kube-apiserver to exit" in answer.stdout
     parts = node.read("kuberevive-held/etcd-why").split(" ", 4)
