@@ -20,6 +20,7 @@
     - kubelet.down
     - kubelet.endpoint_unreachable
     - kubelet.pods_stuck
+    - node.canary_failed
     - node.not_ready
     - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.
@@ -41,8 +42,6 @@
     - runtime.cri_not_loaded
 - reason: Nothing is changed because of it. Unit tests judge it from facts.
   codes:
-    - addon.missing
-    - addon.proxy_server_unreachable
     - apiserver.aggregated_api_down
     - apiserver.encryption_config_exposed
     - apiserver.encryption_records_unreadable
@@ -50,6 +49,7 @@
     - host.named_twice
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
+    - kubelet.version_too_new
     - node.missing
     - pki.ca_differs
     - pki.ca_expired
@@ -61,7 +61,6 @@
     - apiserver.encryption_config_missing
     - apiserver.encryption_config_not_loaded
     - etcd.members_disagree
-    - host.balancer_stopped
     - kubelet.client_cert_near_expiry
     - kubelet.client_cert_untrusted
     - kubelet.serving_cert_unusable

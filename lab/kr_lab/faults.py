@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+import shutil
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
@@ -10,8 +12,8 @@ from typing import Any
 
 import yaml
 
-from kr_lab.host import LAB_DIR, LabError, each, say
-from kr_lab.node import halt, is_on, node_sh
+from kr_lab.host import LAB_DIR, LabError, each, run, say
+from kr_lab.node import disk_of, halt, inside, is_on, node_sh
 from kr_lab.pki import expire
 from kr_lab.power import cut, start
 from kr_lab.state import Lab, Node
@@ -19,7 +21,7 @@ from kr_lab.state import Lab, Node
 __all__ = ["Fault", "Step", "catalogue", "find", "inject", "read_fault"]
 
 _FOLDER = LAB_DIR / "faults"
-_VERBS = ("sh", "expire", "copy", "power", "fault")
+_VERBS = ("sh", "expire", "copy", "install", "power", "fault")
 _POWER = ("cut", "off", "on", "reboot")
 
 
@@ -107,6 +109,8 @@ def _take(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node]) -> No
         expire(lab, nodes, step.what, timedelta(days=step.left) if step.left else timedelta(minutes=-1))
     elif step.verb == "copy":
         _copy(lab, step.what, nodes)
+    elif step.verb == "install":
+        _install(lab, str(step.what), nodes)
     elif step.verb == "power":
         _power(lab, str(step.what), live)
     else:
@@ -138,6 +142,16 @@ def _copy(lab: Lab, paths: dict[str, str], nodes: Sequence[Node]) -> None:
     text = node_sh(lab, _peer(lab, nodes), 'cat "$1"', paths["from"])
     for node in nodes:
         node_sh(lab, node, 'cat > "$1"', paths["to"], stdin=text)
+
+
+def _install(lab: Lab, program: str, nodes: Sequence[Node]) -> None:
+    """A program of this machine, which has the same Debian as the nodes, with the libraries that they lack."""
+    paths = [program, *re.findall(r"=> (/\S+)", run(["ldd", program]).stdout)]
+    for node in nodes:
+        root = disk_of(lab, node)
+        for path in paths:
+            if not inside(root, path).exists():
+                shutil.copy(path, inside(root, path))
 
 
 def _power(lab: Lab, what: str, live: Sequence[Node]) -> None:

@@ -4,6 +4,7 @@ topology: 1+1
 user: opspw
 breaks:
   - {fault: pki.certs_expired}
+canary: repair
 finds:
   pki.cert_expired: [m1]
   pki.kubeconfig_expired: [m1]

@@ -64,6 +64,7 @@ class Story:
     beside: tuple[
         dict[str, Any], ...
     ] = ()  # labs whose clusters the same job has: name, profile, fault; cut: its power is
+    canary: str = ""  # diagnosis: that runs with --tags canary | repair: all canary pods after it must succeed
     logins: bool = False  # wrong logins are tried as well
     known_to: str = ""  # from this node's address alone, the broken cluster's inventory is made
     kept: bool = False  # at the end, a kubeconfig and the logs are fetched as well

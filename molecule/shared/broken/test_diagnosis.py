@@ -30,7 +30,10 @@ def broken(story: Story) -> dict[str, list[str]]:
 @pytest.fixture(scope="module")
 def diagnosis(story: Story, broken: dict[str, list[str]]) -> Looked:
     """What diagnose says."""
-    return Looked(play(story, "diagnose", "diagnose"), digest(story))
+    return Looked(
+        play(story, "diagnose", "diagnose", *(("--tags", "canary") if story.canary == "diagnosis" else ())),
+        digest(story),
+    )
 
 
 @pytest.fixture(scope="module")

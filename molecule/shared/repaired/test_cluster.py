@@ -163,6 +163,11 @@ def test_every_object_is_still_there_and_the_same(story: Story) -> None:
     assert {key: after.get(key) for key in before} == before
 
 
+def test_no_canary_pod_is_left(story: Story) -> None:
+    left = f'said=$({_ADMIN} -n kube-system get pods -l app=kuberevive-canary -o name) && [ -z "$said" ]'
+    ask(story, _masters(story)[0], _WAIT.format(left))
+
+
 def test_backups_are_roots_alone(story: Story) -> None:
     script = "[ ! -e /var/lib/kuberevive ] || find /var/lib/kuberevive -maxdepth 1 -perm /077"
     assert {name: ask(story, name, script) for name in story.on} == dict.fromkeys(story.on, "")

@@ -55,10 +55,21 @@ def test_nothing_is_left(story: Story) -> None:
     assert _report(story, "converge-2")["could_not_tell"] == []
 
 
+@pytest.mark.only.with_args(lambda story: story.canary == "repair")
+def test_a_canary_pod_worked_on_each_repaired_node(story: Story) -> None:
+    report = _report(story, "converge-1")
+    assert (report["findings"], report["could_not_tell"]) == ([], [])
+    started = (
+        "get events -n kube-system --field-selector reason=Started -o custom-columns=:involvedObject.name,:source.host"
+    )
+    rows = ask(story, "m1", f"kubectl --kubeconfig /etc/kubernetes/admin.conf {started}").splitlines()
+    assert {row.split()[1] for row in rows if "kuberevive-canary" in row} == {s["host"] for s in report["done"]}
+
+
 @pytest.mark.only.with_args(lambda story: story.off)
 def test_the_report_names_the_node_that_was_not_reached(story: Story) -> None:
     missing = {f["host"] for f in _report(story, "converge-1")["findings"] if f["code"] == "host.unreachable"}
-    assert missing == set(story.off)
+    assert missing == set(story.off) - set(story.settings.get("kuberevive_expected_down", ()))
 
 
 @pytest.mark.only.with_args(lambda story: story.refuses)

@@ -1,0 +1,12 @@
+says: Nobody holds the virtual IP of the API server, although all API servers are ready. keepalived is started.
+profile: current
+topology: 2+1
+breaks:
+  - {fault: host.balancer_stopped}
+settle: 65 # then the leases are old
+finds:
+  host.balancer_stopped: [m1, m2]
+follows: [kubelet.endpoint_unreachable, "node.*", "addon.*"]
+steps:
+  service_start: [m1, m2]
+everyday: false # only in make test-all: unit tests judge it, and compound-current starts a service
