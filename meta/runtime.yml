@@ -3,6 +3,7 @@ requires_ansible: ">=2.16.0"
 # One action takes all repairs: plugins/action/step.py.
 plugin_routing:
   action:
+    addon_restore: {redirect: kuberevive.cluster.step}
     address_move: {redirect: kuberevive.cluster.step}
     apiserver_etcd_servers: {redirect: kuberevive.cluster.step}
     apiserver_probes: {redirect: kuberevive.cluster.step}
@@ -49,10 +50,12 @@ plugin_routing:
     manifest_copy_remove: {redirect: kuberevive.cluster.step}
     manifest_restore: {redirect: kuberevive.cluster.step}
     named_file: {redirect: kuberevive.cluster.step}
+    network_config: {redirect: kuberevive.cluster.step}
     network_plugin: {redirect: kuberevive.cluster.step}
     node_delete: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
+    proxy_server: {redirect: kuberevive.cluster.step}
     rbac_autoupdate: {redirect: kuberevive.cluster.step}
     rbac_bootstrap: {redirect: kuberevive.cluster.step}
     rbac_objects: {redirect: kuberevive.cluster.step}

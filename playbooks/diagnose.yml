@@ -12,6 +12,17 @@
         name: kuberevive.cluster.survey
         tasks_from: inventory
 
+- name: Run the canaries, only with --tags canary
+  hosts: masters:workers
+  gather_facts: false
+  tags: [never, canary]
+  tasks:
+    - name: Create and delete test objects, and a pod on each node
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.survey
+        tasks_from: canary
+        rolespec_validate: false
+
 - name: Diagnose every node
   hosts: masters:workers
   gather_facts: false

@@ -9,6 +9,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import EXPECTED_DOWN, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
 
 preload()
@@ -28,7 +29,19 @@ class ActionModule(ActionBase):
         host = str(args.get("host") or variables.get("inventory_hostname", ""))
         asked = tuple(s for s in LAYERS if s in (args.get("sections") or LAYERS))
         others = _other_masters(host, variables) if boolean(args.get("control_plane", False)) else []
-        node, size = look(self, [host, *others], variables, asked, float(args.get("max_age") or 0))
+        max_age = float(args.get("max_age") or 0)
+        if host in expected_down({EXPECTED_DOWN: self._templar.template(variables.get(EXPECTED_DOWN) or [])}):
+            if others:
+                look(self, others, variables, asked, max_age)
+            return {
+                **result,
+                "changed": False,
+                "host": host,
+                "reachable": False,
+                "why": "it is expected down",
+                "sections": {},
+            }
+        node, size = look(self, [host, *others], variables, asked, max_age)
         return {
             **result,
             "changed": False,

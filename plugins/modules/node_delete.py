@@ -5,7 +5,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: node_delete
-short_description: Delete the Node object of a control plane node that will not come back
+short_description: Delete the Node object of a node that will not come back
 version_added: 0.1.0
 description:
   - Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file in
@@ -24,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Delete the Node object of a control plane node that will not come back
+- name: Delete the Node object of a node that will not come back
   kuberevive.cluster.node_delete: {}
 """
 

@@ -9,6 +9,7 @@ description:
   - Pipes one POSIX sh probe over the connection and parses its answer on the controller.
   - Needs no Python, no temporary file and no free disk space on the node.
   - An unreachable host is reported in the result; the task does not fail.
+  - A worker in the variable C(kuberevive_expected_down) is not inspected.
   - The facts stay in the run's private store for M(kuberevive.cluster.judge); the result is small.
 options:
   sections:

@@ -12,6 +12,7 @@ from functools import cached_property, wraps
 from typing import Any, Concatenate, Literal, ParamSpec, TypeVar
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
@@ -91,9 +92,10 @@ class Cluster:
     renew_all: frozenset[str] = (
         frozenset()
     )  # hosts whose certificates the operator wants renewed however long they last
-    unseen: tuple[Node, ...] = ()  # the inventory's other hosts, which --limit left out: only their names are known
+    unseen: tuple[Node, ...] = ()  # the inventory's other hosts, outside --limit or expected down: only names are known
     predicted: frozenset[tuple[str, str]] = frozenset()  # --check: kind and host of the steps that would be done by now
     locked_by: Holder | None = None  # another run that is repairing it
+    pod_canaries: dict[str, PodCanary] = field(default_factory=dict)  # by host
 
     def node(self, name: str) -> Node:
         """The node of that inventory name (KeyError when there is none)."""

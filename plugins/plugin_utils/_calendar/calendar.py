@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     rotation_is_late,
     soon,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = ["LAYERS_READ", "Calendar", "Row", "Unknown", "calendar", "days_left"]
@@ -94,8 +95,11 @@ def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
             rows.setdefault((row.node, row.path, row.sha256), row)  # the kubelet's CA is often the control plane's
     unknown = [each for node in cluster.nodes for each in _unknown(node)]
     seen = {node.name for node in cluster.nodes}
+    down = expected_down(cluster.settings)
     unknown += [
-        Unknown(name, "all certificates", "excluded by --limit", False) for name in inventory if name not in seen
+        Unknown(name, "all certificates", "expected down" if name in down else "excluded by --limit", False)
+        for name in inventory
+        if name not in seen
     ]
     return Calendar(cluster.now, within, cluster.nodes, tuple(sorted(rows.values(), key=_when)), tuple(unknown))
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
@@ -13,25 +12,21 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import ESSENTIAL, has_run_long
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import (
+    ESSENTIAL,
+    deleted,
+    is_settled,
+    may_replace_proxy,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__: list[str] = []
 
 
 _NO_PODS = ("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any")
-
-# Equivalent add-ons; kubeadm's ConfigMap may be left over. A cache or an autoscaler is not a name server.
-_IN_PLACE_OF = {
-    "coredns": re.compile(r"^(?!.*(?:autoscaler|external-?dns|node-?local-?dns)).*dns"),
-    "kube-proxy": re.compile("kube-proxy|cilium|kube-router|antrea|ovn"),
-}
-# Network plugins that can do it, by their configuration on the nodes: they may run in a namespace of their own.
-_ALSO_PROXIES = re.compile("cilium|ovn|antrea|router")
-_MAY_PROXY = re.compile("calico")
 
 
 def _reporter(cluster: Cluster) -> Node | None:
@@ -56,7 +51,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
     `addon.missing`: CoreDNS or kube-proxy was deleted: only its ConfigMap is left.
 
-    Repair: reported only, with the command that creates it again.
+    Repair: `addon_restore`, with consent: kubeadm creates it again; its ConfigMap is kept.
     """
     workloads = node.controllers.workloads if node.controllers is not None else None
     if heartbeats(cluster) is None:
@@ -65,22 +60,15 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if workloads is None:
         yield CouldNotTell("Deployments and DaemonSets in kube-system could not be listed")
         return
-    if not _is_settled(cluster):
+    gone = deleted(node, cluster)
+    if not gone and not is_settled(cluster):
         yield NotApplicable("the control plane was started only minutes ago, or not all nodes are Ready")
         return
-    maps = next((n.rbac.config_maps for n in cluster.masters if n.rbac is not None and n.rbac.config_maps), ())
-    gone = [
-        name
-        for name, others in _IN_PLACE_OF.items()
-        if f"kube-system/{name}" in maps
-        and not any(others.search(each.name) for each in workloads)
-        and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
-    ]
-    silent = [each for each in workloads if each.wanted and not each.ready]
+    silent = [each for each in workloads if each.wanted and not each.ready and is_settled(cluster)]
     if not gone and not silent:
         yield Ok()
     for name in gone:
-        unsure = name == "kube-proxy" and _network_is(cluster, _MAY_PROXY)
+        unsure = name == "kube-proxy" and may_replace_proxy(cluster)
         again = f"create it again on a control plane node: kubeadm init phase addon {name} --config FILE (from ConfigMap kubeadm-config)"
         yield Found(
             "warning" if unsure else "critical",
@@ -100,11 +88,6 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             ),
             refs=("N03",),
         )
-
-
-def _network_is(cluster: Cluster, plugin: re.Pattern[str]) -> bool:
-    """Whether that network plugin is configured on a node."""
-    return any(plugin.search(n.kubelet.needs.network_config) for n in cluster.nodes if n.kubelet is not None)
 
 
 def _loops(cluster: Cluster) -> tuple[str, ...]:
@@ -133,7 +116,7 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server has changed:
     services route to pods that no longer exist.
 
-    Repair: reported only, with the commands.
+    Repair: `proxy_server`, with consent: sets the server of the kubelets, and restarts its pods.
     """
     facts = node.controllers
     failed = [to for to in facts.unreached if to.how] if facts is not None else []
@@ -154,13 +137,3 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
         ),
         refs=("N01",),
     )
-
-
-@once
-def _is_settled(cluster: Cluster) -> bool:
-    """Every API server has been running for a while, and every node is Ready. An object without a host may be of a machine that is gone."""
-    beats = heartbeats(cluster)
-    if beats is None or not has_run_long(cluster):
-        return False
-    objects = [beats.object(node) for node in cluster.nodes]
-    return all(beats.is_healthy(each.name) for each in objects if each is not None)

@@ -243,6 +243,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         "kubelet.client_cert_expired",
         "kubelet.client_cert_empty",
         "kubelet.kubeconfig_missing",
+        "kubelet.drop_in_missing",
         "kubelet.checkpoint_broken",
         "kubelet.serving_cert_unusable",
         "host.swap_on",

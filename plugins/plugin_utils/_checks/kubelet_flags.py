@@ -10,16 +10,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
     rejected_flag,
     rejects_cgroup,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
 
 
-@check("kubelet.cgroup_outdated", needs=("kubelet",))
+@check("kubelet.cgroup_outdated", needs=("kubelet",), explained_by=("kubelet.drop_in_missing",))
 def _cgroup(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet exits immediately because the machine uses cgroup v1, which version 1.35 and newer only accept if configured
     to. Usually the kubelet was upgraded.
@@ -48,3 +50,47 @@ def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the last log line of the kubelet is about something else")
     summary = f"the kubelet exits immediately, because version {kubelet.version or 'unknown'} has no flag --{flag}"
     return Found("critical", summary, (kubelet.log_tail[-1],), refs=("K16",))
+
+
+@check("kubelet.version_too_new", needs=("kubelet",))
+def _too_new(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet has a higher minor version than kube-apiserver, which Kubernetes does not support. Usually its package was upgraded
+    with the rest of the machine.
+
+    Repair: reported only: install the earlier version, and hold the packages.
+    """
+    master, own = reporting_master(cluster), facts_of(node, KubeletFacts).version
+    api = master.rbac.version if master is not None and master.rbac is not None else ""
+    ours, theirs = minor_of(own), minor_of(api)
+    if master is None or ours is None or theirs is None:
+        return NotApplicable("the versions of the kubelet and of a running API server are not both known")
+    if ours <= theirs:
+        return Ok()
+    return Found(
+        "warning",
+        f"the kubelet of {node.name} ({own}) is newer than kube-apiserver on {master.name} ({api}), which is not supported",
+        (
+            f"upgrade the control plane, or install kubelet 1.{theirs} and hold it: apt-mark hold kubelet, or dnf versionlock add kubelet",
+        ),
+        refs=("K16",),
+    )
+
+
+@check("kubelet.drop_in_missing", needs=("kubelet",))
+def _drop_in(node: Node, cluster: Cluster) -> Verdict:
+    """kubeadm has set up the node, but systemd starts the kubelet without a configuration and a kubeconfig: the drop-in 10-kubeadm.conf
+    is missing or overridden, for example because the package kubeadm was removed.
+
+    Repair: reported only: install the package kubeadm again.
+    """
+    if not facts_of(node, KubeletFacts).standalone:
+        return Ok()
+    return Found(
+        "critical",
+        f"the kubelet of {node.name} is started without --config and --kubeconfig, so it does not join the cluster",
+        (
+            "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf, and no later ExecStart",
+            "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload; systemctl restart kubelet",
+        ),
+        refs=("K03",),
+    )

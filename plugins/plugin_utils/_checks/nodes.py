@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import left_objects
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
@@ -27,7 +27,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases i
     unread,
     who_answers,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_gone
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
+    briefly,
+    expected_down,
+    is_gone,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import called, names_unseen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
@@ -43,6 +47,7 @@ __all__ = ["node_not_ready"]
     explained_by=(
         "kubelet.node_reset",
         "kubelet.node_name_taken",
+        "kubelet.drop_in_missing",
         "kubelet.down",
         "runtime.down",
         "kubelet.client_cert_expired",
@@ -51,6 +56,7 @@ __all__ = ["node_not_ready"]
         "kubelet.endpoint_unreachable",
         "host.address_changed",
         "kubelet.host_name_changed",
+        "kubelet.network_config_missing",
         "host.disk_full",
         "host.unreachable",
         "etcd.no_space@any",
@@ -84,6 +90,8 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
     Repair: `node_register`: restarts the kubelet; a control plane node gets its label and taint back.
     """
     beats = heartbeats(cluster)
+    if node.name in expected_down(cluster.settings):
+        return NotApplicable("it is expected down")
     if beats is None:
         return CouldNotTell(unread(cluster))
     if (name := names_unseen(cluster).get(node.name)) is not None:
@@ -175,12 +183,12 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
 
 @check("node.gone", layer="controllers", on="masters", needs=("controllers",), reported_by=who_answers)
 def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """The cluster still has the Node object of a control plane node that will not come back according to the consent `host.gone=HOST`.
+    """The cluster still has the Node object of a node that will not come back according to the consent `host.gone=HOST`.
     Until it is deleted, pods with a fixed name (StatefulSets) do not start elsewhere, and volumes stay attached to it.
 
     Repair: `node_delete`, with consent.
     """
-    gone = [each.name for each in cluster.masters if is_gone(each, cluster)]
+    gone = [each.name for each in cluster.nodes if is_gone(each, cluster)]
     if not gone:
         yield NotApplicable("no such consent was given")
         return
@@ -198,6 +206,44 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "warning",
             f"{name} will not come back, but the cluster still has its Node object {there.name}",
             (*_hanging("pods", there.pods), *_hanging("attached volumes", there.volumes)),
+        )
+
+
+@check(
+    "node.pods_terminating",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=who_answers,
+)
+def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """Pods stay Terminating on a node whose kubelet is silent, because only that kubelet can confirm their end. Pods of StatefulSets do
+    not start elsewhere meanwhile, and volumes stay attached.
+
+    Repair: reported only, with the command for a machine that is known to be off. Finalizers are never removed.
+    """
+    handled = {there.name for there in left_objects(cluster).values()}
+    lost = [
+        n
+        for n in facts_of(node, ControllersFacts).nodes
+        if n.terminating and n.ready == "Unknown" and n.name not in handled
+    ]
+    if not lost:
+        yield Ok()
+    for there in lost:
+        host = next(iter(called(there.name, cluster)), None)
+        if host is not None and (host.kubelet is not None or host.name in expected_down(cluster.settings)):
+            continue  # they end when it is repaired, or is back
+        way = (
+            f"allow host.gone={host.name} and node.gone={host.name}"
+            if host and not host.reachable
+            else f"kubectl delete node {there.name}"
+        )
+        yield Found(
+            "warning",
+            f"pods stay Terminating on {there.name}, whose kubelet has been silent since {there.since}: {briefly(there.terminating)}",
+            (*_hanging("attached volumes", there.volumes), f"start the machine; only if it is off for ever: {way}"),
+            refs=("O02", "O03"),
         )
 
 

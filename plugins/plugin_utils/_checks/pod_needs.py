@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
     OF_PODS,
     home,
@@ -105,6 +106,7 @@ _STUCK = {
     needs=("kubelet",),
     explained_by=(
         "kubelet.resolver_missing",
+        "kubelet.network_config_missing",
         "kubelet.network_plugin_missing",
         "kubelet.pod_addresses_exhausted",
         "runtime.image_missing",
@@ -185,6 +187,27 @@ def _usual_places(node: Node) -> bool:
         and all(
             re.fullmatch(r"""\[?\s*["'](?:/etc/cni/net\.d|/opt/cni/bin)/?["']\s*\]?""", each.strip()) for each in paths
         )
+    )
+
+
+@check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+def _network_config(node: Node, cluster: Cluster) -> Verdict:
+    """The node is not Ready because the configuration of its network plugin (CNI) is missing, empty or damaged.
+
+    Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise the pod of the network
+    plugin has to write it.
+    """
+    needs, beats = facts_of(node, KubeletFacts).needs, heartbeats(cluster)
+    if needs.network:
+        return Ok()
+    there = beats.object(node) if beats is not None else None
+    if there is None or "NetworkPluginNotReady" not in there.message or not _usual_places(node):
+        return NotApplicable("the kubelet does not miss it, or it is not in the usual directory")
+    what = (
+        f"{needs.network_config} is empty or damaged" if needs.network_config else "/etc/cni/net.d has no configuration"
+    )
+    return Found(
+        "critical", f"pods on {node.name} cannot get a network: {what}", (there.message,), ("R12",), settling=True
     )
 
 

@@ -86,9 +86,10 @@ class NodeObject:
     since: str = ""  # when the condition became what it is
     addresses: tuple[str, ...] = ()  # its internal and its external one, as its kubelet or the cloud reported them
     roles: str = ""  # as kubectl lists them: control-plane,worker
-    # NAMESPACE/NAME, and persistent volumes; only asked for nodes that are not Ready while one will not come back. None: not reported.
+    # NAMESPACE/NAME, and persistent volumes; only asked for nodes that are not Ready. None: not reported.
     pods: tuple[str, ...] | None = None
     volumes: tuple[str, ...] | None = None
+    terminating: tuple[str, ...] = ()  # of these pods
 
 
 @dataclass(frozen=True)
@@ -285,12 +286,15 @@ def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: str) 
     codes = _CODE.findall(hanging)
     if codes and all(code == "200" for code in codes):
         found = [line.split() for line in hanging.splitlines()]
-        pods, volumes = ([row[1:] for row in found if len(row) == 3 and row[0] == what] for what in ("pod", "volume"))
+        pods, volumes, ending = (
+            [row[1:] for row in found if len(row) == 3 and row[0] == what] for what in ("pod", "volume", "terminating")
+        )
         nodes = [
             replace(
                 n,
                 pods=tuple(name for node, name in pods if node == n.name),
                 volumes=tuple(name for node, name in volumes if node == n.name),
+                terminating=tuple(name for node, name in ending if node == n.name),
             )
             if n.name in reasons
             else n

@@ -83,7 +83,7 @@ kr_heartbeats() {
     *'","NotReady'* | *'","Unknown'*)
       kr_table=$(kr_nodes "$kr_c" "$KR_ARG_CA" 3 "$KR_URL")
       kr_out conditions kr_conditions "$kr_c" "$KR_ARG_CA" 3 "$KR_URL" "$kr_table"
-      [ -z "${KR_SET_GONE:-}" ] || [ -z "$kr_names" ] || kr_out hanging kr_hanging "$kr_c" ;;
+      [ "${KR_SET_GONE:-}${KR_SET_ROLES:-}" = known ] || [ -z "$kr_names" ] || kr_out hanging kr_hanging "$kr_c" ;;
   esac
   kr_servers
   # Before 1.19 there is only the beta.
@@ -261,11 +261,14 @@ kr_ready_lines() {
     }'
 }
 
-# kr_hanging KUBECONFIG: what the cluster still has on the nodes in kr_names: "pod", NODE, NAMESPACE/NAME; and of all
-# nodes "volume", NODE, PERSISTENT-VOLUME. Only asked if the operator says that one will not come back.
+# kr_hanging KUBECONFIG: what the cluster still has on the nodes in kr_names: "pod" (and "terminating"), NODE,
+# NAMESPACE/NAME; and of all nodes "volume", NODE, PERSISTENT-VOLUME. From the cache of the API server, by the node that
+# reads the roles; by all if the operator says that a node will not come back.
 kr_hanging() {
-  set -- "$1" "$KR_URL/apis/storage.k8s.io/v1/volumeattachments?pretty=0&includeObject=None"
-  for kr_n in $kr_names; do set -- "$@" "$KR_URL/api/v1/pods?pretty=0&fieldSelector=spec.nodeName%3D$kr_n"; done
+  set -- "$1" "$KR_URL/apis/storage.k8s.io/v1/volumeattachments?pretty=0&resourceVersion=0&includeObject=None"
+  for kr_n in $kr_names; do
+    set -- "$@" "$KR_URL/api/v1/pods?pretty=0&resourceVersion=0&fieldSelector=spec.nodeName%3D$kr_n"
+  done
   kr_hanging_on=$1
   shift
   kr_as "$kr_hanging_on" "$KR_ARG_CA" 2 "$@" -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io' |
@@ -283,8 +286,11 @@ kr_hanging_lines() {
     /^"cells":\["/ {
       gsub(/"/, ""); split(substr($0, 8), cell, ",")
       if (cell[5] ~ /^(true|false)$/) print "volume", cell[4], cell[3]
-      node = cell[7]
+      node = cell[7]; status = cell[3]
     }
-    about && /^"name":"/ { print "pod", node, word("namespace") "/" word("name") }
+    about && /^"name":"/ {
+      print "pod", node, word("namespace") "/" word("name")
+      if (status == "Terminating") print "terminating", node, word("namespace") "/" word("name")
+    }
     { about = /"metadata":$/ }'
 }

@@ -226,6 +226,12 @@ kr_kubelet_pods() {
   done
 }
 
+# kr_kubelet_standalone: it lacks the flags of kubeadm, which has set up this node. A wrapper may pass its own.
+kr_kubelet_standalone() {
+  case $KUBELET_TEXT in '' | *--config* | *--kubeconfig*) return 1 ;; esac
+  [ -s "$KUBELET_ROOT/kubeadm-flags.env" ] && kr_unit kubelet | grep -qE 'bin/kubelet( |$)'
+}
+
 kr_section_kubelet() {
   read -r kr_w </proc/sys/kernel/hostname
   kr_val hostname "$kr_w"
@@ -239,6 +245,7 @@ kr_section_kubelet() {
   kr_val config_path "$KUBELET_CONFIG"
   kr_pick "$KUBELET_TEXT" config
   [ -z "$KUBELET_TEXT" ] || [ -n "$KR_PICK" ] || kr_val config_named no
+  ! kr_kubelet_standalone || kr_val standalone yes
   kr_val kubeconfig_path "$KUBELET_KUBECONFIG"
   kr_val bootstrap_path "$KUBELET_BOOTSTRAP"
   kr_kubelet_state

@@ -21,7 +21,7 @@ LIMITS: dict[str, int] = {
     "etcd": 15,
     "apiserver": 12,
     "rbac": 15,
-    "controllers": 12,
+    "controllers": 18,
 }
 # And what comes before them: where this node keeps its things. Without an answer to that there is none at all.
 DISCOVERY = 15
@@ -34,7 +34,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
 
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
     FSYNCS: set where this run knows how long etcd's disk takes; GONE: where the operator says that a host will not come back;
-    ROLES: set where another node reads the roles of the cluster.
+    ROLES: set where another node reads the roles of the cluster, and the pods of nodes that are not Ready.
     """
     names = [s for s in LIMITS if s in set(sections)]
     head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]

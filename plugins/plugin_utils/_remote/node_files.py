@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import secrets
 from collections.abc import Sequence
 from contextlib import suppress
@@ -12,7 +14,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
-__all__ = ["Source", "agreed", "completed", "copied", "transfer"]
+__all__ = ["Source", "agreed", "completed", "copied", "read", "transfer", "written"]
 
 _SCRIPT = "file_copy.sh"
 _MIB = 1048576
@@ -86,6 +88,33 @@ def copied(work: StepBase, source: Source, path: str, title: str) -> Part:
     """Copy it to its place on the task's own host, with mode and owner; an old file is backed up."""
     staged = f"{path}.kuberevive"
     transfer(work, source, staged)
+    return _placed(work, source, staged, path, title)
+
+
+def read(work: StepBase, path: str, host: str) -> str:
+    """A small file without secrets; empty if it is not there."""
+    answer = work.pipe(_SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1}, 60, at=host)
+    return base64.b64decode(answer.values.get("piece", "")).decode(errors="replace")
+
+
+def written(work: StepBase, text: str, path: str, peer: str, title: str) -> Part:
+    """As copied, for a small file that was made from that of the peer."""
+    data, staged = text.encode(), f"{path}.kuberevive"
+    piece = {
+        "do": "take",
+        "path": path,
+        "number": 0,
+        "staged": staged,
+        "size": len(data),
+        "data": base64.b64encode(data).decode(),
+    }
+    completed(work, work.pipe(_SCRIPT, piece, 60))
+    return _placed(
+        work, Source(peer, path, hashlib.sha256(data).hexdigest(), len(data), "644", "root:root"), staged, path, title
+    )
+
+
+def _placed(work: StepBase, source: Source, staged: str, path: str, title: str) -> Part:
     args = {
         "do": "place",
         "path": path,

@@ -10,6 +10,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Served
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -25,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import last_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["asking_args", "keep_keys", "loopback", "own_url", "peer_url", "restart_args", "same_host"]
 
@@ -132,8 +133,14 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
         "started": [str(_started(node, name)) for name in components],
         "working": "yes" if any(_works(node, name) for name in components) else "",
         # The kubelet may be restarted to end a back-off, if it can start again. It then starts etcd, too.
-        "may_reset": "" if unheld(node, cluster) or needed_to_start(node, cluster) else "yes",
+        "may_reset": "" if unheld(node, cluster) or _restart_needs(node, cluster) else "yes",
     }
+
+
+def _restart_needs(node: Node, cluster: Cluster) -> list[str]:
+    """The repairs without which a running kubelet would not start again. It only objects to swap when it starts."""
+    has_swap = node.host is not None and node.host.active_swaps and facts_of(node, KubeletFacts).fail_swap_on
+    return [*needed_to_start(node, cluster), *(["swap_off"] if has_swap else [])]
 
 
 def _unit(node: Node, component: str) -> str:
@@ -201,7 +208,7 @@ def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
     if node.kubelet is not None and not node.kubelet.running:
         raise Refuse("the kubelet is not running; its start resets CrashLoopBackOff anyway")
-    if node.kubelet is not None and (first := needed_to_start(node, cluster)):
+    if node.kubelet is not None and (first := _restart_needs(node, cluster)):
         raise Refuse(f"the kubelet could not start again before {' and '.join(first)} is applied; {LATER}")
     return Planned(
         "restart the kubelet to reset CrashLoopBackOff",

@@ -5,6 +5,8 @@ from __future__ import annotations
 __all__ = ["CONSENTS"]
 
 CONSENTS: dict[str, str] = {
+    "addon.missing": "create CoreDNS or kube-proxy again with kubeadm, although somebody may have replaced it on purpose",
+    "addon.proxy_server_unreachable": "set the API server of the kubelets in the ConfigMap of kube-proxy, and restart its pods",
     "apiserver.encryption_config_not_loaded": (
         "restart an API server although its encryption configuration, which was modified after it started, is proven to be "
         "right and may be the same as before"
@@ -37,8 +39,8 @@ CONSENTS: dict[str, str] = {
     ),
     "etcd.member_stale_entry": "remove an etcd member that belongs to no host of the inventory",
     "host.gone=HOST": (
-        "continue without an unreachable control plane node whose machine or data is lost for ever. It must never be started with its old "
-        "disks again: two like it would be a second, older cluster"
+        "continue without an unreachable node whose machine or data is lost for ever. A control plane node must never be started with its "
+        "old disks again: two like it would be a second, older cluster"
     ),
     "host.address_changed": (
         "add the old IP address of a node to its interface until the next boot, if no other machine answers there. Make sure that a DHCP "
@@ -49,7 +51,7 @@ CONSENTS: dict[str, str] = {
         "keeps this address"
     ),
     "node.gone=HOST": (
-        "delete the Node object of a control plane node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
+        "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
         "volumes are detached. If the machine still runs somewhere, two pods may write to the same volume"
     ),
     "host.port_blocked": (

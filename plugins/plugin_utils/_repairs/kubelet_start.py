@@ -70,6 +70,10 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.load == "masked":
         raise Refuse("kubelet.service is masked, so it is not started: run systemctl unmask kubelet to allow it")
+    if kubelet.standalone:
+        raise Refuse(
+            "the kubelet would start without the cluster, and stop all pods: restore its drop-in 10-kubeadm.conf first"
+        )
     if node.is_master and node.etcd is None:
         why = node.sections.get("etcd", "not requested")
         raise Refuse(f"the kubelet would start etcd, whose data could not be inspected ({why}); {LATER}")

@@ -102,7 +102,7 @@ register(
         answers=("node.gone",),
         limit=120,
         undo=Undoing("never", "the object is in the backup directory; a kubelet creates its own when it starts"),
-        doc="""Delete the Node object of a control plane node that will not come back.
+        doc="""Delete the Node object of a node that will not come back.
 
 Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file in the backup
 directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would query its etcd.

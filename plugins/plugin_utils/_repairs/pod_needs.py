@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import missing_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -134,6 +135,51 @@ register(
 
 Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the same
 version. What Calico, Cilium or Flannel install themselves is reported.
+""",
+    )
+)
+
+
+# network_config
+
+
+def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    peers = [n.name for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network]
+    theirs = [facts_of(cluster.node(name), KubeletFacts).needs for name in peers]
+    if len({each.network_config for each in theirs}) != 1:
+        raise Refuse(
+            "the other nodes have no configuration, or different ones: install the network plugin, or copy its file manually"
+        )
+    path, own = theirs[0].network_config, facts_of(node, KubeletFacts).needs.network_config
+    if own not in ("", path):
+        raise Refuse(f"the other nodes use {path}: move {own} out of its directory")
+    if re.search("kuberouter|kindnet", path) or not all(
+        each.plugins and set(each.plugins) <= _REFERENCE for each in theirs
+    ):
+        raise Refuse(
+            f"{path} is written by the pods of the network plugin: delete that on {node.name}, so that it is written again"
+        )
+    beats = heartbeats(cluster)
+    if beats is None or len(beats.nodes) > sum(n.kubelet is not None for n in cluster.nodes):
+        raise Refuse(
+            f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
+        )
+    args = {"path": path, "network": theirs[0].network, "peers": peers}
+    return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
+
+
+register(
+    StepKind(
+        "network_config",
+        "kubelet",
+        3,
+        _plan_config,
+        answers=("kubelet.network_config_missing",),
+        undo=Undoing("if_named", "new pods would get no network"),
+        doc="""Reconstruct the configuration of the network plugin from other nodes.
+
+Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range. The node
+keeps its own range: the one with the address that host-local last gave to a pod there.
 """,
     )
 )

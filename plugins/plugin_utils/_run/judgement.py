@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict, would_be_repaired
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.run_lock import locked_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     LAYERS,
@@ -73,7 +74,8 @@ def cluster_of(
 ) -> Cluster:
     """The latest inspection of every inspected node. A node that should have one but does not is unreachable."""
     names = dict.fromkeys(name for group in _GROUPS for name in groups.get(group, ()))
-    nodes = {name: store.node(name) or (_failed(name, groups) if name in inside else None) for name in names}
+    due = set(inside) - (expected_down(settings) - set(groups.get("masters", ())))
+    nodes = {name: store.node(name) or (_failed(name, groups) if name in due else None) for name in names}
     seen: dict[str, Node] = {name: node for name, node in nodes.items() if node is not None}
     renewed = _renewed(store)
     for name in renewed & set(seen):
@@ -89,6 +91,7 @@ def cluster_of(
         allow=allow,
         settings=settings,
         canaries=store.proofs(),
+        pod_canaries=store.pods(),
         encryption=store.encryption(),
         renew_all=frozenset(names) - renewed if wanted else frozenset(),
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),

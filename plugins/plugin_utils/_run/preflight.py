@@ -6,7 +6,11 @@ import re
 from collections.abc import Collection, Mapping
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
+    EXPECTED_DOWN,
+    briefly,
+    gone_consent,
+)
 
 __all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered"]
 
@@ -24,6 +28,7 @@ OF_THE_RUN = (
     "kuberevive_max_clock_skew",
     "kuberevive_renew_all",
     "kuberevive_renew_within",
+    EXPECTED_DOWN,
     *_INSTEAD,
 )
 
@@ -35,7 +40,14 @@ def problems(
     own: Mapping[str, Mapping[str, object]] | None = None,
 ) -> list[str]:
     """One sentence for each problem: what, where, what to do. Empty: go on. own: OF_THE_RUN as each host has them."""
-    return [*_inventory(groups), *_consents(allow, groups.get("masters", [])), *_variables(own or {}), *_core(core)]
+    down = next(iter((own or {}).values()), {}).get(EXPECTED_DOWN) or []
+    return [
+        *_inventory(groups),
+        *_consents(allow, groups),
+        *_variables(own or {}),
+        *_down(down, groups, allow),
+        *_core(core),
+    ]
 
 
 def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limit: str) -> list[str]:
@@ -68,7 +80,16 @@ def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
     return found
 
 
-def _consents(allow: object, masters: Collection[str]) -> list[str]:
+def _down(names: object, groups: Mapping[str, Collection[str]], allow: object) -> list[str]:
+    if not isinstance(names, list | tuple):
+        return [f'{EXPECTED_DOWN} must be a list of hosts, not {names!r}: -e \'{{"{EXPECTED_DOWN}": ["HOST"]}}\'']
+    if gone := [str(name) for name in names if isinstance(allow, list | tuple) and gone_consent(str(name)) in allow]:
+        return [f"{briefly(gone)} is in {EXPECTED_DOWN}, so host.gone would be ignored: remove it from one of the two"]
+    wrong = [str(name) for name in names if name not in groups.get("workers", ())]
+    return [f"{EXPECTED_DOWN} contains {briefly(wrong)}: name only hosts of the group 'workers'"] if wrong else []
+
+
+def _consents(allow: object, groups: Mapping[str, Collection[str]]) -> list[str]:
     if not isinstance(allow, list | tuple):
         return [f'kuberevive_allow must be a list of names, not {allow!r}: -e \'{{"kuberevive_allow": ["NAME"]}}\'']
     known = ", ".join(sorted(CONSENTS))
@@ -77,8 +98,10 @@ def _consents(allow: object, masters: Collection[str]) -> list[str]:
     for name in map(str, allow):
         word, _, value = name.partition("=")
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
-        if word in forms and (named is None or named[1] not in masters):
-            found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a host of the group 'masters'")
+        among = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
+        if word in forms and (named is None or not any(named[1] in groups.get(group, ()) for group in among)):
+            which = " or ".join(map(repr, among))
+            found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a host of the group {which}")
         elif word not in forms and name not in CONSENTS:
             found.append(f"kuberevive_allow contains the unknown name {name!r}; known names: {known}")
     return found

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Outcome, Step
 
@@ -245,6 +246,8 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     warning = sum(f.severity == "warning" for f in judgement.findings)
     looked = sum(n.reachable for n in cluster.nodes)
     seen = f"{looked} of {len(cluster.nodes) + len(cluster.unseen)} nodes inspected"
+    if down := expected_down(cluster.settings):
+        seen += f", {briefly(sorted(down))} expected down"
     unknown = f", {counted(judgement.unknown, 'unknown result')}" if judgement.unknown else ""
     vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
     if not judgement.findings:

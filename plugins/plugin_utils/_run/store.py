@@ -26,6 +26,7 @@ from urllib.parse import quote
 
 from ansible import constants
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
@@ -62,7 +63,7 @@ class RunStore:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        for name in ("", "nodes", "effects", "running", "steps", "proofs", "waits"):
+        for name in ("", "nodes", "effects", "running", "steps", "proofs", "pods", "waits"):
             (directory / name).mkdir(mode=0o700, parents=True, exist_ok=True)
 
     @classmethod
@@ -159,6 +160,14 @@ class RunStore:
     def proofs(self) -> dict[str, str]:
         """The newest canary of every host that tried one."""
         return {entry["host"]: entry["canary"] for entry in self._all("proofs") if entry["canary"]}
+
+    def put_pod(self, host: str, canary: PodCanary) -> None:
+        """How far the newest canary pod got on that node."""
+        self._write(self.directory / "pods" / quote(host, safe=""), json.dumps({"host": host, "pod": to_plain(canary)}))
+
+    def pods(self) -> dict[str, PodCanary]:
+        """The same of every node on which one was due."""
+        return {entry["host"]: from_plain(PodCanary, entry["pod"]) for entry in self._all("pods")}
 
     def put_encryption(self, proof: EncryptionProof) -> None:
         """Remember which key decrypts which record: fingerprints and counts."""

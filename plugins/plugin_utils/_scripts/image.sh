@@ -4,6 +4,7 @@
 # load    the images in KR_ARG_FILE into the store
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have
+# pause   says which pause image is there
 # there   says whether KR_ARG_IMAGE is there, and the processor
 
 kr_ctr() {
@@ -18,6 +19,16 @@ kr_there() {
     *) kr_ctr 20 ls -q "name==$KR_ARG_IMAGE" | grep . ;;
   esac >/dev/null 2>&1
 }
+
+kr_pause_images() {
+  case $KR_ARG_RUNTIME in
+    docker) kr_limit 20 docker images --format '{{.Repository}}:{{.Tag}}' ;;
+    containerd) kr_ctr 20 ls -q ;;
+    *) kr_limit 20 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" images | awk '{ print $1 ":" $2 }' ;;
+  esac 2>/dev/null | grep -E '/pause(-[a-z0-9]+)?:[0-9][0-9.]*$'
+}
+
+kr_pause() { kr_value image "$(kr_pause_images | head -n 1)"; }
 
 kr_pack() {
   [ "$(uname -m)" = "$KR_ARG_MACHINE" ] && kr_there || return 0

@@ -2,9 +2,21 @@
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+import re
 
-__all__ = ["ESSENTIAL", "awaited", "has_run_long"]
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
+
+__all__ = ["ESSENTIAL", "awaited", "deleted", "has_run_long", "is_settled", "kubelet_has_run_long", "may_replace_proxy"]
+
+# Equivalent add-ons; kubeadm's ConfigMap may be left over. A cache or an autoscaler is not a name server.
+_IN_PLACE_OF = {
+    "coredns": re.compile(r"^(?!.*(?:autoscaler|external-?dns|node-?local-?dns)).*dns"),
+    "kube-proxy": re.compile("kube-proxy|cilium|kube-router|antrea|ovn"),
+}
+# Network plugins that can do it, by their configuration on the nodes: they may run in a namespace of their own.
+_ALSO_PROXIES = re.compile("cilium|ovn|antrea|router")
+
 
 _STARTING = 300  # seconds in which pods may still be starting: the kubelet's maximum back-off
 ESSENTIAL = {
@@ -20,6 +32,11 @@ def has_run_long(cluster: Cluster) -> bool:
     return all(api.started and api.now - api.started > _STARTING for api in apis)
 
 
+def kubelet_has_run_long(node: Node) -> bool:
+    """The same of the kubelet of that node."""
+    return node.kubelet is not None and (node.kubelet.active_for or 0) > _STARTING
+
+
 def awaited(cluster: Cluster) -> list[str]:
     """API paths of the essential add-ons that a run waits for after its repairs: otherwise it would report them while they start."""
     if not has_run_long(cluster) or not all(node.reachable for node in cluster.nodes):
@@ -27,3 +44,36 @@ def awaited(cluster: Cluster) -> list[str]:
     workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
     paths = {f"{each.kind.lower()}s/{each.name}" for each in workloads if each.wanted and each.name in ESSENTIAL}
     return [f"/apis/apps/v1/namespaces/kube-system/{path}" for path in sorted(paths)]
+
+
+@once
+def is_settled(cluster: Cluster) -> bool:
+    """Every API server has been running for a while, and every node is Ready. An object without a host may be of a machine that is gone."""
+    beats = heartbeats(cluster)
+    if beats is None or not has_run_long(cluster):
+        return False
+    objects = [beats.object(node) for node in cluster.nodes]
+    return all(beats.is_healthy(each.name) for each in objects if each is not None)
+
+
+def _network_is(cluster: Cluster, plugin: re.Pattern[str]) -> bool:
+    """Whether that network plugin is configured on a node."""
+    return any(plugin.search(n.kubelet.needs.network_config) for n in cluster.nodes if n.kubelet is not None)
+
+
+def deleted(node: Node, cluster: Cluster) -> list[str]:
+    """The add-ons of kubeadm of which only the ConfigMap is left, by the workloads that this node lists."""
+    workloads = (node.controllers.workloads if node.controllers is not None else None) or ()
+    maps = next((n.rbac.config_maps for n in cluster.masters if n.rbac is not None and n.rbac.config_maps), ())
+    return [
+        name
+        for name, others in _IN_PLACE_OF.items()
+        if f"kube-system/{name}" in maps
+        and not any(others.search(each.name) for each in workloads)
+        and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
+    ]
+
+
+def may_replace_proxy(cluster: Cluster) -> bool:
+    """Whether the network plugin is Calico, which can replace kube-proxy (eBPF), but usually does not."""
+    return _network_is(cluster, re.compile("calico"))

@@ -1,4 +1,4 @@
-"""Control plane nodes that will not come back: what the cluster still has of them, and how another machine takes their place. Pure."""
+"""Nodes that will not come back: what the cluster still has of them, and how another machine takes their place. Pure."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def left_objects(cluster: Cluster) -> dict[str, NodeObject]:
     """By host: its Node object, found by name, else by address; none that may be another host of the inventory."""
     beats = heartbeats(cluster)
     found: dict[str, NodeObject] = {}
-    for node in cluster.masters:
+    for node in cluster.nodes:
         if beats is None or not is_gone(node, cluster):
             continue
         named = [each for each in beats.nodes.values() if same_host(node.name, each.name)]

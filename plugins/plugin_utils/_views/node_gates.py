@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from statistics import median
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import (
@@ -13,10 +13,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
+    "EXPECTED_DOWN",
     "MAX_SKEW",
     "briefly",
     "clock_problem",
     "exclusion",
+    "expected_down",
     "gone_consent",
     "is_critical",
     "is_gone",
@@ -29,6 +31,7 @@ __all__ = [
 ]
 
 
+EXPECTED_DOWN = "kuberevive_expected_down"
 _GONE = "host.gone=HOST"
 MAX_SKEW = 30.0  # seconds; a certificate signed with more than that between nodes is "not yet valid" somewhere
 
@@ -46,6 +49,12 @@ def gone_consent(name: str) -> str:
 def is_gone(node: Node, cluster: Cluster) -> bool:
     """Whether it is unreachable and declared gone by the operator."""
     return not node.reachable and gone_consent(node.name) in cluster.allow
+
+
+def expected_down(settings: Mapping[str, object]) -> frozenset[str]:
+    """The workers that are down on purpose, according to the operator."""
+    names = settings.get(EXPECTED_DOWN)
+    return frozenset(map(str, names)) if isinstance(names, list | tuple) else frozenset()
 
 
 def is_critical(disk: Disk) -> bool:

@@ -8,6 +8,10 @@ kuberevive_report_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}" # noqa: var-
 kuberevive_evidence: true # noqa: var-naming[no-role-prefix]
 # Seconds to wait after repairs for the control plane to settle.
 kuberevive_settle_seconds: 240 # noqa: var-naming[no-role-prefix]
+# Whether a canary pod is run on each repaired node at the end.
+kuberevive_canary_pods: true # noqa: var-naming[no-role-prefix]
+# Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.
+kuberevive_expected_down: [] # noqa: var-naming[no-role-prefix]
 # With rollback.yml: repairs that are undone although the node would lack something afterwards.
 kuberevive_undo: [] # noqa: var-naming[no-role-prefix]
 # For how many runs a node keeps the backups.

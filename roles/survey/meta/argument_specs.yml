@@ -21,6 +21,15 @@ argument_specs:
         description: Seconds to wait after repairs for the control plane to settle.
         type: int
         default: 240
+      kuberevive_canary_pods:
+        description: Whether a canary pod is run on each repaired node at the end.
+        type: bool
+        default: true
+      kuberevive_expected_down:
+        description: Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.
+        type: list
+        elements: str
+        default: []
       kuberevive_keep_runs:
         description: Number of runs whose backups a node keeps. They take at most 2 GiB and a tenth of the disk.
         type: int
@@ -35,6 +44,10 @@ argument_specs:
     options: *survey_options
   diagnose:
     short_description: Report what is wrong; fail if something is critical or a vital check has no result
+    author: The Kuberevive engineers
+    options: *survey_options
+  canary:
+    short_description: Create and delete test objects, and a pod on each node; a later diagnosis reports the results
     author: The Kuberevive engineers
     options: *survey_options
   verify:

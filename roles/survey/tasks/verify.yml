@@ -16,6 +16,13 @@
     - not survey_judgement.cannot_settle
   register: survey_settled
 
+- name: Run a canary pod on each repaired node
+  kuberevive.cluster.pod_canary:
+    if_repaired: true
+  when:
+    - survey_settled is not skipped
+    - kuberevive_canary_pods | bool
+
 - name: Inspect the nodes and report the result
   ansible.builtin.import_tasks: look.yml
   vars:

@@ -247,16 +247,16 @@ def test_of_a_lease_for_which_several_compete_it_is_read_how_often_it_changed_ha
     assert (str(scheduler.created), scheduler.holder) == ("2026-10-01 00:00:00+00:00", "m1_a")
 
 
-@pytest.mark.parametrize("gone", ["", "yes"])
-def test_what_hangs_on_a_node_is_only_read_where_one_will_not_come_back(
-    shell: list[str], master: Master, gone: str
+@pytest.mark.parametrize(("gone", "roles", "is_read"), [("", "known", False), ("yes", "known", True), ("", "", True)])
+def test_what_hangs_on_a_node_is_read_by_one_master_unless_a_node_is_gone(
+    shell: list[str], master: Master, gone: str, roles: str, is_read: bool
 ) -> None:
     """Tables as kube-apiserver makes them: the second pod has a label that looks like a name."""
     pods = ",".join(
-        f'{{"cells":["{name}","1/1","Running",0,"5d","10.0.0.1","m2","<none>","<none>"],"object":{{"kind":"PartialObjectMetadata",'
+        f'{{"cells":["{name}","1/1","{status}",0,"5d","10.0.0.1","m2","<none>","<none>"],"object":{{"kind":"PartialObjectMetadata",'
         f'"apiVersion":"meta.k8s.io/v1","metadata":{{"name":"{name}","generateName":"x-","namespace":"{space}",'
         f'"labels":{{"name":"web"}},"managedFields":[{{"manager":"a"}}]}}}}}}'
-        for space, name in (("shop", "db-0"), ("kube-system", "etcd-m2"))
+        for space, name, status in (("shop", "db-0", "Terminating"), ("kube-system", "etcd-m2", "Running"))
     )
     volumes = '{"rows":[{"cells":["csi-1","ebs.csi.aws.com","pvc-1","m2",true,"5d"],"object":null}]}'
     why = '{"kind":"Node","metadata":{"name":"m2"},"status":{"conditions":[{"type":"Ready","status":"Unknown"}]}}'
@@ -270,7 +270,10 @@ def test_what_hangs_on_a_node_is_only_read_where_one_will_not_come_back(
         "/apis/storage.k8s.io/v1/volumeattachments": (200, volumes),
     }
     master.serve(master.ca.sign("kube-apiserver", "127.0.0.1"), answers)
-    facts = controllers.parse(master.probe(shell, f"KR_SET_GONE={gone}; kr_heartbeats"))
+    facts = controllers.parse(master.probe(shell, f"KR_SET_GONE={gone} KR_SET_ROLES={roles}; kr_heartbeats"))
     well, lost = facts.nodes
     assert (well.pods, lost.ready) == (None, "Unknown")
-    assert (lost.pods, lost.volumes) == ((("shop/db-0", "kube-system/etcd-m2"), ("pvc-1",)) if gone else (None, None))
+    assert (lost.pods, lost.volumes) == (
+        (("shop/db-0", "kube-system/etcd-m2"), ("pvc-1",)) if is_read else (None, None)
+    )
+    assert lost.terminating == (("shop/db-0",) if is_read else ())

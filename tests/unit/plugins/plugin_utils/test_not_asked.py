@@ -54,6 +54,7 @@ YES_OR_NO = {
     "Member.learner": "etcd leaves out what is false of an answer that came",
     "Probe.authorized": _FILE,
     "ProbeAnswer.kubelet": "the probe's mark is only missing where its answer is cut off",
+    "KubeletFacts.standalone": _FILE,
     "RbacFacts.skipped": "it says that nobody asked",
     "RbacObject.autoupdate": "an annotation",
     "RuntimeFacts.config_secret": _FILE,

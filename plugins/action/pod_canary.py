@@ -1,0 +1,52 @@
+"""Runs a canary pod on the node, and leaves the result in the run's store."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ansible.module_utils.parsing.convert_bool import boolean
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.canary import run_canary
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+
+__all__ = ["ActionModule"]
+
+
+class ActionModule(StepBase):
+    """See plugins/modules/pod_canary.py."""
+
+    KIND = "pod_canary"
+    _VALID_ARGS = frozenset(("if_repaired",))
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """A pod that does not run is a result, not a failure: the final checks decide."""
+        variables = task_vars or {}
+        self.begin(str(variables.get("inventory_hostname", "")), variables)
+        node = self.store.node(self.host)
+        if self._task.check_mode or node is None or not node.reachable or not self._is_wanted():
+            return {"changed": False, "skipped": True, "msg": "no canary pod is due on this node"}
+        master = self._master()
+        try:
+            canary = run_canary(self, node, master) if master else PodCanary("no API server is ready")
+        finally:
+            self.leave()
+        self.store.put_pod(self.host, canary)
+        return {"changed": False, **to_plain(canary)}
+
+    def _is_wanted(self) -> bool:
+        if not boolean(self._task.args.get("if_repaired", False)):
+            return True
+        return any(step.host == self.host and step.state == "done" for step in self.store.steps())
+
+    def _master(self) -> Node | None:
+        """The node itself if it has an API server; workers use all of them in turn. With --limit, none may have made a test write."""
+        writes = self.store.proofs()
+        nodes = {name: self.store.node(name) for name in self._masters()}
+        serving = [name for name, node in nodes.items() if node and node.apiserver and node.apiserver.serves]
+        names = [name for name in nodes if writes.get(name) == "ok"] or serving
+        if not names:
+            return None
+        return nodes[self.host if self.host in names else names[self.batch.index(self.host) % len(names)]]

@@ -1,0 +1,58 @@
+#!/usr/bin/python
+"""Documentation of the action of the same name; the work is done on the controller and in sh."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pod_canary
+short_description: Verify that a new pod starts on a node, and reaches a Service and DNS
+version_added: 0.1.0
+description:
+  - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 90 seconds until it runs, and deletes it.
+  - From the network namespace of the pod, connects to the Service C(kubernetes) and, if the cluster has CoreDNS, resolves its name.
+  - The task does not fail. M(kuberevive.cluster.judge) reports C(node.canary_failed) or C(node.pod_network_broken) from then on.
+options:
+  if_repaired:
+    description: Skip the node unless this run has repaired something on it.
+    type: bool
+    default: false
+attributes:
+  check_mode:
+    description: Creates no pod in check mode.
+    support: full
+notes:
+  - Call M(kuberevive.cluster.node_info) first, for the node and the control plane.
+  - The network is only tested if the node has C(bash) and C(nsenter), and the cluster kube-proxy or CoreDNS.
+  - The pod bypasses the scheduler if that could evict a pod of lower priority for it.
+  - Never reports a change.
+extends_documentation_fragment:
+  - kuberevive.cluster.action
+"""
+
+EXAMPLES = r"""
+- name: Run a canary pod on every node
+  kuberevive.cluster.pod_canary:
+"""
+
+RETURN = r"""
+untried:
+  description: Why there is no result; empty if there is one.
+  returned: unless skipped
+  type: str
+  sample: the node is not Ready
+not_started:
+  description: What the pod lacked to start, with its latest warning; empty if it ran.
+  returned: unless skipped
+  type: str
+  sample: it was not scheduled
+unreached:
+  description: What the running pod could not do; empty if its network works.
+  returned: unless skipped
+  type: str
+  sample: connect to the Service kubernetes at 10.96.0.1
+forward_policy:
+  description: With RV(unreached), the policy of the chain FORWARD of iptables on the node.
+  returned: unless skipped
+  type: str
+  sample: DROP
+"""

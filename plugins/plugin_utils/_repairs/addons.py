@@ -1,0 +1,88 @@
+"""Repairs addon_restore and proxy_server: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    LATER,
+    OF_API,
+    Case,
+    Planned,
+    Refuse,
+    StepKind,
+    critical,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import deleted, may_replace_proxy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+
+__all__: list[str] = []
+
+
+def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    names = [name for name in deleted(node, cluster) if name != "kube-proxy" or not may_replace_proxy(cluster)]
+    names.sort(reverse=True)  # CoreDNS needs kube-proxy to become ready
+    args = admin_args(node)
+    return Planned(
+        f"create {' and '.join(names)} again with kubeadm",
+        {**args, "advertised": args["address"], "socket": facts_of(node, RuntimeFacts).socket, "addons": names},
+    )
+
+
+def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The kubelet of a control plane node may use the API server of its own node."""
+    if causes := sorted({f.cause for f in findings if f.cause}):
+        raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
+    beats, old = heartbeats(cluster), f"https://{facts_of(node, ControllersFacts).proxy_server}"
+    alive = [n for n in cluster.workers or cluster.masters if beats and (pulse := beats.node(n)) and pulse.fresh]
+    servers = {n.kubelet.kubeconfig_server for n in alive if n.kubelet is not None}
+    server = servers.pop() if len(servers) == 1 else ""
+    if not re.fullmatch(r"https://[\w.:\[\]-]+", server) or old in (server, f"{server}:443") or loopback(server):
+        raise Refuse(
+            "the kubelets do not agree on another API server that all nodes can use: edit the ConfigMap manually"
+        )
+    return Planned(
+        f"let kube-proxy use {server} instead of {old}, and restart it", {**admin_args(node), "server": server}
+    )
+
+
+register(
+    StepKind(
+        "proxy_server",
+        "controllers",
+        40,
+        _plan_server,
+        answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
+        scripts="api.sh x509.sh admin.sh addon_lib.sh proxy_server.sh",
+        undo=OF_API,
+        doc="""Let kube-proxy use the API server that the kubelets use.
+
+Changes the server in the ConfigMap C(kube-proxy), which is backed up, and starts a rolling restart of the DaemonSet. Needs C(kubectl) on
+the node, and the consent C(addon.proxy_server_unreachable).
+""",
+    )
+)
+register(
+    StepKind(
+        "addon_restore",
+        "controllers",
+        50,
+        _plan_restore,
+        answers=(Case("addon.missing", when=critical, consent="addon.missing"),),
+        scripts="api.sh x509.sh admin.sh addon_lib.sh addon_restore.sh",
+        undo=OF_API,
+        doc="""Create a deleted CoreDNS or kube-proxy again.
+
+Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap, Service, account
+and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost.
+
+Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing).
+""",
+    )
+)

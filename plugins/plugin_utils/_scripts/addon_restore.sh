@@ -1,0 +1,57 @@
+# shellcheck shell=sh
+# Lets kubeadm create KR_ARG_ADDONS (kube-proxy, coredns) again. What is left of them, which kubeadm may overwrite,
+# keeps its content. Needs addon_lib.sh.
+
+# kr_addon_config NAME: for kubeadm. With the settings of kube-proxy, so that its first pods have them already.
+kr_addon_config() {
+  printf '%s\n---\n' "$KR_STORED"
+  printf '%s\n' "$KR_STORED" | grep '^apiVersion:'
+  printf 'kind: InitConfiguration\nlocalAPIEndpoint: {advertiseAddress: "%s", bindPort: %s}\n' \
+    "$KR_ARG_ADVERTISED" "$KR_ARG_PORT"
+  echo "nodeRegistration: {criSocket: 'unix://$KR_ARG_SOCKET'}" # unused, but kubeadm fails if it detects several
+  [ "$1" = kube-proxy ] || return 0
+  echo ---
+  kr_kubectl get configmap kube-proxy -o 'jsonpath={.data.config\.conf}'
+}
+
+kr_addon_put_back() {
+  [ -n "$KR_DUE_MAP" ] || return 0
+  grep -v '^ *"resourceVersion":' "$KR_DUE_MAP" | kr_kubectl replace -f - >/dev/null && KR_DUE_MAP=
+}
+
+kr_addon_ready() {
+  kr_with 8 GET "$1"
+  case $KR_BODY in *'"readyReplicas":'[1-9]* | *'"numberReady":'[1-9]*) ;; *) return 1 ;; esac
+}
+
+KR_STORED=$(kr_kubectl get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}') ||
+  kr_refuse no_config "ConfigMap kubeadm-config could not be read"
+kr_minor=$(printf '%s\n' "$KR_STORED" | sed -n 's/^kubernetesVersion: *"*\(v[0-9]*\.[0-9]*\).*/\1/p')
+case $(kr_limit 20 kubeadm version -o short 2>/dev/null) in
+  "${kr_minor:-?}".*) ;;
+  *) kr_refuse version "this node has no kubeadm $kr_minor, and another version would install other add-ons" ;;
+esac
+KR_DUE_MAP=
+trap kr_addon_put_back EXIT
+kr_trap_signals
+for kr_addon in $KR_ARG_ADDONS; do
+  case $kr_addon in
+    coredns) kr_kind=deployments; set -- svc/kube-dns clusterrole/system:coredns clusterrolebinding/system:coredns ;;
+    *) kr_kind=daemonsets; set -- role/kube-proxy rolebinding/kube-proxy clusterrolebinding/kubeadm:node-proxier ;;
+  esac
+  kr_workload="/apis/apps/v1/namespaces/kube-system/$kr_kind/$kr_addon?pretty=0"
+  kr_with 8 GET "$kr_workload"
+  [ "$KR_CODE" != 200 ] || { kr_note "$kr_addon already exists"; continue; }
+  [ "$KR_CODE" = 404 ] || kr_fail "$kr_addon could not be read: $(kr_answered)"
+  kr_addon_keep "$kr_addon" "serviceaccount/$kr_addon" "$@"
+  kr_config=$(kr_addon_config "$kr_addon") || kr_fail "the settings of $kr_addon could not be read"
+  KR_DUE_MAP=$KR_KEPT_MAP
+  echo @changed # also if kubeadm fails half way
+  kr_said=$(printf '%s\n' "$kr_config" |
+    kr_limit 120 kubeadm init phase addon "$kr_addon" --kubeconfig "$KR_CONF" --config /dev/stdin 2>&1) ||
+    kr_fail "kubeadm init phase addon $kr_addon: $(printf '%s\n' "$kr_said" | tail -n 2 | tr '\n' ' ')"
+  kr_did "created $kr_addon again"
+  kr_addon_put_back || kr_fail "kubeadm may have changed the objects of $kr_addon; the old ones are in $KR_KEPT_MAP"
+  kr_wait 120 "a pod of $kr_addon to be ready" kr_addon_ready "$kr_workload" ||
+    kr_fail "no pod of $kr_addon became ready: kubectl -n kube-system describe pods"
+done

@@ -1,0 +1,12 @@
+---
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+    control_plane: true
+
+- name: Write, read and delete test objects through each API server
+  kuberevive.cluster.settle:
+    seconds: 5
+    canary: true
+
+- name: Run a canary pod on each node
+  kuberevive.cluster.pod_canary:
