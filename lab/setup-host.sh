@@ -3,7 +3,7 @@
 set -eu
 
 packages="podman runc containernetworking-plugins mmdebstrap xfsprogs e2fsprogs haproxy iproute2 iptables
-    openssh-client util-linux kmod gcc libc6-dev etcd-server etcd-client conntrack keepalived
+    openssh-client util-linux kmod gcc libc6-dev etcd-server etcd-client conntrack keepalived nftables
     openssl curl dash busybox shellcheck python3-venv prometheus systemd chromium fonts-dejavu-core"
 
 if [ "$(id -u)" -ne 0 ]; then

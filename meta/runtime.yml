@@ -52,6 +52,7 @@ plugin_routing:
     named_file: {redirect: kuberevive.cluster.step}
     network_config: {redirect: kuberevive.cluster.step}
     network_plugin: {redirect: kuberevive.cluster.step}
+    network_pod: {redirect: kuberevive.cluster.step}
     node_delete: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}

@@ -7,7 +7,7 @@ breaks:
   - {fault: addon.coredns_deleted}
   - {fault: addon.proxy_server_unreachable}
   - {fault: kubelet.network_config_empty}
-settle: 0 # the faults wait for their effects
+settle: 25 # then the kubelet has reported it
 allow: [addon.missing, addon.proxy_server_unreachable]
 canary: repair
 finds:

@@ -1,15 +1,18 @@
 says: >-
-  A worker is Ready, and the control plane cannot connect to its kubelet: kubectl logs and exec fail. With consent its port is opened.
+  A worker is Ready, and the control plane cannot connect to its kubelet: kubectl logs and exec fail. With consent its port is opened in
+  nftables, also for the next boot.
 profile: current
 topology: 1+1
 breaks:
-  - {fault: host.kubelet_port_blocked}
-allow: [host.port_blocked]
+  - {fault: network.kubelet_blocked}
+allow: [network.open_ports]
 finds:
-  host.kubelet_port_blocked: [w1]
+  network.kubelet_blocked: [w1]
 steps:
   firewall_open: [w1]
 prove:
   - at: w1
-    sh: iptables -S INPUT | grep -q -- '-A INPUT -s 10.77.*/32 -p tcp -m multiport --dports 10250 -j ACCEPT'
+    sh: |
+      systemctl restart nftables && nft list chain inet filter input | grep -q 'policy drop' &&
+        nft list chain inet filter input | grep -q 'ip saddr .*10.77.* tcp dport 10250 accept'
 everyday: false # only in make test-all: unit tests judge who cannot reach whom, and try each firewall's tool

@@ -3,12 +3,12 @@ says: >-
   is changed, and with consent the ports are opened for the nodes of the cluster.
 profile: current
 breaks:
-  - {fault: host.ports_blocked}
+  - {fault: network.blocked}
 settle: 30 # then every connection is known to be lost
-allow: [host.port_blocked]
+allow: [network.open_ports]
 finds:
-  host.port_blocked: [m1, m2, m3]
-follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, host.kubelet_port_blocked]
+  network.blocked: [m1, m2, m3]
+follows: ["apiserver.*", "controllers.*", "node.*", etcd.member_unreachable, network.kubelet_blocked]
 steps:
   firewall_open: [m1, m2, m3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]

@@ -1,6 +1,7 @@
 says: >-
   What a reboot brings out: a host name that DHCP gave, flags that the upgraded kubelet does not have any more, a kernel module that
-  was once loaded by hand, and containerd's configuration as its package brought it.
+  was once loaded by hand, and containerd's configuration as its package brought it. An empty CNI configuration only shows when the
+  kubelet runs again, and is repaired in the same run.
 profile: current
 topology: 1+1
 breaks:
@@ -8,6 +9,7 @@ breaks:
   - {fault: kubelet.host_name_changed, at: [w1]}
   - {fault: kubelet.flag_rejected, at: [m1]}
   - {fault: runtime.cri_disabled, at: [w1]}
+  - {fault: kubelet.network_config_empty, at: [w1]}
 finds:
   runtime.config_empty: [w1]
   host.bridge_unfiltered: [w1]
@@ -20,8 +22,9 @@ steps:
   kubelet_flags: [m1]
   host_name: [w1]
   kubelet_start: [m1, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+also: [network_config, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
+  - {at: w1, sh: "grep -qF 10.244.1.0/24 /etc/cni/net.d/10-lab.conflist"}
   - {at: w1, sh: '[ "$(hostname)" = w1 ] && grep -qx w1 /etc/hostname && grep -qx 1 /proc/sys/net/bridge/bridge-nf-call-iptables'}
   - {at: m1, sh: "grep -q -- --node-ip= /var/lib/kubelet/kubeadm-flags.env && ! grep -E 'network-plugin|pod-infra' /var/lib/kubelet/kubeadm-flags.env"}
 everyday: false # only in make test-all: every step has tests of its own in three shells

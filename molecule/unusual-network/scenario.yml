@@ -1,9 +1,10 @@
 says: >-
-  A healthy cluster with keepalived, a firewall that is open for the cluster, and a worker that is drained and off on purpose gives no
-  finding, not even with canary pods.
+  A healthy cluster with keepalived, without kube-proxy, with a firewall that is open for the cluster, and with a worker that is drained and
+  off on purpose gives no finding, not even with canary pods.
 profile: current
 topology: 2+1
 breaks:
+  - {fault: network.without_kube_proxy}
   - {fault: host.virtual_ip}
   - {fault: host.firewall_for_cluster}
   - {fault: node.drained}

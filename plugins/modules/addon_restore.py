@@ -9,7 +9,8 @@ short_description: Create a deleted CoreDNS or kube-proxy again
 version_added: 0.1.0
 description:
   - Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap,
-    Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost.
+    Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without
+    its ConfigMap, CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported.
   - Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing).
 options:
   allow:

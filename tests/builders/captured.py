@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Node
 from builders.wire import observe
 
-__all__ = ["FIXTURES", "answers", "captured"]
+__all__ = ["FIXTURES", "answers", "captured", "changed"]
 
 FIXTURES = Path(__file__).parents[1] / "fixtures" / "probe"
 
@@ -39,3 +41,9 @@ def _parsed(profile: str, situation: str) -> tuple[tuple[Node, ...], datetime]:
         nodes.append(observe(name, groups, answer, LAYERS, now, now))
     assert len(nodes) == 4, f"{profile}/{situation}: four nodes were captured"
     return tuple(nodes), now
+
+
+def changed(subject: Cluster, host: str, layer: str, **facts: Any) -> Cluster:
+    """The same cluster, with these facts of that layer of that host."""
+    nodes = [replace(n, **{layer: replace(getattr(n, layer), **facts)}) if n.name == host else n for n in subject.nodes]
+    return replace(subject, nodes=tuple(nodes))

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import 
 
 __all__ = ["CODE", "Module", "modules"]
 
-CODE = re.compile(r"(?:host|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node)\.[a-z_]+")
+CODE = re.compile(r"(?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node)\.[a-z_]+")
 _FIELDS = ("severity", "summary", "evidence", "refs", "settling", "code", "cause")
 
 

@@ -15,8 +15,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import (
     ESSENTIAL,
     deleted,
+    doubt,
     is_settled,
-    may_replace_proxy,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
@@ -49,7 +49,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
     Repair: reported only.
 
-    `addon.missing`: CoreDNS or kube-proxy was deleted: only its ConfigMap is left.
+    `addon.missing`: CoreDNS or kube-proxy was deleted. A warning if its ConfigMap was deleted, too.
 
     Repair: `addon_restore`, with consent: kubeadm creates it again; its ConfigMap is kept.
     """
@@ -68,11 +68,11 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if not gone and not silent:
         yield Ok()
     for name in gone:
-        unsure = name == "kube-proxy" and may_replace_proxy(cluster)
+        unsure = doubt(name, cluster)
         again = f"create it again on a control plane node: kubeadm init phase addon {name} --config FILE (from ConfigMap kubeadm-config)"
         yield Found(
             "warning" if unsure else "critical",
-            f"{name} was deleted, so {ESSENTIAL[name]}{', unless Calico replaces it (eBPF)' if unsure else ''}",
+            f"{name} was deleted, so {ESSENTIAL[name]}{f', unless {unsure}' if unsure else ''}",
             (again,),
             refs=("N01", "N03"),
             code="addon.missing",
@@ -110,7 +110,7 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
     on="masters",
     needs=("controllers",),
     reported_by=lambda cluster: next((n for n in cluster.masters if n.controllers and n.controllers.unreached), None),
-    explained_by=("kubelet.endpoint_unreachable@any", "host.port_blocked@any", "host.balancer_stopped@any"),
+    explained_by=("kubelet.endpoint_unreachable@any", "network.blocked@any", "host.balancer_stopped@any"),
 )
 def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server has changed:

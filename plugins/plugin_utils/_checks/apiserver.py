@@ -146,7 +146,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "apiserver.encryption_config_missing",
         "apiserver.encryption_config_invalid",
         "apiserver.encryption_key_differs",
-        "host.port_blocked@any",
+        "network.blocked@any",
         "rbac.bootstrap_object_missing@any",
     ),
 )
@@ -197,7 +197,7 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         "apiserver.encryption_key_differs",
         "apiserver.probe_unauthorized",
         "apiserver.probe_misdirected",
-        "host.port_blocked@any",
+        "network.blocked@any",
         "rbac.bootstrap_object_missing@any",
         "rbac.bootstrap_rules_missing@any",
     ),

@@ -102,7 +102,7 @@ def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
 
 
 def _order(finding: Finding) -> tuple[int, int, int, str, str]:
-    layer = finding.code.partition(".")[0]
+    layer = finding.code.partition(".")[0].replace("network", "host")
     return (
         1 if finding.cause else 0,
         _SEVERITY[finding.severity],

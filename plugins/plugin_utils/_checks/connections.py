@@ -23,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
-@check("host.port_blocked", on="masters", needs=("host",))
+@check("network.blocked", layer="host", on="masters", needs=("host",))
 def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen: usually a firewall that was
     turned on again by a reboot.
@@ -49,10 +49,10 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _tools(node: Node) -> tuple[str, ...]:
-    units = facts_of(node, HostFacts).units
-    return tuple(
-        f"{u.name} is active on {node.name}" for u in units if u.name in FIREWALL_UNITS and u.active == "active"
-    )
+    active = [u.name for u in facts_of(node, HostFacts).units if u.name in FIREWALL_UNITS and u.active == "active"]
+    if not active:
+        return (f"no firewall unit is active on {node.name}; to find the rule: iptables -S INPUT; nft list ruleset",)
+    return tuple(f"{name} is active on {node.name}" for name in active)
 
 
 @once
@@ -62,7 +62,7 @@ def _untried(cluster: Cluster) -> str:
     return next((name for name, etcd in facts if any(not to.how for to in etcd.unreached)), "")
 
 
-@check("host.kubelet_port_blocked", needs=("host",), explained_by=("host.port_blocked",))
+@check("network.kubelet_blocked", layer="host", needs=("host",), explained_by=("network.blocked",))
 def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """The control plane cannot connect to the kubelet of this node, although the node is Ready: `kubectl logs`, `exec` and
     `port-forward` fail, and metrics are missing. One control plane node tries it, with at most 50 nodes.
@@ -83,8 +83,8 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.balancer_stopped", needs=("host",))
 def _balancer_stopped(node: Node, cluster: Cluster) -> Verdict:
-    """keepalived or haproxy does not run on this node, and the address of the API server in the kubelets' kubeconfigs does not
-    answer.
+    """keepalived, haproxy or kube-vip (as a unit) does not run on this node, and the address of the API server in the kubelets'
+    kubeconfigs does not answer.
 
     Repair: `service_start`; a masked unit is not changed.
     """

@@ -153,7 +153,7 @@ def _state(node: Node, name: str) -> str:
         "controllers.crash_loop_backoff",
         "rbac.bootstrap_object_missing@any",
         "host.service_disabled",
-        "host.port_blocked@any",
+        "network.blocked@any",
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
@@ -262,7 +262,7 @@ def _lease_holder(cluster: Cluster) -> Node | None:
         "rbac.bootstrap_object_missing@any",
         "rbac.bootstrap_rules_missing@any",
         "rbac.autoupdate_off@any",
-        "host.port_blocked@any",
+        "network.blocked@any",
         "apiserver.down@any",
         "apiserver.not_ready@any",
     ),

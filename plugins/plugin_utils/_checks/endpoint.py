@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
@@ -10,9 +12,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import dead_endpoints, serving
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__: list[str] = []
 
@@ -49,7 +54,8 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
     """The address of the API server in the kubelet's kubeconfig, a load balancer or virtual IP, does not answer, although API
     servers are ready.
 
-    Repair: repair its cause, or the load balancer, if it is not on a node.
+    Repair: repair its cause, or the load balancer, if it is not on a node; the report says how one API server can take its place
+    meanwhile.
     """
     failed = dead_endpoints(cluster).get(node.name)
     if failed is None:
@@ -59,4 +65,28 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
         f"kube-apiserver is ready at {n.apiserver.endpoint} ({n.name})" for n in serving(cluster) if n.apiserver
     )
     summary = f"{node.name} cannot connect to {failed.to.at}, where its kubelet expects the API server"
-    return Found("critical", summary, (failed.line, *ready), refs=("H11",))
+    return Found("critical", summary, (failed.line, *_bridge(node, failed.to, cluster), *ready), refs=("H11",))
+
+
+def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
+    """What should answer there, and how one API server can take its place for a while."""
+    if hosts := _with_kube_vip(cluster):
+        yield f"kube-vip is a static pod on {briefly(hosts)}: read its log in /var/log/pods"
+    master = next((n for n in serving(cluster) if n.apiserver and n.apiserver.port == to.port), None)
+    if master is None:
+        return
+    address, endpoint = facts_of(master, ApiserverFacts).address, facts_of(node, KubeletFacts).endpoint
+    if endpoint is not None:
+        yield f"until it is repaired, put this first into /etc/hosts of each node: {address} {endpoint.name}"
+    elif to.how != "refused":  # otherwise a machine has the address
+        interfaces = master.kubelet.addresses if master.kubelet is not None else ()
+        device = next((name for name, own in interfaces if own == address), "INTERFACE")
+        yield (
+            f"if it is a virtual IP that no machine holds, run this on {master.name} only, and remove it before its owner starts:"
+            f" ip address add {to.address} dev {device}"
+        )
+
+
+@once
+def _with_kube_vip(cluster: Cluster) -> list[str]:
+    return [n.name for n in cluster.masters if n.kubelet and any("kube-vip" in pod.pod for pod in n.kubelet.pods)]

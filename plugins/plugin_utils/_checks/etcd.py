@@ -238,7 +238,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "pki.cert_expired@master",
         "kubelet.down@master",
         "host.service_disabled",
-        "host.port_blocked@any",
+        "network.blocked@any",
     ),
 )
 def member_unreachable(node: Node, cluster: Cluster) -> Verdict:

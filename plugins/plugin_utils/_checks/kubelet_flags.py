@@ -78,8 +78,8 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.drop_in_missing", needs=("kubelet",))
 def _drop_in(node: Node, cluster: Cluster) -> Verdict:
-    """kubeadm has set up the node, but systemd starts the kubelet without a configuration and a kubeconfig: the drop-in 10-kubeadm.conf
-    is missing or overridden, for example because the package kubeadm was removed.
+    """kubeadm has set up the node, but systemd starts the kubelet without a kubeconfig: the drop-in 10-kubeadm.conf is missing, edited or
+    overridden, for example because the package kubeadm was removed.
 
     Repair: reported only: install the package kubeadm again.
     """
@@ -87,9 +87,9 @@ def _drop_in(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     return Found(
         "critical",
-        f"the kubelet of {node.name} is started without --config and --kubeconfig, so it does not join the cluster",
+        f"the kubelet of {node.name} is started without --kubeconfig, so it does not join the cluster",
         (
-            "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf, and no later ExecStart",
+            "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf as on the other nodes, and no later ExecStart",
             "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload; systemctl restart kubelet",
         ),
         refs=("K03",),

@@ -62,7 +62,7 @@ __all__ = ["node_not_ready"]
         "etcd.no_space@any",
         "etcd.data_corrupt@any",
         "rbac.bootstrap_object_missing@any",
-        "host.port_blocked@any",
+        "network.blocked@any",
         "apiserver.not_ready",
         "apiserver.down@any",
         "apiserver.not_ready@any",

@@ -121,7 +121,7 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
     """Pods of a node have been in ContainerCreating for minutes although the kubelet is healthy: usually, the network plugin does not
     work there.
 
-    Repair: reported only, with the reason that the kubelet gives and what usually helps.
+    Repair: `network_pod`, with consent, if the pod of Calico, Cilium or Flannel is the cause; otherwise reported with what usually helps.
     """
     stuck = facts_of(node, KubeletFacts).needs.stuck
     if not stuck:
@@ -136,7 +136,7 @@ def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because the one of the
     cluster was lost: new pods cannot reach other nodes.
 
-    Repair: reported only: delete the pod of the network plugin on this node, which writes its configuration again.
+    Repair: `network_pod`, with consent, if a DaemonSet writes the configuration; a foreign file that would still come first is reported.
     """
     needs = facts_of(node, KubeletFacts).needs
     others = [
@@ -194,8 +194,8 @@ def _usual_places(node: Node) -> bool:
 def _network_config(node: Node, cluster: Cluster) -> Verdict:
     """The node is not Ready because the configuration of its network plugin (CNI) is missing, empty or damaged.
 
-    Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise the pod of the network
-    plugin has to write it.
+    Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise `network_pod`,
+    with consent: replaces the pod of the network plugin, which writes it.
     """
     needs, beats = facts_of(node, KubeletFacts).needs, heartbeats(cluster)
     if needs.network:
@@ -216,7 +216,7 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
     """Binaries of the network plugin (CNI) that its configuration names are not installed any more, for example after an upgrade
     of the package kubernetes-cni: new pods stay in ContainerCreating.
 
-    Repair: `network_plugin`: copies the reference plugins from another node; others are reported only.
+    Repair: `network_plugin`: copies the reference plugins from another node; for others `network_pod`, with consent.
     """
     needs = facts_of(node, KubeletFacts).needs
     if not needs.network_config:

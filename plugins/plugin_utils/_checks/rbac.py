@@ -266,6 +266,7 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
                 if facts.terminating
                 else []
             ),
+            f"if its server was uninstalled: kubectl delete apiservice {down[0].name}",
         ),
         settling=True,
         refs=("A10",),

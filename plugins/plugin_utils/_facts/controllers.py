@@ -115,6 +115,8 @@ class ControllersFacts:
     # Serving CSRs, the three newest of each kubelet; None: this master could not be queried.
     requests: tuple[ServingRequest, ...] | None = None
     workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
+    pods_of: str = ""  # the node name by which this node asked for its own pods
+    pods: dict[str, str] | None = None  # those in kube-system: name -> status as kubectl shows it; None: not listed
     now: int = 0  # epoch seconds on the node when the section ran
     kubelet_started: int = 0
     proxy_server: str = (
@@ -153,6 +155,8 @@ def parse(section: Section) -> ControllersFacts:
         nodes_listed=True if answers and _whole(section, nodes) else None,
         requests=read_requests(_text(section, "requests")) if answers else None,
         workloads=_workloads(_text(section, "workloads")) if answers else None,
+        pods_of=section.value("pods_of"),
+        pods=_pods(_text(section, "pods")),
         now=section.number("now"),
         kubelet_started=section.number("kubelet_started"),
         proxy_server=section.value("proxy_server"),
@@ -273,6 +277,12 @@ def _workloads(text: str) -> tuple[Workload, ...] | None:
         for row in rows
         if len(row) == 4 and row[2].isdigit() and row[3].isdigit()
     )
+
+
+def _pods(text: str) -> dict[str, str] | None:
+    if _CODE.findall(text) != ["200"]:
+        return None
+    return {row[0]: row[1] for line in text.splitlines() if len(row := line.split()) == 2}
 
 
 def _whole(section: Section, nodes: str) -> bool:

@@ -114,7 +114,7 @@ class KubeletFacts:
     cpu_policy: str = "none"
     memory_policy: str = "None"
     config_named: bool = True  # it was configured to read a configuration file
-    standalone: bool = False  # it is started without configuration and kubeconfig, although kubeadm set up the node
+    standalone: bool = False  # it is started without a kubeconfig, although kubeadm set up the node
     ca_public: tuple[str, ...] = ()  # public keys of every CA in clientCAFile
     ca_others: tuple[Cert, ...] = ()  # the other certificates in clientCAFile
     serving: Cert | None = None  # what it shows to who asks it; None: it has not made one yet

@@ -72,7 +72,7 @@ def _names() -> frozenset[str]:
 
 def known(key: str) -> bool:
     """Whether a fresh cluster of some version has an object of that name."""
-    return key in _names() or "kubeadm:" in key
+    return key in _names() or "kubeadm:" in key or key == "ClusterRole system:coredns"
 
 
 @cache

@@ -67,6 +67,7 @@ kr_heartbeats() {
   kr_val api asking
   [ -z "$KR_SILENT" ] || return 0
   KR_SAID=
+  kr_own_node
   for kr_c in "$KR_CONF_DIR/admin.conf" "$KR_CONF_DIR/super-admin.conf"; do
     [ -s "$kr_c" ] || continue
     [ "$kr_c" = "${KR_USER_OF:-}" ] || kr_user "$kr_c"
@@ -88,6 +89,14 @@ kr_heartbeats() {
   kr_servers
   # Before 1.19 there is only the beta.
   case ${KR_SAID%@code=*} in *@code=404*) kr_out requests kr_requests "$kr_c" "$KR_ARG_CA" 2 "$KR_URL" ;; esac
+}
+
+# kr_own_node: into KR_OWN_NODE the name that the kubelet most likely registers with; "-" if it is not a valid one.
+kr_own_node() {
+  read -r kr_w </proc/sys/kernel/hostname
+  kr_pick "$KUBELET_TEXT" hostname-override "$kr_w"
+  case $KR_PICK in '' | *[!a-z0-9.-]*) KR_OWN_NODE=- ;; *) KR_OWN_NODE=$KR_PICK ;; esac
+  kr_val pods_of "$KR_OWN_NODE"
 }
 
 # kr_servers: whether this node can connect to the API server that kube-proxy is set to use, and to kubelets.
@@ -140,23 +149,26 @@ kr_proxy_server() {
 }
 
 # kr_objects KUBECONFIG: in one connection the leases of nodes and of controllers, the nodes, what kubelets ask to be
-# signed, how many pods of each workload in kube-system are ready, and kube-proxy's ConfigMap. All as tables, for that
-# form leaves out what nobody reads of a node; of the leases and of what is to be signed the objects are in them.
+# signed, how many pods of each workload in kube-system are ready, its pods on this node (KR_OWN_NODE), and kube-proxy's
+# ConfigMap. All as tables, for that form leaves out what nobody reads of a node; of the leases and of what is to be
+# signed the objects are in them.
 kr_objects() {
   kr_leases=apis/coordination.k8s.io/v1/namespaces
   kr_asks=apis/certificates.k8s.io/v1/certificatesigningrequests
   kr_works=apis/apps/v1/namespaces/kube-system
+  kr_here="resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_OWN_NODE"
   kr_as "$1" "$KR_ARG_CA" 3 "$KR_URL/$kr_leases/kube-node-lease/leases?pretty=0&includeObject=Object" \
     "$KR_URL/$kr_leases/kube-system/leases?pretty=0&includeObject=Object" \
     "$KR_URL/api/v1/nodes?pretty=0&includeObject=None" \
     "$KR_URL/$kr_asks?pretty=0&includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving" \
     "$KR_URL/$kr_works/deployments?pretty=0&includeObject=None" \
     "$KR_URL/$kr_works/daemonsets?pretty=0&includeObject=None" \
+    "$KR_URL/api/v1/namespaces/kube-system/pods?pretty=0&includeObject=None&$kr_here" \
     "$KR_URL/api/v1/namespaces/kube-system/configmaps/kube-proxy?pretty=0&includeObject=Object" \
     -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 }
 
-# What is kept of the first six answers, in the lines that kr_lease_lines, kr_node_lines and kr_request_lines make of
+# What is kept of the first seven answers, in the lines that kr_lease_lines, kr_node_lines and kr_request_lines make of
 # theirs; behind a node its version.
 # shellcheck disable=SC2016 # fields of awk
 KR_OBJECTS='
@@ -216,21 +228,28 @@ KR_OBJECTS='
       else if (split(cell[2], of, "/") == 2) print "Deployment", cell[1], of[1], of[2]
     }
   }
+  # NAME STATUS
+  function pods(   part, n, i, cell) {
+    n = split($0, part, /"cells":\["/)
+    for (i = 2; i <= n; i++) if (split(part[i], cell, "\"") > 4) print cell[1], cell[5]
+  }
   BEGIN { begin("leases"); answer = 1 }
   /system:anonymous/ { print "@anonymous" }
   /^curl: / { print; next }
   /^@code=/ {
-    if (answer < 7) print
+    if (answer < 8) print
     answer++
     if (answer == 3) { finish(); begin("nodes") }
     if (answer == 4) { finish(); begin("requests"); print "@version=v1" }
     if (answer == 5) { finish(); begin("workloads") }
+    if (answer == 7) { finish(); begin("pods") }
     next
   }
   answer <= 2 { leases() }
   answer == 3 { nodes() }
   answer == 4 { requests() }
   answer == 5 || answer == 6 { workloads() }
+  answer == 7 { pods() }
   END { finish() }'
 
 # kr_conditions KUBECONFIG CA SECONDS https://ADDRESS:PORT TABLE: of the first twenty of the table that do not say

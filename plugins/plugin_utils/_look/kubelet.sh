@@ -226,9 +226,9 @@ kr_kubelet_pods() {
   done
 }
 
-# kr_kubelet_standalone: it lacks the flags of kubeadm, which has set up this node. A wrapper may pass its own.
+# kr_kubelet_standalone: it lacks the --kubeconfig of kubeadm, which has set up this node. A wrapper may pass its own.
 kr_kubelet_standalone() {
-  case $KUBELET_TEXT in '' | *--config* | *--kubeconfig*) return 1 ;; esac
+  case $KUBELET_TEXT in '' | *--kubeconfig*) return 1 ;; esac
   [ -s "$KUBELET_ROOT/kubeadm-flags.env" ] && kr_unit kubelet | grep -qE 'bin/kubelet( |$)'
 }
 

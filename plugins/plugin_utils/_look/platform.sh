@@ -108,7 +108,7 @@ kr_systemd() {
     -p Result -p NRestarts -p Restart -p DropInPaths -p ActiveEnterTimestampMonotonic $KR_PLANE_UNITS \
     kubelet.service ${KR_RUNTIME_UNIT:+"$KR_RUNTIME_UNIT.service"} chronyd.service chrony.service \
     systemd-timesyncd.service ntpd.service ntp.service ntpsec.service keepalived.service haproxy.service \
-    systemd-resolved.service firewalld.service ufw.service nftables.service iptables.service \
+    kube-vip.service systemd-resolved.service firewalld.service ufw.service nftables.service iptables.service \
     netfilter-persistent.service 2>&1 </dev/null)
   KR_SYSTEMD_RC=$?
 }

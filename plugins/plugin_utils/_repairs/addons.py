@@ -18,17 +18,19 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     critical,
     register,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import deleted, may_replace_proxy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import restorable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
 
 
+def _is_restorable(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return finding.summary.startswith(tuple(restorable(node, cluster)))
+
+
 def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    names = [name for name in deleted(node, cluster) if name != "kube-proxy" or not may_replace_proxy(cluster)]
-    names.sort(reverse=True)  # CoreDNS needs kube-proxy to become ready
-    args = admin_args(node)
+    names, args = restorable(node, cluster), admin_args(node)
     return Planned(
         f"create {' and '.join(names)} again with kubeadm",
         {**args, "advertised": args["address"], "socket": facts_of(node, RuntimeFacts).socket, "addons": names},
@@ -74,13 +76,14 @@ register(
         "controllers",
         50,
         _plan_restore,
-        answers=(Case("addon.missing", when=critical, consent="addon.missing"),),
+        answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing"),),
         scripts="api.sh x509.sh admin.sh addon_lib.sh addon_restore.sh",
         undo=OF_API,
         doc="""Create a deleted CoreDNS or kube-proxy again.
 
 Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap, Service, account
-and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost.
+and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without its ConfigMap,
+CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported.
 
 Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing).
 """,

@@ -54,7 +54,11 @@ CONSENTS: dict[str, str] = {
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
         "volumes are detached. If the machine still runs somewhere, two pods may write to the same volume"
     ),
-    "host.port_blocked": (
+    "network.delete_pod": (
+        "delete the pod of the network plugin on a node where no pod gets a network. Running pods of that node may lose their "
+        "connections until the new one is ready, which may have to pull its image"
+    ),
+    "network.open_ports": (
         "open the ports of etcd, kube-apiserver and the kubelet for the nodes of the cluster, if the firewall of a node blocks them"
     ),
     "kubelet.manifest_missing": (

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
-_CONSENT = "host.port_blocked"
+_CONSENT = "network.open_ports"
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -72,7 +72,7 @@ register(
         "host",
         5,
         _plan,
-        answers=(Case("host.port_blocked", consent=_CONSENT), Case("host.kubelet_port_blocked", consent=_CONSENT)),
+        answers=(Case("network.blocked", consent=_CONSENT), Case("network.kubelet_blocked", consent=_CONSENT)),
         scripts="firewall_open.sh",
         limit=900,
         undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),

@@ -11,27 +11,23 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Case,
     Planned,
     Refuse,
     StepKind,
     Undoing,
     register,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import missing_files
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
+    REFERENCE_PLUGINS,
+    missing_files,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
 
 _ASKED = 5  # nodes that are asked for a file
-# Of github.com/containernetworking/plugins: the same program serves every node of one processor.
-_REFERENCE = frozenset(
-    (
-        *("bandwidth", "bridge", "dhcp", "dummy", "firewall", "host-device", "host-local", "ipvlan", "loopback"),
-        *("macvlan", "portmap", "ptp", "sbr", "static", "tap", "tuning", "vlan", "vrf"),
-    )
-)
 # They may hold a password, a token or a key.
 _SECRET = frozenset(
     (
@@ -105,21 +101,19 @@ Restarts the kubelet, because it would wait up to five minutes before it tried a
 # network_plugin
 
 
+def _copyable(node: Node) -> list[str]:
+    return [name for name in facts_of(node, KubeletFacts).needs.missing_plugins if name in REFERENCE_PLUGINS]
+
+
 def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    needs = facts_of(node, KubeletFacts).needs
-    foreign = [name for name in needs.missing_plugins if name not in _REFERENCE]
-    if foreign:
-        raise Refuse(
-            f"{briefly(foreign)} is installed by its own pods: delete the pod of the network plugin on {node.name}, so that it is"
-            " installed again"
-        )
-    place = needs.programs[0][0]
-    args = {"paths": [f"{place}/{name}" for name in needs.missing_plugins], "peers": _others(node, cluster.nodes)}
-    return Planned(f"copy {briefly(needs.missing_plugins)} to {place} from another node", args)
+    names, place = _copyable(node), facts_of(node, KubeletFacts).needs.programs[0][0]
+    args = {"paths": [f"{place}/{name}" for name in names], "peers": _others(node, cluster.nodes)}
+    return Planned(f"copy {briefly(names)} to {place} from another node", args)
 
 
 def _effect_network(node: Node, args: Mapping[str, Any]) -> Node:
-    return _without(node, plugins=())
+    needs, copied = facts_of(node, KubeletFacts).needs, _copyable(node)
+    return _without(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
 
 
 register(
@@ -129,57 +123,13 @@ register(
         2,
         _plan_network,
         _effect_network,
-        answers=("kubelet.network_plugin_missing",),
+        answers=(Case("kubelet.network_plugin_missing", when=lambda finding, node, cluster: bool(_copyable(node))),),
+        leads_to=("controllers",),
         undo=Undoing("if_named", "new pods would get no network"),
         doc="""Copy missing programs of the network plugin from another node.
 
 Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the same
-version. What Calico, Cilium or Flannel install themselves is reported.
-""",
-    )
-)
-
-
-# network_config
-
-
-def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    peers = [n.name for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network]
-    theirs = [facts_of(cluster.node(name), KubeletFacts).needs for name in peers]
-    if len({each.network_config for each in theirs}) != 1:
-        raise Refuse(
-            "the other nodes have no configuration, or different ones: install the network plugin, or copy its file manually"
-        )
-    path, own = theirs[0].network_config, facts_of(node, KubeletFacts).needs.network_config
-    if own not in ("", path):
-        raise Refuse(f"the other nodes use {path}: move {own} out of its directory")
-    if re.search("kuberouter|kindnet", path) or not all(
-        each.plugins and set(each.plugins) <= _REFERENCE for each in theirs
-    ):
-        raise Refuse(
-            f"{path} is written by the pods of the network plugin: delete that on {node.name}, so that it is written again"
-        )
-    beats = heartbeats(cluster)
-    if beats is None or len(beats.nodes) > sum(n.kubelet is not None for n in cluster.nodes):
-        raise Refuse(
-            f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
-        )
-    args = {"path": path, "network": theirs[0].network, "peers": peers}
-    return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
-
-
-register(
-    StepKind(
-        "network_config",
-        "kubelet",
-        3,
-        _plan_config,
-        answers=("kubelet.network_config_missing",),
-        undo=Undoing("if_named", "new pods would get no network"),
-        doc="""Reconstruct the configuration of the network plugin from other nodes.
-
-Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range. The node
-keeps its own range: the one with the address that host-local last gave to a pod there.
+version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).
 """,
     )
 )

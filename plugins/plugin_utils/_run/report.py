@@ -40,6 +40,7 @@ _NAMED = 5  # so many are named in one sentence
 # Code prefixes of the findings that bring a host into a phase, if they differ from the phase's name.
 _CODES_OF = {
     "etcd_hold": ("etcd.",),
+    "host": ("host.", "network."),
     "apiserver_encryption": ("apiserver.encryption_",),
     "kubelet_serving": ("kubelet.serving_csr_",),
     "rbac": ("rbac.", "apiserver.extension_auth_config", "apiserver.aggregated_api_down"),
@@ -253,7 +254,8 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     if not judgement.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
-        return f"healthy ({seen}{unknown})."
+        tested = any(not canary.untried for canary in cluster.pod_canaries.values())
+        return f"healthy ({seen}{unknown}{'' if tested else '; new pods and DNS not tested'})."
     if vital and not critical:
         return f"{warning} warnings, and {_NOT_PROVEN}: {vital} ({seen})."
     return f"{critical} critical, {warning} warnings ({seen}{unknown})."

@@ -7,18 +7,29 @@ import re
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["ESSENTIAL", "awaited", "deleted", "has_run_long", "is_settled", "kubelet_has_run_long", "may_replace_proxy"]
+__all__ = [
+    "ESSENTIAL",
+    "STARTING",
+    "awaited",
+    "deleted",
+    "doubt",
+    "has_run_long",
+    "is_settled",
+    "kubelet_has_run_long",
+    "restorable",
+]
 
 # Equivalent add-ons; kubeadm's ConfigMap may be left over. A cache or an autoscaler is not a name server.
 _IN_PLACE_OF = {
     "coredns": re.compile(r"^(?!.*(?:autoscaler|external-?dns|node-?local-?dns)).*dns"),
     "kube-proxy": re.compile("kube-proxy|cilium|kube-router|antrea|ovn"),
 }
+_ROLES = {"coredns": "ClusterRole system:coredns", "kube-proxy": "ClusterRoleBinding kubeadm:node-proxier"}
 # Network plugins that can do it, by their configuration on the nodes: they may run in a namespace of their own.
 _ALSO_PROXIES = re.compile("cilium|ovn|antrea|router")
 
 
-_STARTING = 300  # seconds in which pods may still be starting: the kubelet's maximum back-off
+STARTING = 300  # seconds in which pods may still be starting: the kubelet's maximum back-off
 ESSENTIAL = {
     "coredns": "pods cannot resolve names",
     "kube-dns": "pods cannot resolve names",
@@ -29,12 +40,12 @@ ESSENTIAL = {
 def has_run_long(cluster: Cluster) -> bool:
     """Whether every API server has been running for long enough that the pods of add-ons should be ready."""
     apis = [n.apiserver for n in cluster.masters if n.apiserver is not None]
-    return all(api.started and api.now - api.started > _STARTING for api in apis)
+    return all(api.started and api.now - api.started > STARTING for api in apis)
 
 
 def kubelet_has_run_long(node: Node) -> bool:
     """The same of the kubelet of that node."""
-    return node.kubelet is not None and (node.kubelet.active_for or 0) > _STARTING
+    return node.kubelet is not None and (node.kubelet.active_for or 0) > STARTING
 
 
 def awaited(cluster: Cluster) -> list[str]:
@@ -62,18 +73,29 @@ def _network_is(cluster: Cluster, plugin: re.Pattern[str]) -> bool:
 
 
 def deleted(node: Node, cluster: Cluster) -> list[str]:
-    """The add-ons of kubeadm of which only the ConfigMap is left, by the workloads that this node lists."""
+    """The add-ons of kubeadm of which only the ConfigMap or a role is left, by the workloads that this node lists."""
     workloads = (node.controllers.workloads if node.controllers is not None else None) or ()
-    maps = next((n.rbac.config_maps for n in cluster.masters if n.rbac is not None and n.rbac.config_maps), ())
     return [
         name
         for name, others in _IN_PLACE_OF.items()
-        if f"kube-system/{name}" in maps
+        if (_has_map(name, cluster) or any(n.rbac and _ROLES[name] in n.rbac.objects for n in cluster.masters))
         and not any(others.search(each.name) for each in workloads)
         and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
     ]
 
 
-def may_replace_proxy(cluster: Cluster) -> bool:
-    """Whether the network plugin is Calico, which can replace kube-proxy (eBPF), but usually does not."""
-    return _network_is(cluster, re.compile("calico"))
+def _has_map(name: str, cluster: Cluster) -> bool:
+    return any(n.rbac is not None and f"kube-system/{name}" in n.rbac.config_maps for n in cluster.masters)
+
+
+def doubt(name: str, cluster: Cluster) -> str:
+    """What may have replaced a deleted add-on; empty: nothing suggests that."""
+    if name == "kube-proxy" and _network_is(cluster, re.compile("calico")):  # it can, but usually does not
+        return "Calico replaces it (eBPF)"
+    return "" if _has_map(name, cluster) else "something outside kube-system replaces it"
+
+
+def restorable(node: Node, cluster: Cluster) -> list[str]:
+    """The deleted add-ons in the order in which they are created. The defaults of kube-proxy may not fit the cluster."""
+    names = (name for name in deleted(node, cluster) if name != "kube-proxy" or not doubt(name, cluster))
+    return sorted(names, reverse=True)  # CoreDNS needs kube-proxy to become ready

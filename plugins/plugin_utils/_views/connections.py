@@ -21,7 +21,7 @@ __all__ = [
     "stopped_balancers",
 ]
 
-BALANCER_UNITS = ("keepalived", "haproxy")
+BALANCER_UNITS = ("keepalived", "haproxy", "kube-vip")
 FIREWALL_UNITS = ("firewalld", "ufw", "nftables", "iptables", "netfilter-persistent")
 _STARTED = 60  # seconds; a server that started later may not have been listening yet
 

@@ -2,14 +2,31 @@
 
 from __future__ import annotations
 
+import re
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["RESOLVER_UNIT", "kubelet_says", "missing_files", "resolver_stopped"]
+__all__ = [
+    "REFERENCE_PLUGINS",
+    "RESOLVER_UNIT",
+    "has_network_pods",
+    "kubelet_says",
+    "missing_files",
+    "resolver_stopped",
+]
 
 RESOLVER_UNIT = "systemd-resolved"
 _EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # may be so
+# Of github.com/containernetworking/plugins: the same program serves every node of one processor.
+REFERENCE_PLUGINS = frozenset(
+    (
+        *("bandwidth", "bridge", "dhcp", "dummy", "firewall", "host-device", "host-local", "ipvlan", "loopback"),
+        *("macvlan", "portmap", "ptp", "sbr", "static", "tap", "tuning", "vlan", "vrf"),
+    )
+)
+_WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kindnet")  # by the name of the file
 
 
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
@@ -42,3 +59,10 @@ def missing_files(node: Node) -> tuple[NamedFile, ...]:
         for each in files
         if each.file.state in FILE_PROBLEMS and (each.file.state != "empty" or each.flag not in _EMPTY)
     )
+
+
+@once
+def has_network_pods(cluster: Cluster) -> bool:
+    """Whether pods install the network plugin, according to its configuration on any node."""
+    needs = (n.kubelet.needs for n in cluster.nodes if n.kubelet is not None)
+    return any(_WRITTEN_BY_PODS.search(each.network_config) or set(each.plugins) - REFERENCE_PLUGINS for each in needs)

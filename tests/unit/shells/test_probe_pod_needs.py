@@ -224,3 +224,21 @@ def test_a_container_outside_the_cgroup_of_its_pod_is_told(shell: list[str], tmp
     assert probe_section(shell, script).value("stray_container") == ""
     (tmp_path / "system.slice" / "containerd.service" / name).mkdir(parents=True)
     assert probe_section(shell, script).value("stray_container") == name
+
+
+@pytest.mark.parametrize(
+    ("flags", "program", "by_kubeadm", "standalone"),
+    [
+        ("", "/usr/bin/kubelet", True, True),
+        ("--config=/c --bootstrap-kubeconfig=/b", "/usr/bin/kubelet", True, True),
+        ("--config=/c --kubeconfig=/k", "/usr/bin/kubelet", True, False),
+        ("", "/opt/kubelet-wrapper", True, False),
+        ("--config=/c", "/usr/bin/kubelet", False, False),
+    ],
+)
+def test_a_kubelet_without_a_kubeconfig(
+    shell: list[str], tmp_path: Path, flags: str, program: str, by_kubeadm: bool, standalone: bool
+) -> None:
+    (tmp_path / "kubeadm-flags.env").write_text("KUBELET_KUBEADM_ARGS=" * by_kubeadm)
+    known = f"KUBELET_ROOT={tmp_path} KUBELET_TEXT='. {flags}'; kr_unit() {{ echo {program} {flags}; }}"
+    assert bool(probe_section(shell, f"{known}; kr_kubelet_standalone && kr_val is yes").value("is")) is standalone

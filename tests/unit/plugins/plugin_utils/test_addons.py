@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     NodeObject,
     Workload,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import cannot_settle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck, wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, facts_of
@@ -83,12 +84,57 @@ def test_the_tables_of_the_api_server_are_read(shell: list[str]) -> None:
 {"rows":[{"cells":["kube-proxy",4,4,3,4,3,"kubernetes.io/os=linux","12d","kube-proxy","r.example/p:1","a=b"],"object":null}]}
 @code=200"""
     before = "\n".join(["{}\n@code=200"] * 4)
+    said += """
+{"rows":[{"cells":["etcd-m1","1/1","Running","1 (5d ago)"]},{"cells":["kube-scheduler-m1","0/1","Terminating",0]}]}
+@code=200"""
     script = f"""printf '%s\\n' '{before}\n{said}' | awk -v edge="$KR_EDGE" "$KR_OBJECTS"; kr_val api asked"""
     section = probe_section(shell, script)
     assert controllers.parse(section).workloads == (
         Workload("Deployment", "coredns", 1, 2),
         Workload("DaemonSet", "kube-proxy", 3, 4),
     )
+    assert controllers.parse(section).pods == {"etcd-m1": "Running", "kube-scheduler-m1": "Terminating"}
+
+
+@pytest.mark.parametrize(
+    ("left", "has_role", "wanted"),
+    [
+        (PROXY, True, [("warning", "addon_restore")]),
+        (PROXY, False, []),  # kubeadm has never installed it
+        (Workload("Deployment", "coredns", 2, 2), True, [("warning", "")]),  # the settings of kube-proxy are lost
+    ],
+)
+def test_an_addon_that_was_deleted_with_its_config_map(
+    left: Workload, has_role: bool, wanted: list[tuple[str, str]]
+) -> None:
+    subject = cluster(left)
+    for master in subject.masters:
+        seen = facts_of(master, RbacFacts)
+        maps = tuple(name for name in seen.config_maps if not name.endswith(("/coredns", "/kube-proxy")))
+        roles = {name: each for name, each in seen.objects.items() if has_role or "coredns" not in name}
+        subject = changed(subject, master.name, "rbac", config_maps=maps, objects=roles)
+    assert [(f.severity, f.repair) for f in judge(subject)[0] if f.code == "addon.missing"] == wanted
+
+
+@pytest.mark.parametrize(
+    ("status", "up", "name", "state"),
+    [
+        ("Running", 900, "m1", "ok"),
+        ("CrashLoopBackOff", 900, "m1", "ok"),  # of a second container
+        ("Terminating", 900, "m1", "found"),
+        ("", 900, "m1", "found"),
+        ("", 60, "m1", "not_applicable"),
+        ("", 900, "other", "not_applicable"),
+        (None, 900, "m1", "could_not_tell"),
+    ],
+)
+def test_a_mirror_pod_shows_what_runs(status: str | None, up: int, name: str, state: str) -> None:
+    pods = {"kube-controller-manager-m1": "Running", "kube-scheduler-m1": "Running"}
+    listed = None if status is None else pods | ({"kube-apiserver-m1": status} if status else {})
+    subject = changed(
+        changed(cluster(PROXY, up=up), "m1", "kubelet", active_for=900), "m1", "controllers", pods=listed, pods_of=name
+    )
+    assert [o.state for o in judge(subject)[1] if (o.code, o.host) == ("node.mirror_pod_outdated", "m1")] == [state]
 
 
 @pytest.mark.parametrize(

@@ -7,13 +7,13 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
@@ -28,18 +28,12 @@ def at(node: Node) -> str:
     return node.apiserver.address
 
 
-def change(subject: Cluster, host: str, layer: str, **facts: Any) -> Cluster:
-    """The same cluster, with these facts of that layer of that host."""
-    nodes = [replace(n, **{layer: replace(getattr(n, layer), **facts)}) if n.name == host else n for n in subject.nodes]
-    return replace(subject, nodes=tuple(nodes))
-
-
 def healthy() -> Cluster:
     """With the addresses that newer answers hold, and the port of the load balancer."""
     subject = captured("current", "healthy")
     for number, node in enumerate(subject.nodes):
         address = at(node) if node.is_master else f"10.77.9.{number}"
-        subject = change(subject, node.name, "kubelet", addresses=(("eth0", address),))
+        subject = changed(subject, node.name, "kubelet", addresses=(("eth0", address),))
     return subject
 
 
@@ -50,7 +44,7 @@ def silent(subject: Cluster, *hosts: str) -> Cluster:
         leases = tuple(
             replace(x, renewed=x.renewed - HOUR) if x.name in hosts and x.renewed else x for x in seen.leases
         )
-        subject = change(subject, master.name, "controllers", leases=leases)
+        subject = changed(subject, master.name, "controllers", leases=leases)
     return subject
 
 
@@ -75,43 +69,43 @@ def state(subject: Cluster, code: str, host: str) -> tuple[str, str]:
 def test_a_port_is_blocked_where_its_server_listens(how: str, port: int, blocked: bool) -> None:
     subject = healthy()
     m2 = at(subject.node("m2"))
-    subject = change(subject, "m1", "etcd", unreached=(Unreached(m2, port, how),))
-    findings = found(subject, "host.port_blocked")
+    subject = changed(subject, "m1", "etcd", unreached=(Unreached(m2, port, how),))
+    findings = found(subject, "network.blocked")
     assert [f.host for f in findings] == (["m2"] if blocked else [])
     if blocked:
         assert f"m1 to {m2}:{port}: {how}" in findings[0].evidence
     if not how:
-        assert state(subject, "host.port_blocked", "m2")[0] == "could_not_tell"
+        assert state(subject, "network.blocked", "m2")[0] == "could_not_tell"
 
 
 def test_a_server_that_is_down_or_has_just_begun_blocks_nobody() -> None:
     subject = healthy()
     node = subject.node("m2")
     assert node.seen_at is not None
-    tried = change(subject, "m1", "kubelet", unreached=(Unreached(at(node), 6443, "refused"),))
-    assert found(tried, "host.port_blocked")
-    assert not found(change(tried, "m2", "apiserver", listening=False), "host.port_blocked")
+    tried = changed(subject, "m1", "kubelet", unreached=(Unreached(at(node), 6443, "refused"),))
+    assert found(tried, "network.blocked")
+    assert not found(changed(tried, "m2", "apiserver", listening=False), "network.blocked")
     began = int(node.seen_at.timestamp()) - 5
-    assert not found(change(tried, "m2", "apiserver", started=began), "host.port_blocked")
+    assert not found(changed(tried, "m2", "apiserver", started=began), "network.blocked")
 
 
 def test_ports_are_opened_with_consent_for_nodes_and_load_balancer() -> None:
     subject = healthy()
     m2 = at(subject.node("m2"))
     server = f"https://{BALANCER}:6443"
-    subject = change(subject, "w1", "kubelet", unreached=(Unreached(m2, 6443, "timed out"),), kubeconfig_server=server)
+    subject = changed(subject, "w1", "kubelet", unreached=(Unreached(m2, 6443, "timed out"),), kubeconfig_server=server)
     shared = (("docker0", "172.17.0.1"), ("eth0", "198.51.100.66"))
     for node in subject.nodes:
         own = facts_of(node, KubeletFacts).addresses
-        subject = change(subject, node.name, "kubelet", addresses=(*own, *shared), floating=("198.51.100.66",))
-    findings = tuple(found(subject, "host.port_blocked"))
+        subject = changed(subject, node.name, "kubelet", addresses=(*own, *shared), floating=("198.51.100.66",))
+    findings = tuple(found(subject, "network.blocked"))
     _, (refusal,) = plan(subject, findings)
-    assert refusal.consent == "host.port_blocked"
-    (step,), _ = plan(replace(subject, allow=frozenset(("host.port_blocked",))), findings)
+    assert refusal.consent == "network.open_ports"
+    (step,), _ = plan(replace(subject, allow=frozenset(("network.open_ports",))), findings)
     assert step.args["ports"] == [2379, 2380, 6443, 10250]
     assert {BALANCER, at(subject.node("m1")), at(subject.node("m3"))} <= set(step.args["sources"])
     assert not {m2, "172.17.0.1", "198.51.100.66"} & set(step.args["sources"])
-    assert not found(predict(subject, [step]), "host.port_blocked")
+    assert not found(predict(subject, [step]), "network.blocked")
 
 
 @pytest.mark.parametrize(
@@ -129,20 +123,20 @@ def test_a_kubelet_that_the_control_plane_cannot_reach_is_found_although_its_nod
     how: str, kubelet: dict[str, Any], seen: str
 ) -> None:
     subject = healthy()
-    assert state(subject, "host.kubelet_port_blocked", "w1")[0] == "not_applicable", "nobody tried"
+    assert state(subject, "network.kubelet_blocked", "w1")[0] == "not_applicable", "nobody tried"
     ((_, w1),) = facts_of(subject.node("w1"), KubeletFacts).addresses
-    subject = change(subject, "m1", "controllers", kubelets=(w1, at(subject.node("m2"))))
-    assert state(subject, "host.kubelet_port_blocked", "w1")[0] == "ok"
-    subject = change(subject, "m1", "controllers", kubelets_unreached=(Unreached(w1, 10250, how),))
-    subject = change(subject, "w1", "kubelet", **kubelet)
-    assert state(subject, "host.kubelet_port_blocked", "w1")[0] == seen
-    assert state(subject, "host.kubelet_port_blocked", "m2")[0] == "ok"
-    assert not found(subject, "host.port_blocked")
+    subject = changed(subject, "m1", "controllers", kubelets=(w1, at(subject.node("m2"))))
+    assert state(subject, "network.kubelet_blocked", "w1")[0] == "ok"
+    subject = changed(subject, "m1", "controllers", kubelets_unreached=(Unreached(w1, 10250, how),))
+    subject = changed(subject, "w1", "kubelet", **kubelet)
+    assert state(subject, "network.kubelet_blocked", "w1")[0] == seen
+    assert state(subject, "network.kubelet_blocked", "m2")[0] == "ok"
+    assert not found(subject, "network.blocked")
     if seen == "found":
-        findings = tuple(found(subject, "host.kubelet_port_blocked"))
+        findings = tuple(found(subject, "network.kubelet_blocked"))
         _, (refusal,) = plan(subject, findings)
-        assert refusal.consent == "host.port_blocked"
-        (step,), _ = plan(replace(subject, allow=frozenset(("host.port_blocked",))), findings)
+        assert refusal.consent == "network.open_ports"
+        (step,), _ = plan(replace(subject, allow=frozenset(("network.open_ports",))), findings)
         assert (step.kind, step.host, step.args["ports"]) == ("firewall_open", "w1", [10250])
         assert at(subject.node("m1")) in step.args["sources"]
 
@@ -150,10 +144,10 @@ def test_a_kubelet_that_the_control_plane_cannot_reach_is_found_although_its_nod
 def test_a_load_balancer_that_does_not_run_is_started_where_its_address_is_dead() -> None:
     subject = healthy()
     host = facts_of(subject.node("m1"), HostFacts)
-    subject = change(subject, "m1", "host", units=(*host.units, Unit("keepalived", "loaded", "failed", "enabled")))
+    subject = changed(subject, "m1", "host", units=(*host.units, Unit("keepalived", "loaded", "failed", "enabled")))
     assert not found(subject, "host.balancer_stopped")
     for name in ("m2", "w1"):
-        subject = change(subject, name, "kubelet", unreached=(Unreached(BALANCER, 6443, "no route to host"),))
+        subject = changed(subject, name, "kubelet", unreached=(Unreached(BALANCER, 6443, "no route to host"),))
     assert not found(subject, "host.balancer_stopped"), "their kubelets reach an API server"
     subject = silent(subject, "m2", "w1")
     (stopped,) = found(subject, "host.balancer_stopped")
@@ -165,17 +159,35 @@ def test_a_load_balancer_that_does_not_run_is_started_where_its_address_is_dead(
     (step,), _ = plan(subject, (stopped,))
     assert (step.args["start"], step.args["attempt"]) == ([], ["keepalived"])
     disabled = (*host.units, Unit("keepalived", "loaded", "inactive", "disabled"))
-    assert not found(change(subject, "m1", "host", units=disabled), "host.balancer_stopped"), "it may be an old one"
-    others = change(subject, "m2", "kubelet", kubeconfig_server="https://api:6443", unreached=())
-    others = change(others, "w1", "kubelet", kubeconfig_server="https://api:6443")
+    assert not found(changed(subject, "m1", "host", units=disabled), "host.balancer_stopped"), "it may be an old one"
+    others = changed(subject, "m2", "kubelet", kubeconfig_server="https://api:6443", unreached=())
+    others = changed(others, "w1", "kubelet", kubeconfig_server="https://api:6443")
     assert not found(others, "host.balancer_stopped"), "m2 reaches it"
 
 
 def test_an_endpoint_is_not_blamed_where_no_api_server_is_ready() -> None:
-    subject = change(silent(healthy(), "w1"), "w1", "kubelet", unreached=(Unreached(BALANCER, 6443, "refused"),))
+    subject = changed(silent(healthy(), "w1"), "w1", "kubelet", unreached=(Unreached(BALANCER, 6443, "refused"),))
     assert found(subject, "kubelet.endpoint_unreachable")
     for master in subject.masters:
-        subject = change(subject, master.name, "apiserver", readyz=500)
+        subject = changed(subject, master.name, "apiserver", readyz=500)
     assert not found(subject, "kubelet.endpoint_unreachable")
-    untried = change(healthy(), "w1", "kubelet", unreached=(Unreached(BALANCER, 6443, ""),))
+    untried = changed(healthy(), "w1", "kubelet", unreached=(Unreached(BALANCER, 6443, ""),))
     assert state(untried, "kubelet.endpoint_unreachable", "w1")[0] == "could_not_tell"
+
+
+@pytest.mark.parametrize(
+    ("name", "how", "port", "bridge"),
+    [
+        ("api", "refused", 6443, "/etc/hosts of each node: {m1} api"),
+        ("", "no route to host", 6443, f"ip address add {BALANCER} dev eth0"),
+        ("", "refused", 6443, ""),  # a machine has that address
+        ("api", "timed out", 8443, ""),  # no API server has that port
+    ],
+)
+def test_a_dead_endpoint_is_reported_with_what_would_bridge_it(name: str, how: str, port: int, bridge: str) -> None:
+    endpoint = Endpoint(name, "hosts", BALANCER) if name else None
+    unreached = (Unreached(BALANCER, port, how),)
+    subject = changed(silent(healthy(), "w1"), "w1", "kubelet", unreached=unreached, endpoint=endpoint)
+    (finding,) = found(subject, "kubelet.endpoint_unreachable")
+    advice = [line for line in finding.evidence[1:] if "is ready at" not in line]
+    assert [line.endswith(bridge.format(m1=at(subject.node("m1")))) for line in advice] == [True] * bool(bridge)

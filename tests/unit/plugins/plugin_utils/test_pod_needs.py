@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Refusal, Step, facts_of
 
 RESOLVED = "/run/systemd/resolve/resolv.conf"
@@ -96,9 +97,10 @@ def test_reference_plugins_are_copied_and_others_are_not() -> None:
     network: dict[str, Any] = {"network_config": "/etc/cni/net.d/10-lab.conflist", "programs": programs}
     (step,), _ = decided(lacking("w1", plugins=("bridge", "loopback"), **network), "kubelet.network_plugin_missing")
     assert (step.kind, step.args["paths"]) == ("network_plugin", ["/opt/cni/bin/bridge"])
-    steps, (refusal,) = decided(
-        lacking("w1", plugins=("calico", "bridge"), **network), "kubelet.network_plugin_missing"
-    )
+    both = lacking("w1", plugins=("calico", "bridge"), **network)
+    (step,), _ = decided(both, "kubelet.network_plugin_missing")
+    assert step.args["paths"] == ["/opt/cni/bin/bridge"]
+    steps, (refusal,) = decided(predict(both, [step]), "kubelet.network_plugin_missing")
     assert (steps, "delete the pod of the network plugin on w1" in refusal.reason) == ((), True)
 
 
@@ -173,7 +175,7 @@ def test_kube_proxys_own_server_is_tried() -> None:
         "proxy_server": "10.9.9.9:6443",
         "unreached": (Unreached("10.9.9.9", 6443, "no route to host"),),
     }
-    dead["workloads"] = (Workload("DaemonSet", "kube-proxy", 4, 4),)
+    dead["workloads"] = (Workload("DaemonSet", "kube-proxy", 4, 4), Workload("Deployment", "coredns", 2, 2))
     nodes = [
         replace(n, controllers=replace(facts_of(n, ControllersFacts), **dead)) if n.is_master else n
         for n in subject.nodes

@@ -261,6 +261,7 @@ def test_an_aggregated_api_that_does_not_answer() -> None:
     assert found.evidence == (
         "APIService v1beta1.metrics.k8s.io: service kube-system/metrics-server, Available: False (MissingEndpoints)",
         "namespaces that cannot be deleted until then: old",
+        "if its server was uninstalled: kubectl delete apiservice v1beta1.metrics.k8s.io",
     )
 
 

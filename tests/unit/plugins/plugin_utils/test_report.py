@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
@@ -73,8 +74,11 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
 @pytest.mark.parametrize(
     ("judgement", "verdict"),
     [
-        (judged(), "Verdict: healthy (2 of 3 nodes inspected)."),
-        (judged(unknown=(MINOR,)), "Verdict: healthy (2 of 3 nodes inspected, 1 unknown result)."),
+        (judged(), "Verdict: healthy (2 of 3 nodes inspected; new pods and DNS not tested)."),
+        (
+            judged(unknown=(MINOR,)),
+            "Verdict: healthy (2 of 3 nodes inspected, 1 unknown result; new pods and DNS not tested).",
+        ),
         (
             judged(unknown=(*VITAL, MINOR)),
             "Verdict: not proven healthy, 2 vital checks without a result (2 of 3 nodes inspected).",
@@ -92,6 +96,11 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
 )
 def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> None:
     assert as_text(judgement, CLUSTER, show="plan").splitlines()[-1] == verdict
+
+
+@pytest.mark.parametrize(("canary", "is_tested"), [(PodCanary(), True), (PodCanary("a policy rejects it"), False)])
+def test_the_verdict_says_whether_a_canary_pod_ran(canary: PodCanary, is_tested: bool) -> None:
+    assert ("not tested" not in report.verdict(judged(), replace(CLUSTER, pod_canaries={"m1": canary}))) is is_tested
 
 
 def test_what_is_unknown_is_grouped_and_says_why_it_matters_and_what_to_do() -> None:

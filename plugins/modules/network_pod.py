@@ -1,0 +1,49 @@
+#!/usr/bin/python
+"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: network_pod
+short_description: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
+version_added: 0.1.0
+description:
+  - Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits
+    for each new pod to be ready. If that fails on one node, the others are not changed.
+  - Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
+options:
+  allow:
+    description:
+      - Names of irreversible changes that are allowed.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
+  kuberevive.cluster.network_pod: {}
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""

@@ -1,0 +1,17 @@
+"""Replaces the pod of the network plugin on a node, through the API server of a control plane node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+__all__ = ["apply"]
+
+
+def apply(work: StepBase, step: Step) -> Iterator[Part]:
+    """Nothing runs on the node itself."""
+    answer = work.pipe("api.sh x509.sh admin.sh addon_lib.sh network_pod.sh", step.args, at=step.args["master"])
+    yield work.outcome(answer, step.title)

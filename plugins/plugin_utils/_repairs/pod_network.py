@@ -1,0 +1,121 @@
+"""Repairs network_config and network_pod: when they are possible and what they would change. Both need a working API server."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    LATER,
+    OF_API,
+    Case,
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, unelected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
+    REFERENCE_PLUGINS,
+    has_network_pods,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import unanswered
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+
+__all__: list[str] = []
+
+_CONSENT = "network.delete_pod"
+# Of the kubelet's reasons why pods are stuck: those that the pod of the network plugin corrects when it starts.
+_OF_ITS_POD = re.compile("flannel/subnet.env|ClusterInformation|Cilium")
+
+
+def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    needs = facts_of(node, KubeletFacts).needs
+    if finding.code == "kubelet.pods_stuck":
+        return not finding.cause and any(map(_OF_ITS_POD.search, needs.stuck))
+    if finding.code == "kubelet.network_differs":  # a foreign file that comes first would still be used
+        theirs = (n.kubelet.needs.network_config for n in cluster.nodes if n.kubelet and n.kubelet.needs.network)
+        return has_network_pods(cluster) and min(theirs) < needs.network_config
+    if finding.code == "kubelet.network_plugin_missing":  # reference plugins are copied first
+        return not REFERENCE_PLUGINS & set(needs.missing_plugins)
+    return has_network_pods(cluster)
+
+
+def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """A pod is only deleted if a new one can be created."""
+    beats = heartbeats(cluster)
+    own = beats.node(node) if beats is not None else None
+    if beats is None or own is None or not own.fresh or not serving(cluster):
+        raise Refuse(f"the kubelet does not report to an API server, so it would not start a new pod; {LATER}")
+    for name in sorted({"kube-controller-manager", "kube-scheduler"} - unelected(cluster)):
+        if (pulse := beats.component(name)) is None or not pulse.fresh:
+            raise Refuse(f"{name} has no leader, so a deleted pod would not be replaced; {LATER}")
+    if hook := next((each for each in unanswered(cluster) if {"pods", "*", "*/*"} & set(each.resources)), None):
+        raise Refuse(f"the admission webhook {hook.name} does not answer, so a deleted pod may not be replaced")
+    master = serving(cluster)[0]
+    args = {**admin_args(master), "master": master.name, "node": own.lease.name, "working": "yes"}
+    return Planned(f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args)
+
+
+register(
+    StepKind(
+        "network_pod",
+        "controllers",
+        45,
+        _plan_pod,
+        answers=tuple(
+            Case(f"kubelet.{name}", when=_needs_pod, consent=_CONSENT, asks=_needs_pod)
+            for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
+        ),
+        alone=True,
+        undo=OF_API,
+        doc="""Replace the pod of the network plugin on a node, so that it installs its configuration and programs again.
+
+Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits for each new
+pod to be ready. If that fails on one node, the others are not changed.
+
+Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
+""",
+    )
+)
+
+
+def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    theirs = {n.name: n.kubelet.needs for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network}
+    files = {(each.network_config, each.network) for each in theirs.values()}
+    if len(files) != 1:
+        raise Refuse(
+            "the other nodes have no configuration, or different ones: install the network plugin, or copy its file manually"
+        )
+    (path, network), own = files.pop(), facts_of(node, KubeletFacts).needs.network_config
+    if own not in ("", path):
+        raise Refuse(f"the other nodes use {path}: move {own} out of its directory")
+    beats = heartbeats(cluster)
+    if beats is None or len(beats.nodes) > sum(n.kubelet is not None for n in cluster.nodes):
+        raise Refuse(
+            f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
+        )
+    args = {"path": path, "network": network, "peers": list(theirs)}
+    return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
+
+
+register(
+    StepKind(
+        "network_config",
+        "controllers",
+        35,
+        _plan_config,
+        answers=(
+            Case("kubelet.network_config_missing", when=lambda finding, node, cluster: not has_network_pods(cluster)),
+        ),
+        undo=Undoing("if_named", "new pods would get no network"),
+        doc="""Reconstruct the configuration of the network plugin from other nodes.
+
+Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range. The node
+keeps its own range: the one with the address that host-local last gave to a pod there.
+""",
+    )
+)
