@@ -24,6 +24,7 @@ __all__ = ["Pool", "Result"]
 
 # Of Ansible: a failed task; of pytest: the heading above its failures.
 _FAILED = re.compile(r"^(fatal|failed): |^=+ (FAILURES|ERRORS) =+$")
+_IDLE = 0.25  # of the processors, for a spare lab
 _LIMIT = 5400  # seconds for one scenario; the first one of a profile on a fresh machine also builds its binaries
 
 
@@ -49,7 +50,8 @@ class Result:
 class Pool:
     """Starts at once; result() waits for one scenario."""
 
-    def __init__(self, stories: Sequence[Story], width: int) -> None:
+    def __init__(self, stories: Sequence[Story], width: int, spare: int = 0) -> None:
+        """width: labs at once. spare: more of them, which are only started while the processors have time."""
         self._futures: dict[str, Future[Result]] = {story.name: Future() for story in stories}
         self._waiting: list[Story] = []
         for story in stories:
@@ -61,9 +63,9 @@ class Pool:
         if width > 1:  # the short ones of the usual kind come last, so that all labs finish at about the same time
             kinds = Counter(story.kind for story in self._waiting)
             self._waiting.sort(key=lambda s: (not s.unattended, kinds[s.kind], not s.renews, not s.traceless))
-        self._lock = Lock()
-        for _ in range(width):
-            Thread(target=self._work, daemon=True).start()
+        self._lock, self._admission = Lock(), Lock()
+        for number in range(width + spare):
+            Thread(target=self._work, args=(number >= width,), daemon=True).start()
 
     @property
     def slowest(self) -> list[tuple[float, str]]:
@@ -80,8 +82,16 @@ class Pool:
         with self._lock:
             self._waiting.clear()
 
-    def _work(self) -> None:
-        story, lab = self._next(), ""
+    def _admitted(self, is_spare: bool) -> Story | None:
+        """The scenario for a new lab. Spare ones start one at a time, so that each sees the load of the one before."""
+        if is_spare:
+            with self._admission:
+                while self._waiting and _idle_share() < _IDLE:
+                    pass
+        return self._next()
+
+    def _work(self, is_spare: bool) -> None:
+        story, lab = self._admitted(is_spare), ""
         while story is not None:
             future, heir = self._futures[story.name], None
             try:
@@ -93,7 +103,7 @@ class Pool:
             except Exception as error:  # the test that waits for it shall raise it
                 _down(lab or story.name, *story.labs[1:])
                 future.set_exception(error)
-            story, lab = (heir, lab or story.name) if heir else (self._next(), "")
+            story, lab = (heir, lab or story.name) if heir else (self._admitted(is_spare), "")
 
     def _next(self, like: Story | None = None) -> Story | None:
         """like: only one that can take over the lab of that scenario. Jobs know a cluster by the name of their scenario."""
@@ -111,6 +121,18 @@ class Pool:
                 self._subnets[get_ident()] = vacant[0]
                 return story
         return next(iter(self._waiting), None)
+
+
+def _idle_share() -> float:
+    """Of all processor time in the next twenty seconds."""
+
+    def ticks() -> list[int]:
+        return [int(word) for word in Path("/proc/stat").read_text(encoding="utf-8").split()[1:9]]
+
+    before = ticks()
+    time.sleep(20)
+    spent = [now - then for now, then in zip(ticks(), before, strict=True)]
+    return spent[3] / sum(spent)
 
 
 def _vacant(story: Story) -> list[int]:

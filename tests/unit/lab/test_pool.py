@@ -51,3 +51,12 @@ def test_one_whose_golden_cluster_is_vacant_goes_first(monkeypatch: pytest.Monke
     monkeypatch.setattr(pool, "_vacant", lambda story: [1] if story.profile == "legacy" else [])
     pool.Pool(STORIES[:2], 1).result("a")
     assert events == ["b", "a"]
+
+
+def test_a_spare_lab_waits_for_idle_processors(monkeypatch: pytest.MonkeyPatch) -> None:
+    shares = [0.0, 0.1, 0.9]
+    monkeypatch.setattr(pool, "_idle_share", lambda: shares.pop(0))
+    monkeypatch.setattr(pool, "_molecule", lambda story, lab: pool.Result(len(shares), 1, Path()))
+    monkeypatch.setattr(pool, "_down", lambda name: None)
+    monkeypatch.setattr(pool, "_vacant", lambda story: [])
+    assert pool.Pool(STORIES[1:2], 0, spare=1).result("b").rc == 0
