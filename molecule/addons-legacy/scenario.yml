@@ -2,6 +2,7 @@ says: CoreDNS was deleted with its ConfigMap, and kube-proxy without it. The kub
 profile: legacy
 topology: 1+1
 breaks:
+  - {fault: addon.installed}
   - {fault: addon.coredns_uninstalled}
   - {fault: addon.proxy_deleted}
 allow: [addon.missing]
