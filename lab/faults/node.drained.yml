@@ -1,5 +1,5 @@
 says: |
-  Nothing is broken: a worker was drained for maintenance.
+  Nothing is broken: a worker was drained for maintenance, and its pods run elsewhere.
 nodes: [w1]
 steps:
   - at: peer

@@ -1,7 +1,7 @@
 says: >-
   What a reboot brings out: a host name that DHCP gave, flags that the upgraded kubelet does not have any more, a kernel module that
-  was once loaded by hand, and containerd's configuration as its package brought it. An empty CNI configuration only shows when the
-  kubelet runs again, and is repaired in the same run.
+  was once loaded by hand, and containerd's configuration as its package brought it. The CNI configuration is empty, which the kubelet
+  cannot report yet.
 profile: current
 topology: 1+1
 breaks:
@@ -15,6 +15,7 @@ finds:
   host.bridge_unfiltered: [w1]
   kubelet.host_name_changed: [w1]
   kubelet.flag_rejected: [m1]
+  kubelet.network_config_missing: [w1]
 follows: ["node.*", kubelet.down, runtime.down]
 steps:
   bridge_netfilter: [w1]
@@ -22,7 +23,8 @@ steps:
   kubelet_flags: [m1]
   host_name: [w1]
   kubelet_start: [m1, w1]
-also: [network_config, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+  network_config: [w1]
+also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: w1, sh: "grep -qF 10.244.1.0/24 /etc/cni/net.d/10-lab.conflist"}
   - {at: w1, sh: '[ "$(hostname)" = w1 ] && grep -qx w1 /etc/hostname && grep -qx 1 /proc/sys/net/bridge/bridge-nf-call-iptables'}

@@ -108,7 +108,7 @@ def test_an_inventory_that_is_not_there(tmp_path: Path) -> None:
     [
         (
             ["etcd.everything"],
-            "kuberevive_allow contains the unknown name 'etcd.everything'; known names: apiserver.",
+            "kuberevive_allow contains the unknown name 'etcd.everything'; known names: addon.missing, ",
         ),
         ("etcd.member_data_lost", "kuberevive_allow must be a list of names"),
     ],

@@ -11,7 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import is_settled, kubelet_has_run_long
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity, once
 
 __all__: list[str] = []
 
@@ -41,13 +41,12 @@ _NO_NETWORK = (
 )
 def _canary(node: Node, cluster: Cluster) -> Verdict:
     """A canary pod did not start on a node that is Ready. It is tried on each repaired node at the end of a run, and on all nodes by
-    `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is unknown. Only a warning in the first
-    five minutes of the control plane or the kubelet.
+    `diagnose.yml --tags canary`. If a policy rejects it or the node is full, the result is unknown.
 
     Repair: repair its cause; the latest warning of the pod is reported.
 
     `node.pod_network_broken`: The canary pod runs, but cannot connect to the Service kubernetes, or resolve its name. Only a warning
-    in the first five minutes as well; unknown if a network policy may forbid it.
+    in the first five minutes of the control plane or the kubelet; unknown if a network policy may forbid it on all nodes.
 
     Repair: repair its cause; a FORWARD policy DROP is reported.
     """
@@ -56,12 +55,14 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("no canary pod was due on this node")
     if canary.untried:
         return CouldNotTell(f"the canary pod has no result: {canary.untried}")
-    # The pods of the network plugin and of kube-proxy may be in back-off after a repair.
-    severity: Severity = "critical" if is_settled(cluster) and kubelet_has_run_long(node) else "warning"
     if canary.not_started:
-        return Found(severity, f"a new pod does not start on {node.name}", (canary.not_started,))
+        return Found("critical", f"a new pod does not start on {node.name}", (canary.not_started,))
     if not canary.unreached:
         return Ok()
+    if canary.has_policies and not _works_elsewhere(cluster):
+        return CouldNotTell(f"the canary pod ran and could not {canary.unreached}, which a network policy may forbid")
+    # The pods of the network plugin and of kube-proxy may be in back-off after a repair.
+    severity: Severity = "critical" if is_settled(cluster) and kubelet_has_run_long(node) else "warning"
     evidence = ["check kube-proxy, CoreDNS and the network plugin: kubectl get pods -A -o wide"]
     if canary.forward_policy == "DROP":
         evidence.insert(
@@ -74,3 +75,9 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
         refs=("N02", "H08"),
         code="node.pod_network_broken",
     )
+
+
+@once
+def _works_elsewhere(cluster: Cluster) -> bool:
+    """All canary pods have the same namespace and labels, so a policy would forbid the same to all."""
+    return any(canary.resolved for canary in cluster.pod_canaries.values())

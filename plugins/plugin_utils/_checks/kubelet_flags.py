@@ -76,21 +76,26 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.drop_in_missing", needs=("kubelet",))
+@check("kubelet.drop_in_missing", needs=("kubelet",), also={"kubelet.restart_unsafe": ()})
 def _drop_in(node: Node, cluster: Cluster) -> Verdict:
     """kubeadm has set up the node, but systemd starts the kubelet without a kubeconfig: the drop-in 10-kubeadm.conf is missing, edited or
     overridden, for example because the package kubeadm was removed.
 
     Repair: reported only: install the package kubeadm again.
+
+    `kubelet.restart_unsafe`: The drop-in was lost after the kubelet started. At its next start, it would stop all pods.
+
+    Repair: reported only; repairs that restart the kubelet are refused, except those of a lost etcd member.
     """
-    if not facts_of(node, KubeletFacts).standalone:
+    when = facts_of(node, KubeletFacts).standalone
+    if not when:
         return Ok()
-    return Found(
-        "critical",
-        f"the kubelet of {node.name} is started without --kubeconfig, so it does not join the cluster",
-        (
-            "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf as on the other nodes, and no later ExecStart",
-            "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload; systemctl restart kubelet",
-        ),
-        refs=("K03",),
+    advice = (
+        "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf as on the other nodes, and no later ExecStart",
+        "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload; systemctl restart kubelet",
     )
+    if when == "next":
+        summary = f"the unit of the kubelet on {node.name} has lost its flags, so it would leave the cluster at its next start"
+        return Found("warning", summary, advice, refs=("K03",), code="kubelet.restart_unsafe")
+    summary = f"the kubelet of {node.name} is started without --kubeconfig, so it does not join the cluster"
+    return Found("critical", summary, advice, refs=("K03",))

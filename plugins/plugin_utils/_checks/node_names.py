@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_nam
     called,
     certified,
     holds,
+    is_renamed,
     may_be_taken,
     named_twice,
     objects_near,
@@ -87,13 +88,9 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
     """
     kubelet = facts_of(node, KubeletFacts)
     names = certified(kubelet)
-    if any(source.startswith("--hostname-override=") for source in kubelet.name_sources):
-        return NotApplicable("the name of the node is configured (--hostname-override)")
-    if kubelet.cloud_provider not in ("", "external"):
-        return NotApplicable(f"the cloud provider {kubelet.cloud_provider} names the node")
     if not kubelet.hostname or len(names) != 1:
         return NotApplicable("no certificate of this cluster tells which node this is")
-    if kubelet.hostname == names[0]:
+    if not is_renamed(kubelet):
         return Ok()
     if why := next((w for name in (names[0], kubelet.hostname) if (w := may_be_taken(node, name, cluster))), ""):
         return CouldNotTell(f"the host name is {kubelet.hostname}, the certificate that of {names[0]}, and {why}")

@@ -232,7 +232,8 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
     for there in lost:
         host = next(iter(called(there.name, cluster)), None)
-        if host is not None and (host.kubelet is not None or host.name in expected_down(cluster.settings)):
+        names = {*there.addresses, host.name if host else ""}
+        if (host is not None and host.kubelet is not None) or names & expected_down(cluster.settings):
             continue  # they end when it is repaired, or is back
         way = (
             f"allow host.gone={host.name} and node.gone={host.name}"

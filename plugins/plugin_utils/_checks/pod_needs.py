@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import STALE, heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
     OF_PODS,
     home,
@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
     named_in,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import missing_files
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import has_network_pods, missing_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -192,23 +192,31 @@ def _usual_places(node: Node) -> bool:
 
 @check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
 def _network_config(node: Node, cluster: Cluster) -> Verdict:
-    """The node is not Ready because the configuration of its network plugin (CNI) is missing, empty or damaged.
+    """The configuration of the network plugin (CNI) is missing, empty or damaged, so the node does not become Ready.
 
     Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise `network_pod`,
     with consent: replaces the pod of the network plugin, which writes it.
     """
-    needs, beats = facts_of(node, KubeletFacts).needs, heartbeats(cluster)
+    kubelet, beats = facts_of(node, KubeletFacts), heartbeats(cluster)
+    needs = kubelet.needs
     if needs.network:
         return Ok()
     there = beats.object(node) if beats is not None else None
-    if there is None or "NetworkPluginNotReady" not in there.message or not _usual_places(node):
-        return NotApplicable("the kubelet does not miss it, or it is not in the usual directory")
+    others = next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
+    is_current = there is not None and there.ready == "True" and kubelet.healthy and (kubelet.active_for or 0) > STALE
+    if there is not None and "NetworkPluginNotReady" in there.message:
+        evidence = there.message
+    elif others is not None and needs.network_state in ("missing", "empty", "nul") and not is_current:
+        evidence = f"{others.name} has {facts_of(others, KubeletFacts).needs.network_config}"
+    else:
+        return NotApplicable("the kubelet does not miss it")
+    if not _usual_places(node):
+        return NotApplicable("the container runtime looks for it in a directory of its own")
     what = (
         f"{needs.network_config} is empty or damaged" if needs.network_config else "/etc/cni/net.d has no configuration"
     )
-    return Found(
-        "critical", f"pods on {node.name} cannot get a network: {what}", (there.message,), ("R12",), settling=True
-    )
+    may_come = others is None or has_network_pods(cluster)
+    return Found("critical", f"pods on {node.name} cannot get a network: {what}", (evidence,), ("R12",), may_come)
 
 
 @check("kubelet.network_plugin_missing", needs=("kubelet",))

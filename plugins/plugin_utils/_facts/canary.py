@@ -15,3 +15,5 @@ class PodCanary:
     not_started: str = ""  # what it lacked, with its latest warning
     unreached: str = ""  # what the running pod could not reach
     forward_policy: str = ""  # of the chain FORWARD of iptables; only with unreached
+    has_policies: bool = False  # a network policy may forbid what it could not reach
+    resolved: bool = False  # it reached a Service and resolved a name

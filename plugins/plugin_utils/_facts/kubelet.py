@@ -114,7 +114,7 @@ class KubeletFacts:
     cpu_policy: str = "none"
     memory_policy: str = "None"
     config_named: bool = True  # it was configured to read a configuration file
-    standalone: bool = False  # it is started without a kubeconfig, although kubeadm set up the node
+    standalone: str = ""  # now | next: this or its next start is without a kubeconfig, although kubeadm set up the node
     ca_public: tuple[str, ...] = ()  # public keys of every CA in clientCAFile
     ca_others: tuple[Cert, ...] = ()  # the other certificates in clientCAFile
     serving: Cert | None = None  # what it shows to who asks it; None: it has not made one yet
@@ -193,7 +193,7 @@ def parse(section: Section) -> KubeletFacts:
         cpu_policy=str(settings.get("cpuManagerPolicy") or "none"),
         memory_policy=str(settings.get("memoryManagerPolicy") or "None"),
         config_named=section.value("config_named") != "no",
-        standalone=section.value("standalone") == "yes",
+        standalone=section.value("standalone"),
         ca_public=tuple(public_sha256(each) for each in own_cas),
         ca_others=rest_of_bundle(authority, section.file(authority.path)) if authority else (),
         serving=serving,

@@ -80,6 +80,7 @@ class PodNeeds:
     )
     network_config: str = ""  # the configuration of the network plugin that counts; empty: there is none
     network: str = ""  # its name
+    network_state: str = ""  # of that file: missing | empty | nul | ok | …; not set: it was not reported
     plugins: tuple[str, ...] = ()  # the programs that it names
     programs: tuple[tuple[str, tuple[str, ...]], ...] = ()  # directory of such programs -> what is there
     reserved: tuple[Reserved, ...] = ()
@@ -127,6 +128,7 @@ def parse(section: Section) -> PodNeeds:
         resolver_instead=section.value("resolver_instead"),
         network_config=config,
         network=str(network.get("name") or ""),
+        network_state=section.file(config).state if config else section.value("network_state"),
         plugins=_plugins(network),
         programs=tuple((row[0], tuple(row[1:])) for row in directories if row),
         reserved=tuple(Reserved(r[2], int(r[0]), r[1]) for r in leases if len(r) == 3 and r[0].isdigit()),

@@ -93,8 +93,8 @@ kr_heartbeats() {
 
 # kr_own_node: into KR_OWN_NODE the name that the kubelet most likely registers with; "-" if it is not a valid one.
 kr_own_node() {
-  read -r kr_w </proc/sys/kernel/hostname
-  kr_pick "$KUBELET_TEXT" hostname-override "$kr_w"
+  read -r kr_host_name </proc/sys/kernel/hostname
+  kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
   case $KR_PICK in '' | *[!a-z0-9.-]*) KR_OWN_NODE=- ;; *) KR_OWN_NODE=$KR_PICK ;; esac
   kr_val pods_of "$KR_OWN_NODE"
 }

@@ -226,10 +226,19 @@ kr_kubelet_pods() {
   done
 }
 
-# kr_kubelet_standalone: it lacks the --kubeconfig of kubeadm, which has set up this node. A wrapper may pass its own.
+# kr_kubelet_standalone ENV-FILE: whether it lacks the --kubeconfig of kubeadm, which has set up this node, now or at
+# its next start. ENV-FILE: that of kubeadm, if its unit has it. A wrapper may pass flags of its own.
 kr_kubelet_standalone() {
-  case $KUBELET_TEXT in '' | *--kubeconfig*) return 1 ;; esac
-  [ -s "$KUBELET_ROOT/kubeadm-flags.env" ] && kr_unit kubelet | grep -qE 'bin/kubelet( |$)'
+  [ -n "$KUBELET_TEXT" ] && [ -s "$KUBELET_ROOT/kubeadm-flags.env" ] || return 0
+  # shellcheck disable=SC2046 # a list of paths
+  case $KUBELET_TEXT in
+    *--kubeconfig*)
+      [ -n "$1" ] || case $(sed -n 's/^ExecStart=//p' /dev/null $(kr_unit_files kubelet) | tail -n 1) in
+        *' '*) ;;
+        *bin/kubelet) kr_val standalone next ;;
+      esac ;;
+    *) ! kr_unit kubelet | grep -qE 'bin/kubelet( |$)' || kr_val standalone now ;;
+  esac
 }
 
 kr_section_kubelet() {
@@ -245,7 +254,6 @@ kr_section_kubelet() {
   kr_val config_path "$KUBELET_CONFIG"
   kr_pick "$KUBELET_TEXT" config
   [ -z "$KUBELET_TEXT" ] || [ -n "$KR_PICK" ] || kr_val config_named no
-  ! kr_kubelet_standalone || kr_val standalone yes
   kr_val kubeconfig_path "$KUBELET_KUBECONFIG"
   kr_val bootstrap_path "$KUBELET_BOOTSTRAP"
   kr_kubelet_state
@@ -253,6 +261,7 @@ kr_section_kubelet() {
   kr_guarded "$KUBELET_CONFIG" config
   kr_env=$(kr_kubelet_env)
   kr_val flags_path "$kr_env"
+  kr_kubelet_standalone "$kr_env"
   [ -z "$kr_env" ] || kr_kubelet_flags "$kr_env"
   [ -z "$KUBELET_BOOTSTRAP" ] || kr_stat "$KUBELET_BOOTSTRAP"
   kr_kubelet_credentials

@@ -48,7 +48,7 @@ kr_needs_network() {
       *.conf | *.conflist | *.json) if [ -f "$kr_f" ]; then kr_cni=$kr_f; break; fi ;;
     esac
   done
-  [ -n "$kr_cni" ] || return 0
+  [ -n "$kr_cni" ] || { kr_val network_state missing; return 0; }
   kr_val network_config "$kr_cni"
   kr_guarded "$kr_cni" foreign
   kr_pick "$KUBELET_TEXT" cni-bin-dir "/opt/cni/bin /usr/lib/cni /usr/libexec/cni"

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 __all__ = ["run_canary"]
 
 _API = "api.sh x509.sh admin.sh canary_pod.sh"
-_START = 90  # seconds; after an outage, a kubelet waits for up to a minute before it watches pods again
+_START = 150  # seconds; after an outage, a kubelet waits for up to a minute before it watches pods again
 _REACH = 45  # seconds, for the Service and for DNS
 # Of these the node or its container runtime is the cause. Any other status is a decision, for example that the node is full.
 _FAILURES = re.compile("Pending|ContainerCreating|(Create|Run)ContainerError|StartError|ContainerCannotRun")
@@ -111,6 +111,9 @@ def _network(work: StepBase, node: Node, name: str, seen: dict[str, str]) -> Pod
     said = _values(work, work.pipe("canary_network.sh", {"name": name, "dns": "dns" in seen, "seconds": _REACH}))
     unreached = said.get("unreached", "")
     plugin = node.kubelet.needs.network_config if node.kubelet is not None else ""
-    if unreached and ("policies" in seen or not plugin or _OWN_POLICIES.search(plugin)):
-        return PodCanary(f"the pod ran and could not {unreached}, which a network policy may forbid")
-    return PodCanary(unreached=unreached, forward_policy=said.get("forward_policy", ""))
+    return PodCanary(
+        unreached=unreached,
+        forward_policy=said.get("forward_policy", ""),
+        has_policies="policies" in seen or not plugin or bool(_OWN_POLICIES.search(plugin)),
+        resolved="dns" in seen and not unreached,
+    )

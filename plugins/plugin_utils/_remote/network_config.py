@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from ipaddress import IPv4Network
+from ipaddress import IPv4Address, IPv4Network
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read, written
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 
 __all__ = ["apply"]
 
+_NEAR = 8  # bits: the /24 of each node is usually part of one /16
 _SUBNET = re.compile(r'("subnet"\s*:\s*")([^"]*)')
 _OF_ONE_NODE = re.compile(r'"(gateway|gw|rangeStart|rangeEnd|addresses|master|device|mac|dataDir)"\s*:')
 
@@ -21,9 +22,10 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """host-local remembers the last address that it gave to a pod, also after a reboot."""
     path = step.args["path"]
     files = {peer: read(work, path, peer) for peer in step.args["peers"]}
-    last = read(work, f"/var/lib/cni/networks/{step.args['network']}/last_reserved_ip.0", step.host).strip()
+    record = f"/var/lib/cni/networks/{step.args['network']}/last_reserved_ip.0"
+    last, *others = (read(work, record, host).strip() for host in (step.host, *step.args["others"]))
     try:
-        own = _own_range(files, last)
+        own = _own_range(files, last, others)
     except ValueError as error:
         raise StepRefused("no_source", f"{error}: write {path} manually") from None
     peer, text = next(iter(files.items()))
@@ -31,8 +33,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield Part(lines=(f"kept the address range {own}, from which the last pod got {last}",))
 
 
-def _own_range(files: Mapping[str, str], last: str) -> IPv4Network:
-    """Raises ValueError unless the range is certain, and all that differs from node to node."""
+def _own_range(files: Mapping[str, str], last: str, others: list[str]) -> IPv4Network:
+    """Raises ValueError unless the range is certain, and all that differs from node to node. others: as last, of nodes without a file."""
     if not last:
         raise ValueError("the address range of this node is unknown")
     theirs = []
@@ -46,6 +48,10 @@ def _own_range(files: Mapping[str, str], last: str) -> IPv4Network:
     if len({_SUBNET.sub("", text) for text in files.values()}) > 1 or len({each.prefixlen for each in theirs}) > 1:
         raise ValueError(f"the files of {', '.join(files)} differ in more than their ranges")
     own = IPv4Network(f"{last}/{theirs[0].prefixlen}", strict=False)
-    if own in theirs:
+    if own in theirs or any(IPv4Address(each) in own for each in others if each):
         raise ValueError(f"another node has the range {own}")
+    if not any(own.subnet_of(each.supernet(_NEAR)) for each in theirs):
+        raise ValueError(
+            f"the range {own} is not in the network of the other nodes, so it may be from an earlier cluster"
+        )
     return own

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import restorable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -41,6 +42,9 @@ def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     """The kubelet of a control plane node may use the API server of its own node."""
     if causes := sorted({f.cause for f in findings if f.cause}):
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
+    down = expected_down(cluster.settings)
+    if any(n.outside for n in cluster.nodes) or any(n.name not in down for n in cluster.unseen):
+        raise Refuse("kube-proxy would be restarted on all nodes: run this without --limit")
     beats, old = heartbeats(cluster), f"https://{facts_of(node, ControllersFacts).proxy_server}"
     alive = [n for n in cluster.workers or cluster.masters if beats and (pulse := beats.node(n)) and pulse.fresh]
     servers = {n.kubelet.kubeconfig_server for n in alive if n.kubelet is not None}
@@ -65,7 +69,7 @@ register(
         undo=OF_API,
         doc="""Let kube-proxy use the API server that the kubelets use.
 
-Changes the server in the ConfigMap C(kube-proxy), which is backed up, and starts a rolling restart of the DaemonSet. Needs C(kubectl) on
+Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods on all nodes. Needs C(kubectl) on
 the node, and the consent C(addon.proxy_server_unreachable).
 """,
     )

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import last_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import is_renamed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -138,9 +139,14 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
 
 
 def _restart_needs(node: Node, cluster: Cluster) -> list[str]:
-    """The repairs without which a running kubelet would not start again. It only objects to swap when it starts."""
-    has_swap = node.host is not None and node.host.active_swaps and facts_of(node, KubeletFacts).fail_swap_on
-    return [*needed_to_start(node, cluster), *(["swap_off"] if has_swap else [])]
+    """The repairs without which a running kubelet would not start again as the same node. Some only matter at its start."""
+    kubelet = facts_of(node, KubeletFacts)
+    at_start = {
+        "swap_off": node.host is not None and node.host.active_swaps and kubelet.fail_swap_on,
+        "host_name": is_renamed(kubelet),
+        "its drop-in 10-kubeadm.conf": kubelet.standalone,
+    }
+    return [*needed_to_start(node, cluster), *(name for name, is_needed in at_start.items() if is_needed)]
 
 
 def _unit(node: Node, component: str) -> str:

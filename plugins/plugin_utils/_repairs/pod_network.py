@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import lacks_proxy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, unelected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
@@ -56,6 +57,8 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     if hook := next((each for each in unanswered(cluster) if {"pods", "*", "*/*"} & set(each.resources)), None):
         raise Refuse(f"the admission webhook {hook.name} does not answer, so a deleted pod may not be replaced")
     master = serving(cluster)[0]
+    if lacks_proxy(master, cluster):
+        raise Refuse("kube-proxy does not work, so a new pod may not reach the API server: repair that first")
     args = {**admin_args(master), "master": master.name, "node": own.lease.name, "working": "yes"}
     return Planned(f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args)
 
@@ -99,6 +102,7 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
             f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
         )
     args = {"path": path, "network": network, "peers": list(theirs)}
+    args["others"] = [n.name for n in cluster.nodes if n is not node and n.kubelet is not None and n.name not in theirs]
     return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
 
 

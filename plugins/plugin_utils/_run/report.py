@@ -254,8 +254,15 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     if not judgement.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
-        tested = any(not canary.untried for canary in cluster.pod_canaries.values())
-        return f"healthy ({seen}{unknown}{'' if tested else '; new pods and DNS not tested'})."
+        return f"healthy ({seen}{unknown}{_untested(cluster)})."
     if vital and not critical:
         return f"{warning} warnings, and {_NOT_PROVEN}: {vital} ({seen})."
     return f"{critical} critical, {warning} warnings ({seen}{unknown})."
+
+
+def _untested(cluster: Cluster) -> str:
+    """What only canary pods show, unless all of them did."""
+    canaries = cluster.pod_canaries.values()
+    if not canaries or any(each.untried for each in canaries):
+        return "; new pods and DNS not tested"
+    return "" if all(each.resolved for each in canaries) else "; DNS not tested"

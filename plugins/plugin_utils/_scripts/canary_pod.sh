@@ -3,7 +3,7 @@
 # create  from KR_ARG_POD (JSON, spec last), for the node KR_ARG_NODE, and wait up to KR_ARG_SECONDS until it runs
 # delete  it, and those of killed runs, which have ended by their deadline
 # Only tables are read: a webhook may have put anything into the pod itself.
-kr_journal() { :; } # a diagnosis writes nothing on a node
+KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_SPACE=namespaces/kube-system
 KR_PODS=/api/v1/$KR_SPACE/pods
 
@@ -31,9 +31,10 @@ kr_canary_create() {
   # On a full node, the scheduler would evict a pod of lower priority for it.
   kr_cells "/apis/scheduling.k8s.io/v1/priorityclasses?"
   case $KR_CODE:$KR_CELLS in
-    *'",-'* | *,true,* | [!2]*) KR_ARG_POD="${KR_ARG_POD%??},\"nodeName\":\"$KR_ARG_NODE\"}}" ;;
+    *'",-'* | *,true,* | [!2]*) kr_spec="${KR_ARG_POD%??},\"nodeName\":\"$KR_ARG_NODE\"}}" ;;
+    *) kr_spec=$KR_ARG_POD ;;
   esac
-  kr_with 15 POST "$KR_PODS?pretty=0" -H 'Content-Type: application/json' --data "$KR_ARG_POD"
+  kr_with 15 POST "$KR_PODS?pretty=0" -H 'Content-Type: application/json' --data "$kr_spec"
   [ "$KR_CODE" = 201 ] || kr_refuse rejected "the pod was not created: $(kr_answered)"
   kr_wait "$KR_ARG_SECONDS" "the canary pod to run" kr_canary_decided
   kr_value pod "$KR_CELLS"
@@ -41,8 +42,8 @@ kr_canary_create() {
   kr_value warning "$(printf '%s\n' "$KR_CELLS" | tail -n 1)"
   kr_cells "/apis/networking.k8s.io/v1/$KR_SPACE/networkpolicies?limit=1"
   [ "$KR_CODE$KR_CELLS" = 200 ] || kr_value policies yes
-  kr_cells "/apis/apps/v1/$KR_SPACE/deployments/coredns?"
-  case $KR_CELLS in '' | *'"0/0"'*) ;; *) kr_value dns yes ;; esac
+  kr_cells "/api/v1/$KR_SPACE/services?labelSelector=k8s-app%3Dkube-dns"
+  [ -z "$KR_CELLS" ] || kr_value dns yes
   kr_cells "/apis/apps/v1/$KR_SPACE/daemonsets/kube-proxy?"
   [ -z "$KR_CELLS" ] || kr_value proxy yes
 }

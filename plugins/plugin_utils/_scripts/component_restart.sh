@@ -156,7 +156,7 @@ kr_begin() {
 kr_await() {
   kr_name=${1%%|*} kr_from=${1%|*} kr_unit=${1##*|}
   if [ -n "${KR_ARG_MAY_RESET:-}" ] && [ "$kr_unit" = - ] &&
-    ! kr_wait 25 "the kubelet to start a new $kr_name" kr_newer "$kr_name" "${kr_from#*|}" && kr_keeps_flags; then
+    ! kr_wait 25 "the kubelet to start a new $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
     kr_journal "restart kubelet"
     kr_limit 60 systemctl restart kubelet && kr_did "restarted the kubelet to reset the back-off of $kr_name"
   fi
@@ -166,14 +166,6 @@ kr_await() {
   fi
   kr_serves "$kr_name" "$kr_unit"
   kr_note "$kr_name is running again"
-}
-
-# kr_keeps_flags: false if the kubelet has lost its drop-in since it started.
-kr_keeps_flags() {
-  case $(kr_limit 10 systemctl cat kubelet 2>/dev/null) in
-    *config* | *EnvironmentFile=*) ;;
-    *ExecStart=*) return 1 ;;
-  esac
 }
 
 kr_alone control_plane 300

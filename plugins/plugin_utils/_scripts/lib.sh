@@ -99,6 +99,7 @@ kr_takes() {
 kr_private() { [ ! -L "$1" ] && [ -d "$1" ] && [ "$(stat -c %u "$1" 2>/dev/null)" = "$(id -u)" ]; }
 
 kr_journal() {
+  [ -z "${KR_NO_JOURNAL:-}" ] || return 0
   KR_BACKUP=$(kr_backup_dir) || return 0
   printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_BACKUP/journal" 2>/dev/null || :
 }

@@ -16,6 +16,7 @@ __all__ = [
     "has_run_long",
     "is_settled",
     "kubelet_has_run_long",
+    "lacks_proxy",
     "restorable",
 ]
 
@@ -78,7 +79,7 @@ def deleted(node: Node, cluster: Cluster) -> list[str]:
     return [
         name
         for name, others in _IN_PLACE_OF.items()
-        if (_has_map(name, cluster) or any(n.rbac and _ROLES[name] in n.rbac.objects for n in cluster.masters))
+        if (_has_map(name, cluster) or (_has_role(name, cluster) and not _has_calico(name, cluster)))
         and not any(others.search(each.name) for each in workloads)
         and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
     ]
@@ -88,9 +89,18 @@ def _has_map(name: str, cluster: Cluster) -> bool:
     return any(n.rbac is not None and f"kube-system/{name}" in n.rbac.config_maps for n in cluster.masters)
 
 
+def _has_role(name: str, cluster: Cluster) -> bool:
+    return any(n.rbac is not None and _ROLES[name] in n.rbac.objects for n in cluster.masters)
+
+
+def _has_calico(name: str, cluster: Cluster) -> bool:
+    """It can replace kube-proxy, but usually does not."""
+    return name == "kube-proxy" and _network_is(cluster, re.compile("calico"))
+
+
 def doubt(name: str, cluster: Cluster) -> str:
     """What may have replaced a deleted add-on; empty: nothing suggests that."""
-    if name == "kube-proxy" and _network_is(cluster, re.compile("calico")):  # it can, but usually does not
+    if _has_calico(name, cluster):
         return "Calico replaces it (eBPF)"
     return "" if _has_map(name, cluster) else "something outside kube-system replaces it"
 
@@ -99,3 +109,14 @@ def restorable(node: Node, cluster: Cluster) -> list[str]:
     """The deleted add-ons in the order in which they are created. The defaults of kube-proxy may not fit the cluster."""
     names = (name for name in deleted(node, cluster) if name != "kube-proxy" or not doubt(name, cluster))
     return sorted(names, reverse=True)  # CoreDNS needs kube-proxy to become ready
+
+
+def lacks_proxy(node: Node, cluster: Cluster) -> bool:
+    """Whether kube-proxy was deleted, has no ready pod or cannot reach its API server, according to this node."""
+    facts = node.controllers
+    if facts is None or facts.workloads is None:
+        return False
+    proxy = next((each for each in facts.workloads if each.name == "kube-proxy" and each.wanted), None)
+    if proxy is None:
+        return "kube-proxy" in deleted(node, cluster)
+    return not proxy.ready or any(to.how for to in facts.unreached)

@@ -18,6 +18,7 @@ __all__ = [
     "called",
     "certified",
     "holds",
+    "is_renamed",
     "may_be_taken",
     "name_to_sign",
     "named_twice",
@@ -43,6 +44,14 @@ def certified(kubelet: KubeletFacts) -> tuple[str, ...]:
     certs = [c for c in (kubelet.client, *kubelet.spare_clients) if c is not None and c.signed_by]
     names = (c.common_name.removeprefix(NODE_PREFIX) for c in certs if c.common_name.startswith(NODE_PREFIX))
     return tuple(dict.fromkeys(names))
+
+
+def is_renamed(kubelet: KubeletFacts) -> bool:
+    """Whether it would register under its host name, and its certificates are all for one other name."""
+    names = certified(kubelet)
+    is_overridden = any(source.startswith("--hostname-override=") for source in kubelet.name_sources)
+    by_host = not is_overridden and kubelet.cloud_provider in ("", "external")
+    return by_host and len(names) == 1 and kubelet.hostname not in ("", names[0])
 
 
 def same_host(inventory: str, name: str) -> bool:

@@ -227,18 +227,21 @@ def test_a_container_outside_the_cgroup_of_its_pod_is_told(shell: list[str], tmp
 
 
 @pytest.mark.parametrize(
-    ("flags", "program", "by_kubeadm", "standalone"),
+    ("flags", "unit", "by_kubeadm", "standalone"),
     [
-        ("", "/usr/bin/kubelet", True, True),
-        ("--config=/c --bootstrap-kubeconfig=/b", "/usr/bin/kubelet", True, True),
-        ("--config=/c --kubeconfig=/k", "/usr/bin/kubelet", True, False),
-        ("", "/opt/kubelet-wrapper", True, False),
-        ("--config=/c", "/usr/bin/kubelet", False, False),
+        ("", "/usr/bin/kubelet", True, "now"),
+        ("--config=/c --bootstrap-kubeconfig=/b", "/usr/bin/kubelet --config=/c", True, "now"),
+        ("--kubeconfig=/k", "/usr/bin/kubelet", True, "next"),
+        ("--kubeconfig=/k", "/usr/bin/kubelet $KUBELET_ARGS", True, ""),
+        ("--kubeconfig=/k", "/usr/bin/kubelet \\", True, ""),
+        ("", "/opt/kubelet-wrapper", True, ""),
+        ("--config=/c", "/usr/bin/kubelet", False, ""),
     ],
 )
 def test_a_kubelet_without_a_kubeconfig(
-    shell: list[str], tmp_path: Path, flags: str, program: str, by_kubeadm: bool, standalone: bool
+    shell: list[str], tmp_path: Path, flags: str, unit: str, by_kubeadm: bool, standalone: str
 ) -> None:
     (tmp_path / "kubeadm-flags.env").write_text("KUBELET_KUBEADM_ARGS=" * by_kubeadm)
-    known = f"KUBELET_ROOT={tmp_path} KUBELET_TEXT='. {flags}'; kr_unit() {{ echo {program} {flags}; }}"
-    assert bool(probe_section(shell, f"{known}; kr_kubelet_standalone && kr_val is yes").value("is")) is standalone
+    (tmp_path / "kubelet.service").write_text(f"[Service]\nExecStart={unit}\n")
+    known = f"KUBELET_ROOT={tmp_path} KR_UNIT_DIRS={tmp_path} KUBELET_TEXT='. {flags}'"
+    assert probe_section(shell, f"{known}; kr_kubelet_standalone ''").value("standalone") == standalone

@@ -13,6 +13,7 @@ MAP = '"data": "  server: https://10.0.0.9:6443\\n  name: a",\n  "resourceVersio
 KUBECTL = """case $* in
   *kubeadm-config*) printf 'apiVersion: kubeadm.k8s.io/v1beta3\\nkubernetesVersion: v1.30.1\\n' ;;
   *jsonpath*) echo 'mode: ipvs' ;;
+  *'get pods'*) echo 'kube-proxy-a 1/1 Running 0' ;;
   *' get '*) cat "$0.map" ;;
   *' replace '*) cat >"$0.map" ;;
   *) echo "$*" >>"$0.more" ;;
@@ -55,4 +56,5 @@ def test_only_the_server_of_kube_proxy_is_changed(machine: Machine) -> None:
     answer = machine.run(f"{LIB} proxy_server.sh", server="https://api.example:6443")
     assert (machine.root / "bin/kubectl.map").read_text() == MAP.replace("10.0.0.9", "api.example")
     assert Path(answer.backup, "addon-kube-proxy.json").read_text() == MAP
-    assert "rollout restart daemonset kube-proxy" in (machine.root / "bin/kubectl.more").read_text()
+    assert answer.done
+    assert "delete pods -l k8s-app=kube-proxy" in (machine.root / "bin/kubectl.more").read_text()

@@ -138,6 +138,19 @@ def test_only_a_failure_is_a_finding(values: dict[str, Any], state: str, words: 
     assert work.asked.count(("canary_pod", "m2")) == 2
 
 
+def test_no_policy_is_blamed_if_it_works_on_another_node() -> None:
+    canaries = {
+        "m1": PodCanary(has_policies=True, resolved=True),
+        "w1": PodCanary(unreached="connect", has_policies=True),
+        "m2": PodCanary(not_started="it was not scheduled"),
+    }
+    findings, _ = judge(replace(captured("current", "healthy"), pod_canaries=canaries))
+    assert [(f.id, f.severity) for f in findings] == [
+        ("node.canary_failed@m2", "critical"),
+        ("node.pod_network_broken@w1", "warning"),
+    ]
+
+
 def test_it_is_deleted_after_an_error_too() -> None:
     done = []
 

@@ -106,8 +106,6 @@ def test_a_component_in_back_off_is_started_by_a_new_kubelet(shell: list[str], t
     done = run(shell, tmp_path, "lib.sh", script, may_reset="yes")
     assert done.stdout.count("ran systemctl restart kubelet") == 1, done
     assert "@did restarted the kubelet to reset the back-off of kube-scheduler" in done.stdout
-    bare = script.replace('echo "ran $*"', 'echo "ExecStart=/usr/bin/kubelet, ran $*"')
-    assert "ran systemctl" not in run(shell, tmp_path, "lib.sh", bare, may_reset="yes").stdout
 
 
 def test_a_key_gets_its_mode_unless_somebody_was_there_before(shell: list[str], tmp_path: Path) -> None:

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     NodeObject,
     Workload,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import cannot_settle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck, wait_args
@@ -114,6 +115,8 @@ def test_an_addon_that_was_deleted_with_its_config_map(
         roles = {name: each for name, each in seen.objects.items() if has_role or "coredns" not in name}
         subject = changed(subject, master.name, "rbac", config_maps=maps, objects=roles)
     assert [(f.severity, f.repair) for f in judge(subject)[0] if f.code == "addon.missing"] == wanted
+    calico = changed(subject, "w1", "kubelet", needs=PodNeeds(network_config="/etc/cni/net.d/10-calico.conflist"))
+    assert [summary for _, _, summary in found(calico) if "kube-proxy" in summary] == []
 
 
 @pytest.mark.parametrize(

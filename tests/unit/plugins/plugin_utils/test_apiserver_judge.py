@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from builders.captured import captured, changed
 from builders.controller_nodes import (
     API,
     EPOCH,
@@ -104,6 +105,15 @@ def test_no_backoff_is_ended_by_stopping_a_kubelet_for_good(can_start: bool) -> 
     given = cluster(m1={"apiserver": held_back(), "kubelet": kubelet})
     assert isinstance(tried(KINDS["kubelet_backoff_reset"].plan, given.node("m1"), given), Planned) is can_start
     assert bool(restart_args(given.node("m1"), given, ("kube-apiserver",))["may_reset"]) is can_start
+
+
+@pytest.mark.parametrize("change", [{"standalone": "next"}, {"hostname": "dhcp-17"}])
+def test_no_backoff_is_ended_by_a_kubelet_that_would_be_another_node(change: dict[str, Any]) -> None:
+    load()
+    healthy = captured("current", "healthy")
+    given = changed(healthy, "m1", "kubelet", **change)
+    assert isinstance(tried(KINDS["kubelet_backoff_reset"].plan, given.node("m1"), given), Refuse)
+    assert [restart_args(c.node("m1"), c, ("kube-apiserver",))["may_reset"] for c in (healthy, given)] == ["yes", ""]
 
 
 def test_backoff_is_left_alone_while_its_cause_lasts() -> None:

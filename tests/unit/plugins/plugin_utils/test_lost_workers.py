@@ -24,7 +24,11 @@ OFF = Node("w1", ("workers",), reachable=False, why="timeout")
 
 
 def silent(*terminating: str) -> Cluster:
-    objects = (NodeObject("m1", "True"), NodeObject("m2", "True"), NodeObject("w1", "Unknown", terminating=terminating))
+    objects = (
+        NodeObject("m1", "True"),
+        NodeObject("m2", "True"),
+        NodeObject("w1", "Unknown", addresses=("10.0.0.7",), terminating=terminating),
+    )
     seen = {
         "controllers": controllers(nodes=objects, leases=leases({**dict.fromkeys((*BOTH, "m1", "m2"), 5.0), "w1": 900}))
     }
@@ -62,6 +66,7 @@ def test_pods_are_only_stranded_on_a_machine_that_cannot_be_repaired() -> None:
     assert (
         "kubectl delete node w1" in found(replace(given, nodes=given.masters))["node.pods_terminating@m1"].evidence[-1]
     )
+    assert not found(replace(given, nodes=given.masters, settings={"kuberevive_expected_down": ["10.0.0.7"]}))
     assert list(found(replace(off, allow=frozenset({"host.gone=w1"})))) == ["host.unreachable@w1", "node.gone@m1"]
 
 
@@ -71,7 +76,8 @@ def test_pods_are_only_stranded_on_a_machine_that_cannot_be_repaired() -> None:
         ({"version": "1.37.0"}, ["kubelet.version_too_new"]),
         ({"version": "1.36.9"}, []),
         ({"version": "1.34.0"}, []),
-        ({"standalone": True}, ["kubelet.drop_in_missing"]),
+        ({"standalone": "now"}, ["kubelet.drop_in_missing"]),
+        ({"standalone": "next"}, ["kubelet.restart_unsafe"]),
     ],
 )
 def test_a_kubelet_that_does_not_fit(change: dict[str, Any], codes: list[str]) -> None:

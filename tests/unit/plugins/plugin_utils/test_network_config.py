@@ -16,7 +16,7 @@ def config(subnet: str, more: str = "") -> str:
     return f'{{"name": "net", "ipam": {{"subnet": "{subnet}"{more}}}}}'
 
 
-def reconstructed(last: str, **files: str) -> list[str]:
+def reconstructed(last: str, clones: tuple[str, ...] = (), **files: str) -> list[str]:
     written = []
 
     def answers(script: str, args: dict[str, Any], host: str) -> str:
@@ -24,7 +24,9 @@ def reconstructed(last: str, **files: str) -> list[str]:
             written.append(base64.b64decode(args["data"]).decode())
         return f"@value piece {base64.b64encode(files.get(host, last).encode()).decode()}\n@done\n"
 
-    step = planned("network_config", {"path": "/10.conf", "network": "net", "peers": list(files)}, "w1")
+    step = planned(
+        "network_config", {"path": "/10.conf", "network": "net", "peers": list(files), "others": clones}, "w1"
+    )
     list(network_config.apply(Work(answers, "w1"), step))
     return written
 
@@ -39,6 +41,7 @@ def test_the_node_keeps_its_range() -> None:
         ("", config("10.1.1.0/24"), "range of this node is unknown"),
         ("\0\0", config("10.1.1.0/24"), "write /10.conf manually"),
         ("10.1.1.9", config("10.1.1.0/24"), "another node has the range"),
+        ("192.168.7.9", config("10.1.1.0/24"), "earlier cluster"),
         ("10.1.7.9", config("10.1.2.0/23"), "differ in more"),
         ("10.1.7.9", config("10.1.1.0/24", ', "mtu": 9000'), "differ in more"),
         ("10.1.7.9", config("10.1.1.0/24", ', "gateway": "10.1.1.1"'), "specific to that node"),
@@ -49,3 +52,8 @@ def test_the_node_keeps_its_range() -> None:
 def test_nothing_is_guessed(last: str, second: str, why: str) -> None:
     with pytest.raises(StepRefused, match=why):
         reconstructed(last, m1=config("10.1.0.0/24"), m2=second)
+
+
+def test_two_clones_do_not_get_the_same_range() -> None:
+    with pytest.raises(StepRefused, match="another node has the range"):
+        reconstructed("10.1.7.9", ("w2",), m1=config("10.1.0.0/24"))

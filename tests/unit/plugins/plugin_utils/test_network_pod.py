@@ -10,7 +10,7 @@ import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -83,3 +83,22 @@ def test_a_pod_that_would_not_be_replaced_is_not_deleted(silent: str, hooks: tup
     steps, refusals = plan(subject, findings)
     assert [why in r.reason for r in refusals] == [True] * bool(why)
     assert [(s.kind, s.args["node"], s.args["master"]) for s in steps] == [("network_pod", "w1", "m1")] * (not why)
+
+
+@pytest.mark.parametrize(("ready", "is_refused"), [(4, False), (0, True), (None, True)])
+def test_the_new_pod_needs_kube_proxy(ready: int | None, is_refused: bool) -> None:
+    subject = replace(cluster(CALICO, PodNeeds()), allow=frozenset({"network.delete_pod"}))
+    workloads = () if ready is None else (Workload("DaemonSet", "kube-proxy", ready, 4),)
+    _, refusals = plan(changed(subject, "m1", "controllers", workloads=workloads), judge(subject)[0])
+    assert ["kube-proxy" in r.reason for r in refusals] == [True] * is_refused
+
+
+@pytest.mark.parametrize(
+    ("state", "active_for", "is_found"),
+    [("empty", 5, True), ("missing", 5, True), ("", 5, False), ("ok", 5, False), ("empty", 900, False)],
+)
+def test_it_is_found_before_the_kubelet_has_reported_it(state: str, active_for: int, is_found: bool) -> None:
+    """A file that was not understood proves nothing, and a node that stays Ready uses another one."""
+    own = PodNeeds(network_config=BRIDGE.network_config * (state in ("empty", "ok")), network_state=state)
+    findings, _ = judge(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=active_for))
+    assert [(f.repair, f.settling) for f in findings] == [("network_config", False)] * is_found

@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Refusal, Step, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step, facts_of
 
 RESOLVED = "/run/systemd/resolve/resolv.conf"
 PULL = (
@@ -183,6 +183,10 @@ def test_kube_proxys_own_server_is_tried() -> None:
     findings, _ = judge(replace(subject, nodes=tuple(nodes)))
     assert [(f.code, f.host) for f in findings] == [("addon.proxy_server_unreachable", "m1")]
     assert "edit configmap kube-proxy" in findings[0].evidence[1]
+    allowed = replace(subject, nodes=tuple(nodes), allow=frozenset({"addon.proxy_server_unreachable"}))
+    assert [step.kind for step in plan(allowed, findings)[0]] == ["proxy_server"]
+    (refusal,) = plan(replace(allowed, unseen=(Node("w2", ("workers",)),)), findings)[1]
+    assert "without --limit" in refusal.reason
 
 
 @pytest.mark.parametrize(

@@ -98,9 +98,17 @@ def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> Non
     assert as_text(judgement, CLUSTER, show="plan").splitlines()[-1] == verdict
 
 
-@pytest.mark.parametrize(("canary", "is_tested"), [(PodCanary(), True), (PodCanary("a policy rejects it"), False)])
-def test_the_verdict_says_whether_a_canary_pod_ran(canary: PodCanary, is_tested: bool) -> None:
-    assert ("not tested" not in report.verdict(judged(), replace(CLUSTER, pod_canaries={"m1": canary}))) is is_tested
+@pytest.mark.parametrize(
+    ("canary", "end"),
+    [
+        (PodCanary(resolved=True), "inspected)."),
+        (PodCanary(), "; DNS not tested)."),
+        (PodCanary("a policy rejects it"), "; new pods and DNS not tested)."),
+    ],
+)
+def test_the_verdict_says_what_no_canary_pod_has_shown(canary: PodCanary, end: str) -> None:
+    canaries = {"m1": PodCanary(resolved=True), "m2": canary}
+    assert report.verdict(judged(), replace(CLUSTER, pod_canaries=canaries)).endswith(end)
 
 
 def test_what_is_unknown_is_grouped_and_says_why_it_matters_and_what_to_do() -> None:
