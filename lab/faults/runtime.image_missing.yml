@@ -17,3 +17,4 @@ steps:
               NR > 1 && ($3 in gone) { print $1 }' | xargs ctr -n k8s.io images rm --sync >/dev/null
       fi
       systemctl start kubelet
+      timeout 240 sh -c "until journalctl -u kubelet -o cat --since=-1min | grep -qE 'ErrImagePull|ImagePullBackOff'; do sleep 3; done"

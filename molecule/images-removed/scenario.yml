@@ -5,7 +5,7 @@ profile: current
 topology: 2+1
 breaks:
   - {fault: runtime.image_missing}
-settle: 45 # then the kubelet has tried in vain
+settle: 0 # the fault waits until the kubelet has tried in vain
 finds:
   runtime.image_missing: [m2]
 follows: ["apiserver.*", "controllers.*", "node.*", "addon.*"]

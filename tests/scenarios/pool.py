@@ -24,7 +24,7 @@ __all__ = ["Pool", "Result"]
 
 # Of Ansible: a failed task; of pytest: the heading above its failures.
 _FAILED = re.compile(r"^(fatal|failed): |^=+ (FAILURES|ERRORS) =+$")
-_IDLE = 0.25  # of the processors, for a spare lab
+_IDLE = 0.35  # of the processors, for a spare lab
 _LIMIT = 5400  # seconds for one scenario; the first one of a profile on a fresh machine also builds its binaries
 
 

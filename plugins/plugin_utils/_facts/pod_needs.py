@@ -106,8 +106,9 @@ class PodNeeds:
         return tuple(dict.fromkeys(image for line in lines for image in _IMAGE.findall(line)))
 
     def error_of(self, component: str) -> str:
-        """The kubelet's last line about the static pod of that component, or empty."""
-        return next((line for line in reversed(self.errors) if re.search(rf"\b{component}-", line)), "")
+        """The kubelet's last line about the static pod of that component, or empty. Its mirror pod keeps nothing from starting."""
+        lines = (line for line in reversed(self.errors) if "mirror pod" not in line)
+        return next((line for line in lines if re.search(rf"\b{component}-", line)), "")
 
 
 def parse(section: Section) -> PodNeeds:

@@ -226,3 +226,8 @@ def test_plugins_are_missed_only_where_the_runtime_looks_for_them(config: str, j
     node = replace(node, runtime=replace(node.runtime, config=file))
     findings, _ = judge(replace(subject, nodes=(*subject.masters, node)))
     assert [f.code for f in findings] == ["kubelet.network_plugin_missing"] * judged
+
+
+def test_a_mirror_pod_is_not_given_as_the_reason() -> None:
+    mirror = 'E1220 09:00:03.000000 1 kubelet.go:1] "Failed creating a mirror pod" pod="kube-system/kube-apiserver-m2"'
+    assert PodNeeds(errors=(PULL, mirror)).error_of("kube-apiserver") == PULL
