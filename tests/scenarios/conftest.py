@@ -12,8 +12,8 @@ from scenarios.client import CLIENT
 from scenarios.pool import Pool
 from scenarios.story import Story, all_stories
 
-_MOST = 4  # labs at once: each needs one of ten subnets, and one scenario takes three
-_SPARE = 3  # more labs on a machine that is fast enough
+_MOST = 5  # labs at once: each needs a subnet, and one scenario takes three
+_NODES = 6  # for each core, in make test-all
 _SLOWEST = pytest.StashKey[list[tuple[float, str]]]()
 
 
@@ -32,11 +32,12 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     """All selected scenarios, running."""
     if request.session.testsfailed:
         pytest.exit("tests before the lab scenarios have failed: no lab was started", returncode=1)
-    # A cluster of four nodes needs one processor even when nobody uses it, and what repairs it another.
-    # Most of a scenario is waiting, though: where all are played, three labs share two processors.
-    is_all, wanted = os.environ.get("KUBEREVIVE_SCENARIOS") == "all", int(os.environ.get("KUBEREVIVE_LABS") or 0)
-    labs = wanted or max(1, min(_MOST, (os.cpu_count() or 1) * (3 if is_all else 1) // 2))
-    made = Pool(selected(request.session.items), labs, _SPARE if is_all and not wanted else 0)
+    # Most of a scenario is waiting, but every node takes processor time even then: more of them finish fewer scenarios.
+    cores, wanted = os.cpu_count() or 1, int(os.environ.get("KUBEREVIVE_LABS") or 0)
+    if os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and not wanted:
+        made = Pool(selected(request.session.items), _MOST, _NODES * cores)
+    else:
+        made = Pool(selected(request.session.items), wanted or max(1, min(_MOST, cores // 2)))
     yield made
     made.stop()
     request.config.stash[_SLOWEST] = made.slowest[:10]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import re
 import subprocess
@@ -13,7 +14,7 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass
 from pathlib import Path
-from threading import Lock, Thread, get_ident
+from threading import Condition, Thread, get_ident
 
 from kr_lab.golden import vacant_indexes
 from kr_lab.state import Lab
@@ -24,7 +25,6 @@ __all__ = ["Pool", "Result"]
 
 # Of Ansible: a failed task; of pytest: the heading above its failures.
 _FAILED = re.compile(r"^(fatal|failed): |^=+ (FAILURES|ERRORS) =+$")
-_IDLE = 0.35  # of the processors, for a spare lab
 _LIMIT = 5400  # seconds for one scenario; the first one of a profile on a fresh machine also builds its binaries
 
 
@@ -50,8 +50,8 @@ class Result:
 class Pool:
     """Starts at once; result() waits for one scenario."""
 
-    def __init__(self, stories: Sequence[Story], width: int, spare: int = 0) -> None:
-        """width: labs at once. spare: more of them, which are only started while the processors have time."""
+    def __init__(self, stories: Sequence[Story], width: int, nodes: float = math.inf) -> None:
+        """width, nodes: the most labs at once, and the most nodes in them. A lab that is larger runs alone."""
         self._futures: dict[str, Future[Result]] = {story.name: Future() for story in stories}
         self._waiting: list[Story] = []
         for story in stories:
@@ -60,12 +60,14 @@ class Pool:
             else:
                 self._waiting.append(story)
         self._subnets: dict[int, int] = {}  # by thread: the one that its lab is going to take
+        self._most_nodes = nodes
+        self._nodes: dict[int, int] = {}  # by thread
         if width > 1:  # the short ones of the usual kind come last, so that all labs finish at about the same time
             kinds = Counter(story.kind for story in self._waiting)
             self._waiting.sort(key=lambda s: (not s.unattended, kinds[s.kind], not s.renews, not s.traceless))
-        self._lock, self._admission = Lock(), Lock()
-        for number in range(width + spare):
-            Thread(target=self._work, args=(number >= width,), daemon=True).start()
+        self._lock = Condition()
+        for _ in range(width):
+            Thread(target=self._work, daemon=True).start()
 
     @property
     def slowest(self) -> list[tuple[float, str]]:
@@ -81,17 +83,10 @@ class Pool:
         """Start no further one."""
         with self._lock:
             self._waiting.clear()
+            self._lock.notify_all()
 
-    def _admitted(self, is_spare: bool) -> Story | None:
-        """The scenario for a new lab. Spare ones start one at a time, so that each sees the load of the one before."""
-        if is_spare:
-            with self._admission:
-                while self._waiting and _idle_share() < _IDLE:
-                    pass
-        return self._next()
-
-    def _work(self, is_spare: bool) -> None:
-        story, lab = self._admitted(is_spare), ""
+    def _work(self) -> None:
+        story, lab = self._next(), ""
         while story is not None:
             future, heir = self._futures[story.name], None
             try:
@@ -103,7 +98,7 @@ class Pool:
             except Exception as error:  # the test that waits for it shall raise it
                 _down(lab or story.name, *story.labs[1:])
                 future.set_exception(error)
-            story, lab = (heir, lab or story.name) if heir else (self._admitted(is_spare), "")
+            story, lab = (heir, lab or story.name) if heir else (self._next(), "")
 
     def _next(self, like: Story | None = None) -> Story | None:
         """like: only one that can take over the lab of that scenario. Jobs know a cluster by the name of their scenario."""
@@ -111,28 +106,28 @@ class Pool:
             heirs = (s for s in self._waiting if like and s.kind == like.kind and not s.unattended)
             if story := next(heirs, None) if like else self._cheapest():
                 self._waiting.remove(story)
+                self._nodes[get_ident()] = _size(story)
             return story
 
     def _cheapest(self) -> Story | None:
         """A golden cluster belongs to a subnet. While another lab is there, a second one would be made, in minutes."""
         self._subnets.pop(get_ident(), None)
-        for story in self._waiting:
+        self._nodes.pop(get_ident(), None)
+        self._lock.notify_all()
+        self._lock.wait_for(lambda: self._fitting() or not self._waiting)
+        for story in self._fitting():
             if vacant := [index for index in _vacant(story) if index not in self._subnets.values()]:
                 self._subnets[get_ident()] = vacant[0]
                 return story
-        return next(iter(self._waiting), None)
+        return next(iter(self._fitting()), None)
+
+    def _fitting(self) -> list[Story]:
+        room = self._most_nodes - sum(self._nodes.values())
+        return [story for story in self._waiting if _size(story) <= room or not self._nodes]
 
 
-def _idle_share() -> float:
-    """Of all processor time in the next twenty seconds."""
-
-    def ticks() -> list[int]:
-        return [int(word) for word in Path("/proc/stat").read_text(encoding="utf-8").split()[1:9]]
-
-    before = ticks()
-    time.sleep(20)
-    spent = [now - then for now, then in zip(ticks(), before, strict=True)]
-    return spent[3] / sum(spent)
+def _size(story: Story) -> int:
+    return len(story.nodes) * len(story.labs)
 
 
 def _vacant(story: Story) -> list[int]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
+from threading import Barrier
 
 import pytest
 
@@ -53,10 +54,23 @@ def test_one_whose_golden_cluster_is_vacant_goes_first(monkeypatch: pytest.Monke
     assert events == ["b", "a"]
 
 
-def test_a_spare_lab_waits_for_idle_processors(monkeypatch: pytest.MonkeyPatch) -> None:
-    shares = [0.0, 0.1, 0.9]
-    monkeypatch.setattr(pool, "_idle_share", lambda: shares.pop(0))
-    monkeypatch.setattr(pool, "_molecule", lambda story, lab: pool.Result(len(shares), 1, Path()))
+@pytest.mark.parametrize(("nodes", "together"), [(3, 1), (8, 2), (11, 2)])
+def test_no_more_nodes_run_than_fit(monkeypatch: pytest.MonkeyPatch, nodes: int, together: int) -> None:
+    running: set[str] = set()
+    seen = []
+    all_there = Barrier(together, timeout=60)
+
+    def molecule(story: Story, lab: str) -> pool.Result:
+        running.add(story.name)
+        all_there.wait()
+        seen.append(len(running))
+        all_there.wait()
+        running.remove(story.name)
+        return pool.Result(0, 1, Path())
+
+    monkeypatch.setattr(pool, "_molecule", molecule)
     monkeypatch.setattr(pool, "_down", lambda name: None)
     monkeypatch.setattr(pool, "_vacant", lambda story: [])
-    assert pool.Pool(STORIES[1:2], 0, spare=1).result("b").rc == 0
+    made = pool.Pool([Story(name, "", "current") for name in "abcd"], 4, nodes)
+    assert [made.result(name).rc for name in "abcd"] == [0] * 4
+    assert seen == [together] * 4
