@@ -21,7 +21,6 @@
     - kubelet.endpoint_unreachable
     - kubelet.pods_stuck
     - node.canary_failed
-    - node.not_ready
     - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:

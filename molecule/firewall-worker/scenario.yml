@@ -8,6 +8,8 @@ breaks:
 allow: [network.open_ports]
 finds:
   network.kubelet_blocked: [w1]
+evidence:
+  network.kubelet_blocked: nftables is active on w1
 steps:
   firewall_open: [w1]
 prove:

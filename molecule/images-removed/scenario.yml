@@ -8,6 +8,8 @@ breaks:
 settle: 0 # the fault waits until the kubelet has tried in vain
 finds:
   runtime.image_missing: [m2]
+evidence:
+  apiserver.down: "the kubelet: "
 follows: ["apiserver.*", "controllers.*", "node.*", "addon.*"]
 steps:
   image_copy: [m2]

@@ -6,6 +6,8 @@ breaks:
 settle: 65 # then the leases are old
 finds:
   host.balancer_stopped: [m1, m2]
+evidence:
+  kubelet.endpoint_unreachable: /etc/hosts of each node
 follows: [kubelet.endpoint_unreachable, "node.*", "addon.*"]
 steps:
   service_start: [m1, m2]

@@ -39,6 +39,7 @@ class Story:
     allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved
     settings: dict[str, Any] = field(default_factory=dict)  # other variables that the operator sets
     finds: frozenset[tuple[str, str]] = frozenset()  # root causes: exactly these
+    evidence: dict[str, str] = field(default_factory=dict)  # finding code -> words that its evidence has
     follows: tuple[str, ...] = ()  # patterns of codes that may be there too, each explained by a cause
     steps: frozenset[tuple[str, str]] = frozenset()
     also: tuple[

@@ -81,6 +81,13 @@ def test_every_finding_has_evidence(diagnosis: Looked) -> None:
     assert bare == [], diagnosis.run.text
 
 
+@pytest.mark.only.with_args(lambda story: story.evidence)
+def test_the_evidence_has_the_reason(story: Story, diagnosis: Looked) -> None:
+    for code, words in story.evidence.items():
+        lines = [line for f in diagnosis.run.report["findings"] if f["code"] == code for line in f["evidence"]]
+        assert any(words in line for line in lines), (code, lines)
+
+
 def test_diagnosis_changes_nothing(story: Story, broken: dict[str, list[str]], diagnosis: Looked) -> None:
     assert diagnosis.run.changed == 0
     for name in story.on:

@@ -111,6 +111,7 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
             "critical",
             f"the kubelet of {pulse.lease.name} has not renewed its lease for {_age(pulse)}",
             (
+                *_last_error(node),
                 f"Lease kube-node-lease/{pulse.lease.name}: renewTime {pulse.lease.renewed}, more than {STALE:.0f} s ago",
                 f"read through {pulse.reported_by}",
             ),
@@ -120,6 +121,12 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
     if claimed is not None and claimed.ready != "True":
         return _not_ready(claimed, pulse)
     return Ok()
+
+
+def _last_error(node: Node) -> tuple[str, ...]:
+    """Of a kubelet that is healthy; any other has a finding of its own."""
+    error = node.kubelet.needs.api_error if node.kubelet is not None else ""
+    return (f"the kubelet: {error}",) if error else ()
 
 
 @once
@@ -175,7 +182,10 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
     return Found(
         "critical",
         f"{node.name} has no lease: its kubelet has never reported",
-        (f"{what}; no Lease with that name in kube-node-lease",),
+        (
+            *_last_error(node),
+            f"{what}; no Lease with that name in kube-node-lease",
+        ),
         settling=True,
         refs=("O01",),
     )

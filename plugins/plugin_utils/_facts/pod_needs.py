@@ -88,6 +88,7 @@ class PodNeeds:
     listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
     networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
     default_route: str = ""  # the interface that has it; reported along with networks
+    api_error: str = ""  # why a healthy kubelet without a connection to the API server last failed to report
     stuck: tuple[str, ...] = ()  # why pods have had no container for minutes, in the words of the kubelet
     errors: tuple[
         str, ...
@@ -141,6 +142,7 @@ def parse(section: Section) -> PodNeeds:
             Network(row[0], row[1], "".join(row[2:])) for line in section.all("network") if len(row := line.split()) > 1
         ),
         default_route=section.value("default_route"),
+        api_error="".join(_lines(section.outputs.get("api_errors"))),
         errors=_lines(output),
         stuck=tuple(dict.fromkeys(line.replace("\\", "") for line in _lines(section.outputs.get("stuck")))),
     )

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connecti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
@@ -191,3 +192,8 @@ def test_a_dead_endpoint_is_reported_with_what_would_bridge_it(name: str, how: s
     (finding,) = found(subject, "kubelet.endpoint_unreachable")
     advice = [line for line in finding.evidence[1:] if "is ready at" not in line]
     assert [line.endswith(bridge.format(m1=at(subject.node("m1")))) for line in advice] == [True] * bool(bridge)
+
+
+def test_a_silent_node_is_reported_with_the_last_error_of_its_kubelet() -> None:
+    subject = changed(silent(healthy(), "w1"), "w1", "kubelet", needs=PodNeeds(api_error="TLS handshake timeout"))
+    assert [f.evidence[0] for f in found(subject, "node.not_ready")] == ["the kubelet: TLS handshake timeout"]
