@@ -8,8 +8,8 @@ module: pod_canary
 short_description: Verify that a new pod starts on a node, and reaches a Service and DNS
 version_added: 0.1.0
 description:
-  - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 90 seconds until it runs, and deletes it.
-  - From the network namespace of the pod, connects to the Service C(kubernetes) and, if the cluster has CoreDNS, resolves its name.
+  - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 150 seconds until it runs, and deletes it.
+  - From the network namespace of the pod, connects to the Service C(kubernetes) and, if there is one for DNS, resolves its name.
   - The task does not fail. M(kuberevive.cluster.judge) reports C(node.canary_failed) or C(node.pod_network_broken) from then on.
 options:
   if_repaired:
@@ -55,4 +55,12 @@ forward_policy:
   returned: unless skipped
   type: str
   sample: DROP
+has_policies:
+  description: Whether a network policy may forbid what the pod tried.
+  returned: unless skipped
+  type: bool
+resolved:
+  description: Whether the pod reached a Service and resolved a name.
+  returned: unless skipped
+  type: bool
 """

@@ -21,6 +21,8 @@ __all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
 
 # Backups of earlier runs would be sources for this one, and a kubelet remembers how often a container has failed.
 _AS_NEW = "rm -rf /var/lib/kuberevive && systemctl restart kubelet"
+# The events of an earlier scenario's canary pods would count for this one.
+_NO_CANARIES = "kubectl delete --raw '/api/v1/namespaces/kube-system/events?fieldSelector=reason%3DStarted'"
 _DATA = "stat -c %i /var/lib/etcd/member /var/lib/etcd/member/snap/db"
 
 
@@ -41,6 +43,8 @@ def create(story: Story) -> None:
     story.inventory.write_text(lab("inventory", "--name", story.lab, "--user", story.user), encoding="utf-8")
     for name in story.nodes if story.lab != story.name else ():
         ask(story, name, _AS_NEW)
+    if story.canary == "repair":
+        ask(story, "m1", _NO_CANARIES)
     (story.out / "data.json").write_text(lab("snapshot-data", "--name", story.lab), encoding="utf-8")
 
 
