@@ -15,7 +15,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import dead_endpoints, serving
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import (
+    BALANCER_UNITS,
+    dead_endpoints,
+    serving,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
@@ -65,7 +69,8 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
         f"kube-apiserver is ready at {n.apiserver.endpoint} ({n.name})" for n in serving(cluster) if n.apiserver
     )
     summary = f"{node.name} cannot connect to {failed.to.at}, where its kubelet expects the API server"
-    return Found("critical", summary, (failed.line, *_bridge(node, failed.to, cluster), *ready), refs=("H11",))
+    evidence = (failed.line, *_bridge(node, failed.to, cluster), *ready)
+    return Found("critical", summary, evidence, refs=("H11",), settling=_has_balancer(cluster))
 
 
 def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
@@ -90,3 +95,12 @@ def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
 @once
 def _with_kube_vip(cluster: Cluster) -> list[str]:
     return [n.name for n in cluster.masters if n.kubelet and any("kube-vip" in pod.pod for pod in n.kubelet.pods)]
+
+
+@once
+def _has_balancer(cluster: Cluster) -> bool:
+    """One on the nodes: it only takes its address after an election, or after an API server has become ready."""
+    units = (unit for n in cluster.nodes if n.host is not None for unit in n.host.units)
+    pods = (pod.pod for n in cluster.nodes if n.kubelet is not None for pod in n.kubelet.pods)
+    is_active = any(unit.name in BALANCER_UNITS and unit.active == "active" for unit in units)
+    return is_active or any(name in pod for pod in pods for name in BALANCER_UNITS)

@@ -20,6 +20,7 @@ kr_canary_decided() {
   kr_cells "$KR_PODS/$KR_ARG_NAME?"
   case $KR_CODE:$KR_CELLS in
     *'"Pending"'* | *'"ContainerCreating"'* | *'"Init:'* | *'"PodInitializing"'*) return 1 ;;
+    *'"CreateContainerConfigError"'*) return 1 ;; # a kubelet that has not read the Services yet tries again
     200:* | 404:*) ;;
     *) return 1 ;;
   esac

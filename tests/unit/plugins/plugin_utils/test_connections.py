@@ -13,7 +13,7 @@ from builders.judged import judge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts, StaticPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -197,3 +197,11 @@ def test_a_dead_endpoint_is_reported_with_what_would_bridge_it(name: str, how: s
 def test_a_silent_node_is_reported_with_the_last_error_of_its_kubelet() -> None:
     subject = changed(silent(healthy(), "w1"), "w1", "kubelet", needs=PodNeeds(api_error="TLS handshake timeout"))
     assert [f.evidence[0] for f in found(subject, "node.not_ready")] == ["the kubelet: TLS handshake timeout"]
+
+
+def test_a_virtual_ip_is_waited_for_if_something_may_take_it() -> None:
+    dead = changed(silent(healthy(), "w1"), "w1", "kubelet", unreached=(Unreached(BALANCER, 6443, "timed out"),))
+    units = (*facts_of(dead.node("m1"), HostFacts).units, Unit("keepalived", "loaded", "active", "enabled"))
+    pods = (*facts_of(dead.node("m1"), KubeletFacts).pods, StaticPod("/m/vip.yaml", pod="kube-system/kube-vip"))
+    clusters = (dead, changed(dead, "m1", "host", units=units), changed(dead, "m1", "kubelet", pods=pods))
+    assert [found(each, "kubelet.endpoint_unreachable")[0].settling for each in clusters] == [False, True, True]
