@@ -110,7 +110,7 @@ kr_kubelet_endpoint() {
 
 kr_kubelet_api_errors() { kr_limit 2 journalctl -u kubelet.service -o cat --no-pager --since=-1min | kr_api_words; }
 
-# kr_api_words <LOG: the last reason why it could not report. Only these words leave the node: a URL may have a password.
+# kr_api_words <LOG: why it last failed to report. Only these words leave the node: a URL may have a password.
 # guard:            kr_api_words <FILE
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="x509: certificate signed by unknown CA"
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Error updating node status" err="proxyconnect tcp: i/o timeout"
