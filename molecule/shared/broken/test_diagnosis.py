@@ -84,8 +84,8 @@ def test_every_finding_has_evidence(diagnosis: Looked) -> None:
 @pytest.mark.only.with_args(lambda story: story.evidence)
 def test_the_evidence_has_the_reason(story: Story, diagnosis: Looked) -> None:
     for code, words in story.evidence.items():
-        lines = [line for f in diagnosis.run.report["findings"] if f["code"] == code for line in f["evidence"]]
-        assert any(words in line for line in lines), (code, lines)
+        texts = ["\n".join(f["evidence"]) for f in diagnosis.run.report["findings"] if f["code"] == code]
+        assert {words in text for text in texts} == {True}, (code, texts)
 
 
 def test_diagnosis_changes_nothing(story: Story, broken: dict[str, list[str]], diagnosis: Looked) -> None:

@@ -124,8 +124,9 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _last_error(node: Node) -> tuple[str, ...]:
-    """Of a kubelet that is healthy; any other has a finding of its own."""
+    """Why its kubelet failed to report, from its log."""
     error = node.kubelet.needs.api_error if node.kubelet is not None else ""
+    error = error or (node.controllers.kubelet_error if node.controllers is not None else "")
     return (f"the kubelet: {error}",) if error else ()
 
 

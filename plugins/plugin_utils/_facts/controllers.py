@@ -115,6 +115,7 @@ class ControllersFacts:
     # Serving CSRs, the three newest of each kubelet; None: this master could not be queried.
     requests: tuple[ServingRequest, ...] | None = None
     workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
+    kubelet_error: str = ""  # why its kubelet last failed to report; only read if this node is not Ready
     pods_of: str = ""  # the node name by which this node asked for its own pods
     pods: dict[str, str] | None = None  # those in kube-system: name -> status as kubectl shows it; None: not listed
     now: int = 0  # epoch seconds on the node when the section ran
@@ -155,6 +156,7 @@ def parse(section: Section) -> ControllersFacts:
         nodes_listed=True if answers and _whole(section, nodes) else None,
         requests=read_requests(_text(section, "requests")) if answers else None,
         workloads=_workloads(_text(section, "workloads")) if answers else None,
+        kubelet_error=_text(section, "api_errors").strip(),
         pods_of=section.value("pods_of"),
         pods=_pods(_text(section, "pods")),
         now=section.number("now"),

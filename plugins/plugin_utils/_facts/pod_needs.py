@@ -88,7 +88,7 @@ class PodNeeds:
     listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
     networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
     default_route: str = ""  # the interface that has it; reported along with networks
-    api_error: str = ""  # why a healthy kubelet without a connection to the API server last failed to report
+    api_error: str = ""  # why the healthy kubelet of a worker last failed to report
     stuck: tuple[str, ...] = ()  # why pods have had no container for minutes, in the words of the kubelet
     errors: tuple[
         str, ...

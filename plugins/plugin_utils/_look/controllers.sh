@@ -86,6 +86,7 @@ kr_heartbeats() {
       kr_out conditions kr_conditions "$kr_c" "$KR_ARG_CA" 3 "$KR_URL" "$kr_table"
       [ "${KR_SET_GONE:-}${KR_SET_ROLES:-}" = known ] || [ -z "$kr_names" ] || kr_out hanging kr_hanging "$kr_c" ;;
   esac
+  case $KR_SAID in *"[\"$KR_OWN_NODE\",\"NotReady"*) kr_out api_errors kr_kubelet_api_errors ;; esac
   kr_servers
   # Before 1.19 there is only the beta.
   case ${KR_SAID%@code=*} in *@code=404*) kr_out requests kr_requests "$kr_c" "$KR_ARG_CA" 2 "$KR_URL" ;; esac

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Section kubelet: unit, configuration, credentials, static pods; its journal only if something is wrong.
+# Section kubelet: unit, configuration, credentials, static pods; a few lines of its journal.
 
 # kr_credential PATH: certificates in a file and the public half of the key beside them. The first one's key counts
 # again for the file that it is a link to.
@@ -103,27 +103,12 @@ kr_kubelet_endpoint() {
     *) kr_at=$kr_name ;;
   esac
   kr_at=${kr_at##* }
-  [ -n "$kr_pid" ] && [ -n "$kr_at" ] && ! kr_talks "$kr_at" "$kr_port" || return 0
-  kr_unreached "$kr_at" "$kr_port"
-  [ "$kr_health" != ok ] || ! kr_have journalctl || kr_out api_errors kr_kubelet_api_errors
+  [ -z "$kr_pid" ] || [ -z "$kr_at" ] || kr_unreached "$kr_at" "$kr_port"
 }
 
-kr_kubelet_api_errors() { kr_limit 2 journalctl -u kubelet.service -o cat --no-pager --since=-1min | kr_api_words; }
-
-# kr_api_words <LOG: why it last failed to report. Only these words leave the node: a URL may have a password.
-# guard:            kr_api_words <FILE
-# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="x509: certificate signed by unknown CA"
-# leaves the node:  E1218 09:00:00 1 x.go:1] "Error updating node status" err="proxyconnect tcp: i/o timeout"
-# stays:            E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="Get https://a:hunter2@b: invalid"
-# stays:            E1218 09:00:00 1 x.go:1] "Probe failed" output="x509: hunter2"
-kr_api_words() {
-  awk '
-    !/^E[0-9]+ [^]]*\] "?([Ff]ailed to (ensure|update) lease|Error updating node status|Unable to register)/ { next }
-    match($0, /x509: [A-Za-z0-9 .,:*-]+|proxyconnect tcp[a-z0-9 .:\/]*|TLS handshake timeout/) ||
-      match($0, /HTTP response to HTTPS client|connection reset by peer|Unauthorized|Forbidden/) {
-      said = substr($0, RSTART, RLENGTH > 300 ? 300 : RLENGTH)
-    }
-    END { if (said != "") print said }'
+# kr_kubelet_reports: a worker cannot see whether it is Ready, and the connection to the API server may be kube-proxy's.
+kr_kubelet_reports() {
+  [ "$kr_health" != ok ] || [ -n "$APISERVER_TEXT" ] || kr_out api_errors kr_kubelet_api_errors
 }
 
 kr_kubelet_credentials() {
@@ -285,6 +270,7 @@ kr_section_kubelet() {
   [ -z "$kr_env" ] || kr_kubelet_flags "$kr_env"
   [ -z "$KUBELET_BOOTSTRAP" ] || kr_stat "$KUBELET_BOOTSTRAP"
   kr_kubelet_credentials
+  kr_kubelet_reports
   kr_kubelet_serving
   [ ! -d "$KR_MANIFESTS" ] || kr_val manifests_dir there
   for kr_f in "$KR_MANIFESTS"/*; do

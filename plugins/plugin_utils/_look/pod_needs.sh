@@ -225,6 +225,26 @@ kr_stuck_words() {
     -e "too many open files|no space left on device" | sort -u | head -n 6
 }
 
+kr_kubelet_api_errors() {
+  ! kr_have journalctl || kr_limit 2 journalctl -u kubelet.service -o cat --no-pager --since=-1min | kr_api_words
+}
+
+# kr_api_words <LOG: why it last failed to report. Only these words leave the node: a URL may have a password.
+# guard:            kr_api_words <FILE
+# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="x509: certificate signed by unknown CA"
+# leaves the node:  E1218 09:00:00 1 x.go:1] "Error updating node status" err="proxyconnect tcp: i/o timeout"
+# stays:            E1218 09:00:00 1 x.go:1] "Failed to ensure lease" err="Get https://a:hunter2@b: invalid"
+# stays:            E1218 09:00:00 1 x.go:1] "Probe failed" output="x509: hunter2"
+kr_api_words() {
+  awk '
+    !/^E[0-9]+ [^]]*\] "?([Ff]ailed to (ensure|update) lease|Error updating node status|Unable to register)/ { next }
+    match($0, /x509: [A-Za-z0-9 .,:*-]+|proxyconnect tcp[a-z0-9 .:\/]*|TLS handshake timeout/) ||
+      match($0, /HTTP response to HTTPS client|connection reset by peer|Unauthorized|Forbidden/) {
+      said = substr($0, RSTART, RLENGTH > 300 ? 300 : RLENGTH)
+    }
+    END { if (said != "") print said }'
+}
+
 kr_pod_needs() {
   kr_needs_resolver
   kr_needs_network

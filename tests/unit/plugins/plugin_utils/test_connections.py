@@ -197,6 +197,8 @@ def test_a_dead_endpoint_is_reported_with_what_would_bridge_it(name: str, how: s
 def test_a_silent_node_is_reported_with_the_last_error_of_its_kubelet() -> None:
     subject = changed(silent(healthy(), "w1"), "w1", "kubelet", needs=PodNeeds(api_error="TLS handshake timeout"))
     assert [f.evidence[0] for f in found(subject, "node.not_ready")] == ["the kubelet: TLS handshake timeout"]
+    subject = changed(silent(healthy(), "m2"), "m2", "controllers", kubelet_error="Unauthorized")
+    assert [f.evidence[0] for f in found(subject, "node.not_ready")] == ["the kubelet: Unauthorized"]
 
 
 def test_a_virtual_ip_is_waited_for_if_something_may_take_it() -> None:
