@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import has_network_pods, missing_files
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__: list[str] = []
 
@@ -190,6 +190,12 @@ def _usual_places(node: Node) -> bool:
     )
 
 
+@once
+def _with_network(cluster: Cluster) -> Node | None:
+    """The first node that has a configuration."""
+    return next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
+
+
 @check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
 def _network_config(node: Node, cluster: Cluster) -> Verdict:
     """The configuration of the network plugin (CNI) is missing, empty or damaged, so the node does not become Ready.
@@ -202,7 +208,7 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
     if needs.network:
         return Ok()
     there = beats.object(node) if beats is not None else None
-    others = next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
+    others = _with_network(cluster)
     is_current = there is not None and there.ready == "True" and kubelet.healthy and (kubelet.active_for or 0) > STALE
     if there is not None and "NetworkPluginNotReady" in there.message:
         evidence = there.message
