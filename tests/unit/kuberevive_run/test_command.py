@@ -178,13 +178,14 @@ def test_a_run_without_end_is_ended(place: Place) -> None:
         until(partial(gone, pid), "the end of what hung", 30)
 
 
-def test_the_second_job_is_reported_who_has_the_cluster(place: Place) -> None:
+def test_the_second_job_is_told_who_has_the_cluster(place: Place) -> None:
     place.cluster("other")
     place.cluster("prod", HANGS)
     place.jobs()
     first = place.start()
     try:
         pid = hanging(place, "prod")
+        until((place.path / "state/results/renew@other.json").exists, "the end of the first job on the other cluster")
         jobs = yaml.safe_load((place.path / "jobs.yml").read_text(encoding="utf-8"))
         jobs["jobs"]["diagnose"] = jobs["jobs"]["renew"]
         (place.path / "jobs.yml").write_text(yaml.safe_dump(jobs), encoding="utf-8")
@@ -241,7 +242,7 @@ def test_bad_input(
         assert place.outcome("prod") == ["refused"]
 
 
-def test_the_operator_is_reported_of_bad_input(place: Place) -> None:
+def test_the_operator_is_notified_of_bad_input(place: Place) -> None:
     place.cluster("prod")
     place.jobs(ssh_key="gone", notify={"command": ["sh", "-c", f"cat >{place.path}/told"]})
     assert place.run()[0] == 3

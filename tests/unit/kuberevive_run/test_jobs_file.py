@@ -36,7 +36,7 @@ def test_a_job_overrides_the_defaults() -> None:
     assert job.ssh_key == Path("/etc/kuberevive/key")
 
 
-def test_who_is_reported_of_what() -> None:
+def test_who_is_notified_of_what() -> None:
     _, job = parse({"jobs": {"renew": {**RENEW, "notify": {"command": ["mail", "ops"]}}}})
     assert job.notify
     assert set(job.notify.outcomes) == {"changed", "refused", "cancelled", "timeout", "failed", "broken", "unproven"}

@@ -35,7 +35,7 @@ def holder(tmp_path: Path) -> Generator[subprocess.Popen[str], None, None]:
         process.kill()
 
 
-def test_the_second_is_reported_who_has_it(tmp_path: Path, holder: subprocess.Popen[str]) -> None:
+def test_the_second_is_told_who_has_it(tmp_path: Path, holder: subprocess.Popen[str]) -> None:
     path = tmp_path / "locks/prod.lock"
     with pytest.raises(Held) as held, hold(path, "prod", "diagnose", 1, 1.9e9):
         pass
