@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_
     rejected_flag,
     rejects_cgroup,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
@@ -59,7 +60,7 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: reported only: install the earlier version, and hold the packages.
     """
-    master, own = reporting_master(cluster), facts_of(node, KubeletFacts).version
+    master, own = reporting_master(cluster), kubelet_version(node, cluster)
     api = master.rbac.version if master is not None and master.rbac is not None else ""
     ours, theirs = minor_of(own), minor_of(api)
     if master is None or ours is None or theirs is None:

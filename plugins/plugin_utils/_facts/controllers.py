@@ -85,6 +85,7 @@ class NodeObject:
     message: str = ""
     since: str = ""  # when the condition became what it is
     addresses: tuple[str, ...] = ()  # its internal and its external one, as its kubelet or the cloud reported them
+    version: str = ""  # of its kubelet
     roles: str = ""  # as kubectl lists them: control-plane,worker
     # NAMESPACE/NAME, and persistent volumes; only asked for nodes that are not Ready. None: not reported.
     pods: tuple[str, ...] | None = None
@@ -111,8 +112,8 @@ class ControllersFacts:
     api_error: str = ""
     leases: tuple[Lease, ...] = ()
     nodes: tuple[NodeObject, ...] = ()
-    nodes_listed: bool | None = None  # nodes are all that there are; None: they could not be listed
-    # Serving CSRs, the three newest of each kubelet; None: this master could not be queried.
+    nodes_listed: bool | None = None  # nodes are all that there are; None: they were not listed
+    # Serving CSRs, the three newest of each kubelet; None: this master did not read them.
     requests: tuple[ServingRequest, ...] | None = None
     workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
     kubelet_error: str = ""  # why its kubelet last failed to report; only read if this node is not Ready
@@ -144,6 +145,7 @@ def parse(section: Section) -> ControllersFacts:
         raise ValueError(f"the inspection took too long ({section.state})")
     answers, error = _answered(section)
     nodes = _text(section, "nodes")
+    has_all = answers and section.value("only") != "own"
     failed = unreached(section)
     return ControllersFacts(
         controllers=tuple(_controller(section, name) for name in section.all("controller")),
@@ -153,8 +155,8 @@ def parse(section: Section) -> ControllersFacts:
         nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), _text(section, "hanging"))
         if answers
         else (),
-        nodes_listed=True if answers and _whole(section, nodes) else None,
-        requests=read_requests(_text(section, "requests")) if answers else None,
+        nodes_listed=True if has_all and _CODE.findall(nodes) == ["200"] else None,
+        requests=read_requests(_text(section, "requests")) if has_all else None,
         workloads=_workloads(_text(section, "workloads")) if answers else None,
         kubelet_error=_text(section, "api_errors").strip(),
         pods_of=section.value("pods_of"),
@@ -266,7 +268,8 @@ def _nodes(text: str) -> list[NodeObject]:
         if len(parts) >= 3 and not line.startswith(("@", "curl: ")):
             name, status, roles, *places = parts
             addresses = tuple(p for p in places if re.fullmatch(r"[0-9a-fA-F.:]+", p))
-            found.append(NodeObject(name, _ready(status), addresses=addresses, roles=roles))
+            version = next((p for p in places if re.match(r"v\d+\.\d+", p)), "")
+            found.append(NodeObject(name, _ready(status), addresses=addresses, roles=roles, version=version))
     return found
 
 
@@ -285,11 +288,6 @@ def _pods(text: str) -> dict[str, str] | None:
     if _CODE.findall(text) != ["200"]:
         return None
     return {row[0]: row[1] for line in text.splitlines() if len(row := line.split()) == 2}
-
-
-def _whole(section: Section, nodes: str) -> bool:
-    """Whether it is an answer, and all of it is there."""
-    return _CODE.findall(nodes) == ["200"]
 
 
 def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: str) -> tuple[NodeObject, ...]:

@@ -79,7 +79,7 @@ class Endpoint:
 class KubeletFacts:
     """The kubelet as installed, configured and seen running."""
 
-    version: str = ""
+    version: str = ""  # empty also if its Node object has it: see kubelet_version
     node_name: str = ""  # from its client certificate, else --hostname-override, else hostname
     running: bool = False
     healthz: str = ""  # "ok", an error text, "listens" where nobody could ask, or empty where nobody listened

@@ -169,6 +169,7 @@ kr_curl() {
 
 # kr_unverified ANSWER: curl says there that what was shown does not verify; 35: a CA of the same name has another key.
 kr_unverified() {
+  case $1 in *'curl: ('*) ;; *) return 1 ;; esac # each pattern goes through all of a long answer
   case $1 in
     *'curl: (60)'* | *'curl: (51)'* | *'curl: (77)'* | *'curl: (83)'*) return 0 ;;
     *'curl: (35)'*'asn1 enc'* | *'curl: (35)'*signature*) return 0 ;;
@@ -182,7 +183,7 @@ kr_try() {
   KR_SAID=$(eval "$1")
   if kr_unverified "$KR_SAID" && kr_trust; then KR_SAID=$(eval "$1"); fi
   case $KR_SAID in
-    *@code=401* | *@code=403*) [ -n "${KR_NSS:-}" ] || ! kr_nss || KR_SAID=$(eval "$1") ;;
+    *@code=40[13]*) [ -n "${KR_NSS:-}" ] || ! kr_nss || KR_SAID=$(eval "$1") ;;
   esac
 }
 

@@ -58,8 +58,8 @@ kr_elects() {
   [ ! -f "$KR_PICK" ] || KR_PICK=$(kr_limit 2 sed -n 's/^ *leaderElect: *//p' "$KR_PICK" 2>/dev/null)
 }
 
-# kr_heartbeats: leases, nodes and requests, read with the first admin kubeconfig that
-# this node's own apiserver accepts.
+# kr_heartbeats: leases, nodes and requests, read with the first admin kubeconfig that this node's own apiserver
+# accepts. If another node reads what concerns the whole cluster (KR_SET_CLUSTER), of the nodes only its own.
 kr_heartbeats() {
   kr_own_api
   if ! kr_have curl; then kr_val api "no_tool"; return 0; fi
@@ -74,22 +74,24 @@ kr_heartbeats() {
     # shellcheck disable=SC2016 # said when asked
     kr_try 'kr_objects "$kr_c"'
     kr_val credential "$kr_c"
-    case $KR_SAID in *@code=401* | *@code=403*) continue ;; *) break ;; esac
+    case $KR_SAID in *@code=40[13]*) continue ;; *) break ;; esac
   done
   [ -n "$KR_SAID" ] || { kr_val api no_credential; return 0; }
   kr_val api asked
   [ "${KR_NSS:-no}" = no ] || kr_val nss yes
+  [ -z "${KR_SET_CLUSTER:-}" ] || kr_val only own
   printf '%s\n' "$KR_SAID" | awk -v edge="$KR_EDGE" "$KR_OBJECTS"
+  case $KR_SAID in *"[\"$KR_OWN_NODE\",\"NotReady"*) kr_out api_errors kr_kubelet_api_errors ;; esac
+  kr_servers
+  [ -z "${KR_SET_CLUSTER:-}" ] || return 0
   case $KR_SAID in
     *'","NotReady'* | *'","Unknown'*)
       kr_table=$(kr_nodes "$kr_c" "$KR_ARG_CA" 3 "$KR_URL")
       kr_out conditions kr_conditions "$kr_c" "$KR_ARG_CA" 3 "$KR_URL" "$kr_table"
-      [ "${KR_SET_GONE:-}${KR_SET_ROLES:-}" = known ] || [ -z "$kr_names" ] || kr_out hanging kr_hanging "$kr_c" ;;
+      [ -z "$kr_names" ] || kr_out hanging kr_hanging "$kr_c" ;;
   esac
-  case $KR_SAID in *"[\"$KR_OWN_NODE\",\"NotReady"*) kr_out api_errors kr_kubelet_api_errors ;; esac
-  kr_servers
   # Before 1.19 there is only the beta.
-  case ${KR_SAID%@code=*} in *@code=404*) kr_out requests kr_requests "$kr_c" "$KR_ARG_CA" 2 "$KR_URL" ;; esac
+  case $KR_SAID in *@code=404) kr_out requests kr_requests "$kr_c" "$KR_ARG_CA" 2 "$KR_URL" ;; esac
 }
 
 # kr_own_node: into KR_OWN_NODE the name that the kubelet most likely registers with; "-" if it is not a valid one.
@@ -102,11 +104,11 @@ kr_own_node() {
 
 # kr_servers: whether this node can connect to the API server that kube-proxy is set to use, and to kubelets.
 kr_servers() {
-  read -r kr_w </proc/sys/kernel/hostname
-  kr_tos=$(printf '%s\n' "$KR_SAID" | awk -v host="$kr_w" "$KR_SERVERS")
+  kr_tos=$(printf '%s\n' "$KR_SAID" | awk "$KR_SERVERS")
   kr_name=${kr_tos%%"$NL"*}
   kr_tos=${kr_tos#"$kr_name"}
   [ -z "$kr_name" ] || kr_proxy_server
+  [ -z "${KR_SET_CLUSTER:-}" ] || return 0
   # If the API server goes through a tunnel or to other addresses, what this node reaches says nothing. Unless it is
   # configured otherwise, it uses names first.
   kr_pick "$APISERVER_TEXT" egress-selector-config-file
@@ -117,15 +119,12 @@ kr_servers() {
   kr_kubelets $kr_tos
 }
 
-# Of the answers to kr_objects the server in kube-proxy's kubeconfig, and on the one control plane node whose
-# controller-manager leads the addresses of 50 nodes that are Ready, spread over all.
+# Of the answers to kr_objects the server in kube-proxy's kubeconfig, and the addresses of 50 nodes that are Ready,
+# spread over all.
 # shellcheck disable=SC2016 # fields of awk
 KR_SERVERS='
   BEGIN { answer = 1 }
   /^@code=/ { answer++; next }
-  answer == 2 && index($0, "[\"kube-controller-manager\",") {
-    elsewhere = !index($0, "[\"kube-controller-manager\",\"" host "_")
-  }
   answer == 3 {
     n = split($0, part, /"cells":\["/)
     for (i = 2; i <= n; i++) {
@@ -135,7 +134,7 @@ KR_SERVERS='
   match($0, /server: https:\/\/[A-Za-z0-9.:-]+/) { server = substr($0, RSTART + 16, RLENGTH - 16) }
   END {
     print server
-    for (i = 1; i <= known && !elsewhere; i += (known > 50 ? known / 50 : 1)) print at[int(i)]
+    for (i = 1; i <= known; i += (known > 50 ? known / 50 : 1)) print at[int(i)]
   }'
 
 # kr_proxy_server: which API server (kr_name) kube-proxy is set to use. Its kubeconfig is in a ConfigMap, where no
@@ -149,28 +148,28 @@ kr_proxy_server() {
   case $kr_at in '' | dns*) ;; *) kr_unreached "${kr_at##* }" "$kr_port" ;; esac
 }
 
-# kr_objects KUBECONFIG: in one connection the leases of nodes and of controllers, the nodes, what kubelets ask to be
-# signed, how many pods of each workload in kube-system are ready, its pods on this node (KR_OWN_NODE), and kube-proxy's
-# ConfigMap. All as tables, for that form leaves out what nobody reads of a node; of the leases and of what is to be
+# kr_objects KUBECONFIG: in one connection the leases of nodes and of controllers, the nodes, how many pods of each
+# workload in kube-system are ready, its pods on this node (KR_OWN_NODE), kube-proxy's ConfigMap, and what kubelets ask
+# to be signed. All as tables, for that form leaves out what nobody reads of a node; of the leases and of what is to be
 # signed the objects are in them.
 kr_objects() {
-  kr_leases=apis/coordination.k8s.io/v1/namespaces
-  kr_asks=apis/certificates.k8s.io/v1/certificatesigningrequests
-  kr_works=apis/apps/v1/namespaces/kube-system
+  kr_leases=apis/coordination.k8s.io/v1/namespaces kr_works=apis/apps/v1/namespaces/kube-system
+  kr_asks="$KR_URL/apis/certificates.k8s.io/v1/certificatesigningrequests?pretty=0&includeObject=Object"
+  kr_asks="$kr_asks&fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving" kr_only=
+  [ -z "${KR_SET_CLUSTER:-}" ] || kr_asks='' kr_only="&fieldSelector=metadata.name%3D$KR_OWN_NODE"
   kr_here="resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_OWN_NODE"
-  kr_as "$1" "$KR_ARG_CA" 3 "$KR_URL/$kr_leases/kube-node-lease/leases?pretty=0&includeObject=Object" \
+  kr_as "$1" "$KR_ARG_CA" 3 "$KR_URL/$kr_leases/kube-node-lease/leases?pretty=0&includeObject=Object$kr_only" \
     "$KR_URL/$kr_leases/kube-system/leases?pretty=0&includeObject=Object" \
-    "$KR_URL/api/v1/nodes?pretty=0&includeObject=None" \
-    "$KR_URL/$kr_asks?pretty=0&includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving" \
+    "$KR_URL/api/v1/nodes?pretty=0&includeObject=None$kr_only" \
     "$KR_URL/$kr_works/deployments?pretty=0&includeObject=None" \
     "$KR_URL/$kr_works/daemonsets?pretty=0&includeObject=None" \
     "$KR_URL/api/v1/namespaces/kube-system/pods?pretty=0&includeObject=None&$kr_here" \
     "$KR_URL/api/v1/namespaces/kube-system/configmaps/kube-proxy?pretty=0&includeObject=Object" \
-    -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
+    ${kr_asks:+"$kr_asks"} -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 }
 
-# What is kept of the first seven answers, in the lines that kr_lease_lines, kr_node_lines and kr_request_lines make of
-# theirs; behind a node its version.
+# What is kept of these answers, in the lines that kr_lease_lines, kr_node_lines and kr_request_lines make of theirs;
+# behind a node its version.
 # shellcheck disable=SC2016 # fields of awk
 KR_OBJECTS='
   function word(text, key) {
@@ -225,7 +224,7 @@ KR_OBJECTS='
     n = split($0, part, "{")
     for (i = 1; i <= n; i++) if (part[i] ~ /^"cells":\["/) {
       gsub(/"/, "", part[i]); split(substr(part[i], 8), cell, ",")
-      if (answer == 6) print "DaemonSet", cell[1], cell[4], cell[2]
+      if (answer == 5) print "DaemonSet", cell[1], cell[4], cell[2]
       else if (split(cell[2], of, "/") == 2) print "Deployment", cell[1], of[1], of[2]
     }
   }
@@ -235,22 +234,22 @@ KR_OBJECTS='
     for (i = 2; i <= n; i++) if (split(part[i], cell, "\"") > 4) print cell[1], cell[5]
   }
   BEGIN { begin("leases"); answer = 1 }
+  answer == 8 && !asked++ { finish(); begin("requests"); print "@version=v1" }
   /system:anonymous/ { print "@anonymous" }
   /^curl: / { print; next }
   /^@code=/ {
-    if (answer < 8) print
+    if (answer != 7) print
     answer++
     if (answer == 3) { finish(); begin("nodes") }
-    if (answer == 4) { finish(); begin("requests"); print "@version=v1" }
-    if (answer == 5) { finish(); begin("workloads") }
-    if (answer == 7) { finish(); begin("pods") }
+    if (answer == 4) { finish(); begin("workloads") }
+    if (answer == 6) { finish(); begin("pods") }
     next
   }
   answer <= 2 { leases() }
   answer == 3 { nodes() }
-  answer == 4 { requests() }
-  answer == 5 || answer == 6 { workloads() }
-  answer == 7 { pods() }
+  answer == 4 || answer == 5 { workloads() }
+  answer == 6 { pods() }
+  answer == 8 { requests() }
   END { finish() }'
 
 # kr_conditions KUBECONFIG CA SECONDS https://ADDRESS:PORT TABLE: of the first twenty of the table that do not say
@@ -282,8 +281,7 @@ kr_ready_lines() {
 }
 
 # kr_hanging KUBECONFIG: what the cluster still has on the nodes in kr_names: "pod" (and "terminating"), NODE,
-# NAMESPACE/NAME; and of all nodes "volume", NODE, PERSISTENT-VOLUME. From the cache of the API server, by the node that
-# reads the roles; by all if the operator says that a node will not come back.
+# NAMESPACE/NAME; and of all nodes "volume", NODE, PERSISTENT-VOLUME. From the cache of the API server.
 kr_hanging() {
   set -- "$1" "$KR_URL/apis/storage.k8s.io/v1/volumeattachments?pretty=0&resourceVersion=0&includeObject=None"
   for kr_n in $kr_names; do

@@ -103,7 +103,8 @@ kr_kubelet_endpoint() {
     *) kr_at=$kr_name ;;
   esac
   kr_at=${kr_at##* }
-  [ -z "$kr_pid" ] || [ -z "$kr_at" ] || kr_unreached "$kr_at" "$kr_port"
+  [ -n "$kr_pid" ] && [ -n "$kr_at" ] || return 0
+  if kr_talks "$kr_at" "$kr_port"; then KR_CONNECTED=yes; else kr_unreached "$kr_at" "$kr_port"; fi
 }
 
 # kr_kubelet_reports: a worker cannot see whether it is Ready, and the connection to the API server may be kube-proxy's.
@@ -246,6 +247,16 @@ kr_kubelet_standalone() {
   esac
 }
 
+# kr_kubelet_version: starting it costs a third of this section. The Node object has the version of a healthy kubelet
+# that is the installed one and reaches its API server (KR_CONNECTED); that of kube-apiserver is in layer pki, too.
+kr_kubelet_version() {
+  [ -z "${KR_SET_VERSION:-}" ] || { kr_text version "$KR_SET_VERSION"; return; }
+  kr_f=$(command -v kubelet) || return 0
+  # shellcheck disable=SC3013 # every shell of a node has -ef
+  [ "$kr_health${KR_CONNECTED:-}" = okyes ] && [ "/proc/$kr_pid/exe" -ef "$kr_f" ] && kr_have kubeadm ||
+    kr_out version kr_limit 4 kubelet --version
+}
+
 kr_section_kubelet() {
   read -r kr_w </proc/sys/kernel/hostname
   kr_val hostname "$kr_w"
@@ -282,7 +293,5 @@ kr_section_kubelet() {
   [ ! -e "$KUBELET_ROOT/dra_manager_state" ] || kr_kubelet_plugins
   kr_kubelet_pods /var/log/pods
   kr_pod_needs
-  # Starting it costs as much as a third of this section.
-  if [ -n "${KR_SET_VERSION:-}" ]; then kr_text version "$KR_SET_VERSION"
-  elif kr_have kubelet; then kr_out version kr_limit 4 kubelet --version; fi
+  kr_kubelet_version
 }

@@ -42,7 +42,7 @@ kr_text() { printf '%s out %s\n%s\n%s rc %s\n' "$KR_EDGE" "$1" "$2" "$KR_EDGE" "
 kr_blob() {
   kr_have gzip || { kr_out "$1" cat; return; }
   printf '%s packed %s\n' "$KR_EDGE" "$1"
-  gzip -c | base64
+  gzip -1c | base64
   printf '%s\n' "$KR_EDGE"
 }
 

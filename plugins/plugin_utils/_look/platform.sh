@@ -98,18 +98,23 @@ kr_runtime_kind() {
 # API servers or close ports, and of KR_PLANE_UNITS, the control plane's; into KR_SYSTEMD_RC how that ended.
 # One question for all sections.
 KR_SYSTEMD='' KR_SYSTEMD_RC=0 KR_PLANE_UNITS=''
+KR_OTHER_UNITS='chronyd chrony systemd-timesyncd ntpd ntp ntpsec keepalived haproxy kube-vip systemd-resolved firewalld
+ufw nftables iptables netfilter-persistent'
 kr_systemd() {
   kr_have systemctl || return 0
   for kr_u in "$ETCD_UNIT" "$APISERVER_UNIT" "$KCM_UNIT" "$SCHEDULER_UNIT"; do
     [ -z "$kr_u" ] || KR_PLANE_UNITS="$KR_PLANE_UNITS $kr_u.service"
   done
-  # shellcheck disable=SC2086 # a list of units
+  kr_units=
+  for kr_u in $KR_OTHER_UNITS; do # systemd would load each one that is named
+    for kr_d in $KR_UNIT_DIRS /run/systemd/generator /run/systemd/generator.late /run/systemd/transient; do
+      [ ! -e "$kr_d/$kr_u.service" ] || { kr_units="$kr_units $kr_u.service"; break; }
+    done
+  done
+  # shellcheck disable=SC2086 # lists of units
   KR_SYSTEMD=$(kr_limit 5 systemctl show --no-pager -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState \
     -p Result -p NRestarts -p Restart -p DropInPaths -p ActiveEnterTimestampMonotonic $KR_PLANE_UNITS \
-    kubelet.service ${KR_RUNTIME_UNIT:+"$KR_RUNTIME_UNIT.service"} chronyd.service chrony.service \
-    systemd-timesyncd.service ntpd.service ntp.service ntpsec.service keepalived.service haproxy.service \
-    kube-vip.service systemd-resolved.service firewalld.service ufw.service nftables.service iptables.service \
-    netfilter-persistent.service 2>&1 </dev/null)
+    kubelet.service ${KR_RUNTIME_UNIT:+"$KR_RUNTIME_UNIT.service"} $kr_units 2>&1 </dev/null)
   KR_SYSTEMD_RC=$?
 }
 

@@ -33,8 +33,8 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     """The sh text for these sections.
 
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
-    FSYNCS: set where this run knows how long etcd's disk takes; GONE: where the operator says that a host will not come back;
-    ROLES: set where another node reads the roles of the cluster, and the pods of nodes that are not Ready.
+    FSYNCS: set where this run knows how long etcd's disk takes;
+    CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     """
     names = [s for s in LIMITS if s in set(sections)]
     head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]

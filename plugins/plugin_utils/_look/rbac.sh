@@ -16,7 +16,7 @@ kr_rbac_api() {
   kr_own_listens || { kr_val api not_listening; return 1; }
   kr_val api asking
   [ -z "$KR_SILENT" ] || return 1
-  [ -z "${KR_SET_ROLES:-}" ] || { kr_val api skipped; return 0; }
+  [ -z "${KR_SET_CLUSTER:-}" ] || { kr_val api skipped; return 0; }
   for kr_c in "$KR_CONF_DIR/admin.conf" "$KR_CONF_DIR/super-admin.conf"; do
     [ -s "$kr_c" ] || continue
     [ "$kr_c" = "${KR_USER_OF:-}" ] || kr_user "$kr_c"

@@ -47,9 +47,8 @@ def look(
     """
     first = _in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)
-    store = RunStore.of_this_run()
-    has_failed = "rbac" in sections and masters and masters[0] in hosts and not _has_roles(store.node(masters[0]))
-    if has_failed and (others := [name for name in masters[1:] if _has_skipped_roles(store, name)]):
+    relying = [name for name in masters[1:] if "rbac" in sections and (name in hosts or masters[0] in hosts)]
+    if others := [name for name in relying if _has_relied_in_vain(masters[0], name)]:
         _in_parallel(others, partial(_inspect, action, task_vars, sections, 0))
     return first
 
@@ -74,24 +73,31 @@ def _masters(task_vars: Mapping[str, Any]) -> list[str]:
     return [str(name) for name in task_vars.get("groups", {}).get("masters", ())]
 
 
-def _has_roles(node: Node | None) -> bool:
-    return node is not None and node.rbac is not None and node.rbac.source == "api"
+def _speaks_for(first: Node, other: Node | None) -> bool:
+    """Whether the first control plane node has read what concerns the whole cluster, and nothing says that it is in another one."""
+    if first.rbac is None or first.rbac.source != "api":
+        return False
+    if first.controllers is None or not first.controllers.nodes_listed:
+        return False
+    lists = {frozenset(m.id for m in n.etcd.members) for n in (first, other) if n and n.etcd and n.etcd.members}
+    return len(lists) < 2
 
 
-def _has_skipped_roles(store: RunStore, host: str) -> bool:
-    """Waits for an inspection that is under way; a later one knows that it may not skip them."""
+def _has_relied_in_vain(first: str, host: str) -> bool:
+    """Asked after the inspection of either, so that the later one of both decides. Waits for one of host that is under way."""
+    store = RunStore.of_this_run()
     with store.locked(f"look-{host}"):
-        node = store.node(host)
-    return node is not None and node.rbac is not None and node.rbac.skipped
+        node, reader = store.node(host), store.node(first)
+    return bool(reader and node and node.rbac and node.rbac.skipped and not _speaks_for(reader, node))
 
 
-def _may_skip_roles(host: str, task_vars: Mapping[str, Any]) -> bool:
-    """Roles are the same through every API server. The first control plane node reads them; the others only if it could not."""
+def _leaves_cluster_to_first(host: str, known: Node | None, task_vars: Mapping[str, Any]) -> bool:
+    """Roles, nodes and leases are the same through every API server. The others read them only if the first one could not."""
     masters = _masters(task_vars)
     if host not in masters[1:]:
         return False
     first = RunStore.of_this_run().node(masters[0])
-    return _has_roles(first) if first else masters[0] in (task_vars.get("ansible_play_batch") or ())
+    return _speaks_for(first, known) if first else masters[0] in (task_vars.get("ansible_play_batch") or ())
 
 
 def _inspect(
@@ -134,9 +140,8 @@ def _ask(
     own = task_vars.get("hostvars", {}).get(host, task_vars)
     given = {key: _variable(action, own, name) for key, name in _OVERRIDES.items()}
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
-    given["GONE"] = "yes" if "host.gone=" in _variable(action, own, "kuberevive_allow") else ""
     given["FSYNCS"] = "known" if known and known.etcd and known.etcd.fsyncs else ""
-    given["ROLES"] = "known" if _may_skip_roles(host, task_vars) else ""
+    given["CLUSTER"] = "known" if "rbac" in asked and _leaves_cluster_to_first(host, known, task_vars) else ""
     script = assemble(asked, given)
     sent = datetime.now(timezone.utc)
     there = action

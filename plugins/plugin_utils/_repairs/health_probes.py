@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected, unauthorized
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import apiserver_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 # Since this version, anonymous requests can be allowed for single paths without a feature gate.
@@ -55,7 +56,7 @@ class _Change:
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     manifest, api = rewritable(node, cluster, "its probes"), facts_of(node, ApiserverFacts)
     found = _IMAGE.search(manifest.content)
-    minor = minor_of(found.group(1) if found else node.kubelet.version if node.kubelet else "")
+    minor = minor_of(found.group(1) if found else apiserver_version(node))
     if minor is None:
         raise Refuse("the version of kube-apiserver is unknown, and the possible configurations depend on it")
     try:

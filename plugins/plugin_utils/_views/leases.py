@@ -10,7 +10,18 @@ from dataclasses import dataclass
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Lease, NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["STALE", "Heartbeats", "Pulse", "heartbeats", "leaders", "names_of", "unelected", "unread", "who_answers"]
+__all__ = [
+    "STALE",
+    "Heartbeats",
+    "Pulse",
+    "heartbeats",
+    "kubelet_version",
+    "leaders",
+    "names_of",
+    "unelected",
+    "unread",
+    "who_answers",
+]
 
 STALE = 60.0  # seconds; a kubelet renews every 10, a leader every 2, a node counts as gone after 40 to 50
 
@@ -72,7 +83,7 @@ def heartbeats(cluster: Cluster) -> Heartbeats | None:
             continue
         answered = True
         listed = listed or facts.nodes_listed is True
-        nodes.update({n.name: n for n in facts.nodes})
+        nodes = {**nodes, **{n.name: n for n in facts.nodes if facts.nodes_listed or n.name not in nodes}}
         for lease in facts.leases:
             pulse = Pulse(lease, _age(lease, master, cluster), master.name)
             best = pulses.get((lease.namespace, lease.name))
@@ -97,6 +108,15 @@ def who_answers(cluster: Cluster) -> Node | None:
     """The first master whose kube-apiserver let its leases be read, else the first one: it reports what they say of the cluster."""
     known = [m for m in cluster.masters if m.reachable and m.controllers is not None]
     return next((m for m in known if m.controllers and m.controllers.api_answers), next(iter(known), None))
+
+
+def kubelet_version(node: Node, cluster: Cluster) -> str:
+    """Of the installed kubelet: as it says itself, else as its Node object does. Empty: unknown."""
+    if node.kubelet is not None and node.kubelet.version:
+        return node.kubelet.version
+    beats = heartbeats(cluster)
+    there = beats.object(node) if beats is not None else None
+    return there.version if there is not None else ""
 
 
 @once

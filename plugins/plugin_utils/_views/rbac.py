@@ -21,7 +21,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, names_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["JOIN_ACCESS", "SHOWN", "RbacView", "reporting_master", "restart_at", "some", "started_empty", "view"]
+__all__ = [
+    "JOIN_ACCESS",
+    "SHOWN",
+    "RbacView",
+    "apiserver_version",
+    "reporting_master",
+    "restart_at",
+    "some",
+    "started_empty",
+    "view",
+]
 
 SHOWN = 8  # names in a sentence, lines of evidence
 
@@ -84,7 +94,7 @@ def view(cluster: Cluster) -> RbacView | str:
     if node is None or node.rbac is None:
         whys = sorted({m.rbac.why for m in cluster.masters if m.reachable and m.rbac is not None and m.rbac.why})
         return "roles could not be read from any control plane node: " + ("; ".join(whys) or "none could be inspected")
-    minor = minor_of(_version(node))
+    minor = minor_of(apiserver_version(node))
     if minor is None:
         return f"the version of kube-apiserver on {node.name} is unknown"
     if minor < OLDEST:
@@ -144,10 +154,10 @@ def _closed(defaults: Defaults, gone: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(key for key in gone if key in found)
 
 
-def _version(node: Node) -> str:
-    """kube-apiserver's own; while it is silent that of its kubelet, which is no newer."""
-    version = node.rbac.version if node.rbac else ""
-    return version or (node.kubelet.version if node.kubelet else "")
+def apiserver_version(node: Node) -> str:
+    """kube-apiserver's own; while it is silent that of its kubelet, which is no newer, else that of its image."""
+    versions = (node.rbac and node.rbac.version, node.kubelet and node.kubelet.version, node.pki and node.pki.kubeadm)
+    return next((version for version in versions if version), "")
 
 
 def _lacks(wanted: Meaning, there: RbacObject) -> tuple[str, ...]:

@@ -247,10 +247,19 @@ def test_of_a_lease_for_which_several_compete_it_is_read_how_often_it_changed_ha
     assert (str(scheduler.created), scheduler.holder) == ("2026-10-01 00:00:00+00:00", "m1_a")
 
 
-@pytest.mark.parametrize(("gone", "roles", "is_read"), [("", "known", False), ("yes", "known", True), ("", "", True)])
-def test_what_hangs_on_a_node_is_read_by_one_master_unless_a_node_is_gone(
-    shell: list[str], master: Master, gone: str, roles: str, is_read: bool
+def test_a_master_that_leaves_the_cluster_to_another_one_does_not_claim_to_know_all_nodes(
+    shell: list[str], master: Master
 ) -> None:
+    master.serve(master.ca.sign("kube-apiserver", "127.0.0.1"), {**HEALTHY, **leases("m1")})
+    curl = master.pretend("curl", f'printf "%s\\n" "$@" >>{master.folder}/asked; exec {shutil.which("curl")} "$@"')
+    facts = controllers.parse(master.probe(shell, "KR_SET_CLUSTER=known; kr_heartbeats", curl))
+    assert (facts.api_answers, facts.nodes_listed, facts.requests) == (True, None, None)
+    lists = [url for url in (master.folder / "asked").read_text().split() if "node" in url or "signing" in url]
+    assert len(lists) == 3
+    assert all("fieldSelector=" in url and url.endswith(f"%3D{facts.pods_of}") for url in lists)
+
+
+def test_what_hangs_on_a_node_that_is_not_ready_is_read(shell: list[str], master: Master) -> None:
     """Tables as kube-apiserver makes them: the second pod has a label that looks like a name."""
     pods = ",".join(
         f'{{"cells":["{name}","1/1","{status}",0,"5d","10.0.0.1","m2","<none>","<none>"],"object":{{"kind":"PartialObjectMetadata",'
@@ -270,10 +279,8 @@ def test_what_hangs_on_a_node_is_read_by_one_master_unless_a_node_is_gone(
         "/apis/storage.k8s.io/v1/volumeattachments": (200, volumes),
     }
     master.serve(master.ca.sign("kube-apiserver", "127.0.0.1"), answers)
-    facts = controllers.parse(master.probe(shell, f"KR_SET_GONE={gone} KR_SET_ROLES={roles}; kr_heartbeats"))
+    facts = master.beats(shell)
     well, lost = facts.nodes
     assert (well.pods, lost.ready) == (None, "Unknown")
-    assert (lost.pods, lost.volumes) == (
-        (("shop/db-0", "kube-system/etcd-m2"), ("pvc-1",)) if is_read else (None, None)
-    )
-    assert lost.terminating == (("shop/db-0",) if is_read else ())
+    assert (lost.pods, lost.volumes) == (("shop/db-0", "kube-system/etcd-m2"), ("pvc-1",))
+    assert lost.terminating == ("shop/db-0",)

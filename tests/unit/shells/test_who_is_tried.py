@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shutil
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -106,12 +108,11 @@ def test_a_running_kubelets_api_server_is_tried(shell: list[str]) -> None:
     )
 
 
-def _answers(holder: str, *nodes: str) -> str:
+def _answers(*nodes: str) -> str:
     """What kr_objects said, as far as it is read for this."""
-    lease = f'{{"rows":[{{"cells":["kube-controller-manager","{holder}_1f","3d"],"object":{{}}}}]}}'
     rows = ",".join(f'{{"cells":["n","{n}","os","5.1","containerd://1"],"object":null}}' for n in nodes)
     config = '{"data":{"kubeconfig.conf":"clusters:\\n- cluster:\\n    server: https://api:8443\\n  name: default"}}'
-    said = ("{}", lease, f'{{"rows":[{rows}]}}', "{}", "{}", "{}", config)
+    said = ("{}", "{}", f'{{"rows":[{rows}]}}', "{}", "{}", "{}", config)
     return "\n".join(f"{each}\n@code=200" for each in said)
 
 
@@ -119,45 +120,37 @@ def _node(address: str, status: str = "Ready") -> str:
     return f'{status}","<none>","3d","v1.30.1","{address}","<none>'
 
 
-@pytest.fixture
-def m1(proc: Path) -> Path:
-    """Its host name."""
-    (proc / "proc/sys/kernel").mkdir(parents=True)
-    (proc / "proc/sys/kernel/hostname").write_text("m1\n")
-    return proc
-
-
 @pytest.mark.parametrize(
-    ("holder", "flags", "tried"),
+    ("cluster", "flags", "tried"),
     [
-        ("m1", "", ""),  # by their names
-        ("m1", "--kubelet-preferred-address-types=Hostname,InternalDNS,InternalIP", ""),
-        ("m10", "--kubelet-preferred-address-types=InternalIP", ""),  # another one does
-        ("m1", "--egress-selector-config-file=/e.yaml\n--kubelet-preferred-address-types=InternalIP", ""),
-        ("m1", "--kubelet-preferred-address-types=ExternalIP,InternalIP", ""),
-        ("m1", "--kubelet-preferred-address-types=InternalIP,ExternalIP", "10.0.0.1 10.0.0.2 fd00::3"),
+        ("", "", ""),  # by their names
+        ("", "--kubelet-preferred-address-types=Hostname,InternalDNS,InternalIP", ""),
+        ("known", "--kubelet-preferred-address-types=InternalIP", ""),  # another one does
+        ("", "--egress-selector-config-file=/e.yaml\n--kubelet-preferred-address-types=InternalIP", ""),
+        ("", "--kubelet-preferred-address-types=ExternalIP,InternalIP", ""),
+        ("", "--kubelet-preferred-address-types=InternalIP,ExternalIP", "10.0.0.1 10.0.0.2 fd00::3"),
     ],
 )
 def test_one_control_plane_node_tries_the_kubelets(
-    shell: list[str], m1: Path, holder: str, flags: str, tried: str
+    shell: list[str], tmp_path: Path, cluster: str, flags: str, tried: str
 ) -> None:
     ready = (_node("10.0.0.1"), _node("10.0.0.2", "Ready,SchedulingDisabled"), _node("fd00::3"))
-    (m1 / "said").write_text(_answers(holder, _node("10.0.0.9", "NotReady"), *ready))
+    (tmp_path / "said").write_text(_answers(_node("10.0.0.9", "NotReady"), *ready))
     script = f"""kr_proxy_server() {{ echo "proxy $kr_name"; }}
     kr_kubelets() {{ echo "kubelets $*"; }}
-    APISERVER_TEXT='{flags}' KR_SAID=$(cat {m1}/said)
+    KR_SET_CLUSTER={cluster} APISERVER_TEXT='{flags}' KR_SAID=$(cat {tmp_path}/said)
     kr_servers"""
-    lines = probe_output(shell, script, root=m1).splitlines()
+    lines = probe_output(shell, script).splitlines()
     assert lines[0] == "proxy api:8443"
     assert " ".join(lines[1:]).removeprefix("kubelets").strip() == tried
 
 
-def test_of_many_nodes_fifty_are_tried(shell: list[str], m1: Path) -> None:
-    (m1 / "said").write_text(_answers("m1", *(_node(f"10.0.{i // 250}.{i % 250}") for i in range(1000))))
+def test_of_many_nodes_fifty_are_tried(shell: list[str], tmp_path: Path) -> None:
+    (tmp_path / "said").write_text(_answers(*(_node(f"10.0.{i // 250}.{i % 250}") for i in range(1000))))
     script = f"""kr_proxy_server() {{ :; }}; kr_kubelets() {{ echo $# "$1"; }}
-    APISERVER_TEXT=--kubelet-preferred-address-types=InternalIP KR_SAID=$(cat {m1}/said)
+    APISERVER_TEXT=--kubelet-preferred-address-types=InternalIP KR_SAID=$(cat {tmp_path}/said)
     kr_servers"""
-    assert probe_output(shell, script, root=m1) == "50 10.0.0.0\n"
+    assert probe_output(shell, script) == "50 10.0.0.0\n"
 
 
 def test_kubelets_that_one_program_does_not_reach_are_tried_again(shell: list[str], tmp_path: Path) -> None:
@@ -175,3 +168,25 @@ def test_kubelets_that_one_program_does_not_reach_are_tried_again(shell: list[st
     section = probe_section(shell, "KR_FAR=' '; kr_kubelets 10.0.0.1 fd00::2 10.0.0.3", bin_dir)
     assert section.value("kubelets") == "10.0.0.1 fd00::2 10.0.0.3"
     assert unreached(section) == (Unreached("fd00::2", 10250, "no route to host"),)
+
+
+@pytest.mark.parametrize(
+    ("state", "is_started"),
+    [
+        ("", False),
+        ("kr_health=", True),
+        ("KR_CONNECTED=", True),
+        ("kr_pid=$$", True),  # its package was upgraded, and the earlier program still runs
+    ],
+)
+def test_the_kubelet_is_not_started_for_a_version_that_its_node_object_has(
+    shell: list[str], tmp_path: Path, state: str, is_started: bool
+) -> None:
+    bin_dir = tool(tmp_path, "kubeadm", "exit 1")
+    shutil.copy2("/bin/sleep", bin_dir / "kubelet")
+    with subprocess.Popen([bin_dir / "kubelet", "600"]) as kubelet:
+        try:
+            script = f"kr_health=ok KR_CONNECTED=yes kr_pid={kubelet.pid}\n{state}\nkr_kubelet_version"
+            assert ("out version" in probe_output(shell, script, bin_dir)) is is_started
+        finally:
+            kubelet.kill()

@@ -84,7 +84,7 @@ def test_the_tables_of_the_api_server_are_read(shell: list[str]) -> None:
 @code=200
 {"rows":[{"cells":["kube-proxy",4,4,3,4,3,"kubernetes.io/os=linux","12d","kube-proxy","r.example/p:1","a=b"],"object":null}]}
 @code=200"""
-    before = "\n".join(["{}\n@code=200"] * 4)
+    before = "\n".join(["{}\n@code=200"] * 3)
     said += """
 {"rows":[{"cells":["etcd-m1","1/1","Running","1 (5d ago)"]},{"cells":["kube-scheduler-m1","0/1","Terminating",0]}]}
 @code=200"""

@@ -1,8 +1,9 @@
-"""Which nodes are inspected at once, and which of them read the roles of the cluster."""
+"""Which nodes are inspected at once, and which of them read what concerns the whole cluster."""
 
 from __future__ import annotations
 
 import multiprocessing
+from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -12,10 +13,12 @@ import pytest
 from builders.captured import captured
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node, facts_of
 
 MASTERS = ["m1", "m2", "m3"]
 ACTION = SimpleNamespace(_task=SimpleNamespace(check_mode=False))
@@ -47,23 +50,45 @@ def test_an_error_with_another_node_is_not_lost(monkeypatch: pytest.MonkeyPatch,
         look.look(ACTION, ["m1", "m2"], VARIABLES)
 
 
+def _off(node: Node) -> Node:
+    return Node(node.name, node.groups, reachable=False)
+
+
+def _without_nodes(node: Node) -> Node:
+    return replace(node, controllers=replace(facts_of(node, ControllersFacts), nodes_listed=None))
+
+
+def _alone(node: Node) -> Node:
+    """Its etcd has started without its data, as a new cluster."""
+    etcd = facts_of(node, EtcdFacts)
+    return replace(node, etcd=replace(etcd, members=etcd.members[:1]))
+
+
 @pytest.mark.parametrize("order", [MASTERS, MASTERS[::-1], ["m2", "m1", "m3"]])
-@pytest.mark.parametrize(("off", "readers"), [("", ["m1"]), ("m1", ["m2", "m3"])])
-def test_the_others_read_the_roles_only_if_the_first_could_not(
-    monkeypatch: pytest.MonkeyPatch, store: RunStore, order: list[str], off: str, readers: list[str]
+@pytest.mark.parametrize(
+    ("first", "readers"),
+    [(lambda node: node, ["m1"]), (_off, ["m2", "m3"]), (_without_nodes, MASTERS), (_alone, MASTERS)],
+)
+def test_the_others_read_the_cluster_only_if_the_first_could_not(
+    monkeypatch: pytest.MonkeyPatch,
+    store: RunStore,
+    order: list[str],
+    first: Callable[[Node], Node],
+    readers: list[str],
 ) -> None:
     healthy = captured("current", "healthy")
     skipped = rbac.parse(Section("rbac", values={"api": "skipped"}))
 
-    def ask(action: Any, host: str, *_: Any) -> tuple[Node, int]:
-        node = Node(host, ("masters",), reachable=False) if host == off else healthy.node(host)
-        return replace(node, rbac=skipped) if look._may_skip_roles(host, VARIABLES) else node, 1
+    def ask(action: Any, host: str, *more: Any) -> tuple[Node, int]:
+        node = first(healthy.node(host)) if host == "m1" else healthy.node(host)
+        return replace(node, rbac=skipped) if look._leaves_cluster_to_first(host, more[-1], VARIABLES) else node, 1
 
     monkeypatch.setattr(look, "_ask", ask)
     for host in order:
         look.look(ACTION, [host], VARIABLES)
-    assert [name for name in MASTERS if look._has_roles(store.node(name))] == readers
+    nodes = [node for name in MASTERS if (node := store.node(name))]
+    assert [node.name for node in nodes if node.rbac and node.rbac.source == "api"] == readers
 
 
 def test_nothing_is_left_to_a_node_that_is_not_inspected(store: RunStore) -> None:
-    assert not look._may_skip_roles("m2", {**VARIABLES, "ansible_play_batch": ["m2"]})
+    assert not look._leaves_cluster_to_first("m2", None, {**VARIABLES, "ansible_play_batch": ["m2"]})
