@@ -2,7 +2,7 @@
 
     .venv/bin/python tests/bench/run.py [BENCH …] [--runs N] [--profile current]
 
-look      processor time that one inspection costs a node ÷ the probe of December 2026 (frozen_probe.txt), in turn
+look      processor time and programs that one inspection costs a node ÷ the probe of December 2026: see look.py
 fleet     diagnose of 100 inventory hosts ÷ `ansible -m raw -a true` of the same hosts (forks 20), and peak memory
 calendar  certificate-report of the same 100 hosts ÷ the same
 healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them (these three also ÷ one raw task that sends the probe's text)
@@ -21,7 +21,6 @@ from __future__ import annotations
 import argparse
 import json
 import os
-import re
 import resource
 import statistics
 import subprocess
@@ -70,11 +69,14 @@ def seconds(action: Callable[[], object]) -> float:
 
 
 def rounds(
-    runs: int, contenders: dict[str, Callable[[], object]], here: dict[str, list[float]] | None = None
+    runs: int,
+    contenders: dict[str, Callable[[], object]],
+    here: dict[str, list[float]] | None = None,
+    is_warm: bool = False,
 ) -> dict[str, list[float]]:
     """A B C A B C …, after one warm-up of each, so that a noisy moment hits all; here: what this side's processors did of it."""
     took: dict[str, list[float]] = {name: [] for name in contenders}
-    for number in range(runs + 1):
+    for number in range(int(is_warm), runs + 1):
         for name, action in contenders.items():
             before = _worked()
             needed = seconds(action)
@@ -128,11 +130,15 @@ def raw(path: Path, forks: int = 20) -> str:
     return run([BIN / "ansible", "-i", path, "-f", forks, "masters:workers", "-m", "ansible.builtin.raw", "-a", "true"])
 
 
-def raw_probe(path: Path, folder: Path, sections: Sequence[str] = (), forks: int = 20) -> str:
-    """What the nodes' answers cost without anybody reading them: the same probe text, by a play of one raw task."""
-    text = folder / "probe.sh"
-    arguments = [BIN / "python", "-c", _PROBE, *sections]
-    text.write_text(run(arguments, env={"PYTHONPATH": str(ROOT / "collections")}), encoding="utf-8")
+def probe(folder: Path, sections: Sequence[str] = ()) -> Path:
+    """The text of an inspection."""
+    text = run([BIN / "python", "-c", _PROBE, *sections], env=_BUILDERS)
+    (folder / "probe.sh").write_text(text, encoding="utf-8")
+    return folder / "probe.sh"
+
+
+def raw_probe(path: Path, folder: Path, text: Path, forks: int = 20) -> str:
+    """What the nodes' answers cost without anybody reading them: the text of a probe, by a play of one raw task."""
     book = folder / "probe.yml"
     # Packed, because one argument of ssh has room for 128 KiB only.
     packed = "{{ lookup('ansible.builtin.pipe', 'gzip -c ' ~ text ~ ' | base64 -w 0') }}"
@@ -143,26 +149,8 @@ def raw_probe(path: Path, folder: Path, sections: Sequence[str] = (), forks: int
 
 
 def look(folder: Path, runs: int, profile: str) -> list[str]:
-    """What all sections cost a master and a worker; the master is the yardstick of both."""
-    lab("up", "--profile", profile)
-    now = run([BIN / "python", "-c", _PROBE], env={"PYTHONPATH": str(ROOT / "collections")})
-    texts = {"now": now, "frozen": (HERE / "frozen_probe.txt").read_text(encoding="utf-8")}
-    took: dict[str, list[float]] = {}
-    for _ in range(runs):
-        for host, name in (("m1", "frozen"), ("m1", "now"), ("w1", "now")):
-            took.setdefault(f"{host} {name}", []).append(_processors(host, texts[name]))
-    master = took["m1 frozen"]
-    return [line(f"one inspection, {what}", took[key], master, "frozen probe") for what, key in _LOOKED]
-
-
-_LOOKED = (("master", "m1 now"), ("worker", "w1 now"))
-
-
-def _processors(host: str, text: str) -> float:
-    """Processor seconds of all that this text starts there."""
-    words = [ROOT / "lab" / "lab", "exec", "--name", LAB, host, "--", "sh", "-c"]
-    told = run([*words, "cat >/run/look; sh -s </run/look >/dev/null 2>&1; times"], stdin=text).splitlines()[-1]
-    return sum(60 * float(m) + float(s) for m, s in re.findall(r"(\d+)m([\d.]+)s", told))
+    """Prints tables of its own."""
+    return _script("look.py", runs, profile)
 
 
 def _hundred(title: str, folder: Path, runs: int, ours: Callable[[Path], object], sections: Sequence[str]) -> list[str]:
@@ -172,14 +160,16 @@ def _hundred(title: str, folder: Path, runs: int, ours: Callable[[Path], object]
     contenders: dict[str, Callable[[], object]] = {
         "ours": lambda: ours(path),
         "raw": lambda: raw(path),
-        "raw of the probe": lambda: raw_probe(path, folder, sections),
+        "raw of the probe": partial(raw_probe, path, folder, probe(folder, sections)),
     }
+    if not sections:
+        contenders["raw of the frozen probe"] = partial(raw_probe, path, folder, HERE / "frozen_probe.txt")
     took = rounds(runs, contenders, here)
     peak = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024
     rows = [
         line(f"{title}, 100 hosts{which}", each["ours"], each[name], name)
         for which, each in (("", took), (", controller's processor time", here))
-        for name in ("raw", "raw of the probe")
+        for name in list(contenders)[1:]
     ]
     return [*rows, f"\nPeak memory of the largest process: {peak} MB.\n"]
 
@@ -213,7 +203,7 @@ def healthy(folder: Path, runs: int, profile: str) -> list[str]:
     contenders: dict[str, Callable[[], object]] = {
         "recover": lambda: playbook(path, "recover_power_loss.yml", folder),
         "raw": lambda: raw(path),
-        "raw of the probe": lambda: raw_probe(path, folder),
+        "raw of the probe": partial(raw_probe, path, folder, probe(folder)),
     }
     took = rounds(runs, contenders)
     title = "recover-power-loss, healthy 3+1"
@@ -297,14 +287,15 @@ def judging(folder: Path, runs: int, profile: str) -> list[str]:
 def simulated(folder: Path, runs: int, profile: str) -> list[str]:
     """What hosts cost the controller alone: ssh is a program here that prints the answer of a captured node."""
     rows = []
-    for hosts in (100, 500, 1000):
+    for hosts in (100, 500, 1000):  # in this order: the peak is that of all processes so far
         path = _pretended(folder, hosts)
         here: dict[str, list[float]] = {}
         ours = partial(playbook, path, "diagnose.yml", path.parent, check=False)
-        rounds(runs, {"ours": ours, "raw": partial(raw, path)}, here)
-        rows.append(line(f"diagnose, {hosts} pretended hosts, processor time", here["ours"], here["raw"], "raw"))
-    peak = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024
-    return [*rows, f"\nPeak memory of the largest process with 1,000 hosts: {peak} MB.\n"]
+        took = rounds(runs, {"ours": ours, "raw": partial(raw, path)}, here, is_warm=hosts > 100)
+        peak = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024
+        rows.append(line(f"diagnose, {hosts} pretended hosts ({peak} MB)", took["ours"], took["raw"], "raw"))
+        rows.append(line("the same, processor time", here["ours"], here["raw"], "raw"))
+    return rows
 
 
 def output(folder: Path, runs: int, profile: str) -> list[str]:
@@ -358,9 +349,11 @@ def encryption(folder: Path, runs: int, profile: str) -> list[str]:
 
 def quorum(folder: Path, runs: int, profile: str) -> list[str]:
     """Prints a table of its own, which says more than times."""
-    subprocess.run(
-        [BIN / "python", HERE / "quorum.py", str(runs), profile], env={**os.environ, **_BUILDERS}, check=True
-    )
+    return _script("quorum.py", runs, profile)
+
+
+def _script(name: str, runs: int, profile: str) -> list[str]:
+    subprocess.run([BIN / "python", HERE / name, str(runs), profile], env={**os.environ, **_BUILDERS}, check=True)
     return []
 
 

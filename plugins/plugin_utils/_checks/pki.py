@@ -30,6 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     unproven_copies,
     unusable_cas,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity, facts_of
 
 _RELOADS = 60.0  # seconds after which a process has loaded a new file, if it ever does
@@ -50,6 +51,9 @@ def unless_seen(node: Node, certs: Sequence[object], kinds: Sequence[str] = MANA
 
 def _names(certs: Iterable[Cert]) -> str:
     return ", ".join(c.name for c in certs)
+
+
+_STALE = ("copy of admin.conf is unusable or expires soon", "copies of admin.conf are unusable or expire soon")
 
 
 @check(
@@ -92,7 +96,7 @@ def kubeconfig_expired(node: Node, cluster: Cluster) -> Verdict:
         return unless_seen(node, confs, ("kubeconfig",))
     return Found(
         "critical",
-        f"the client certificates in {len(over)} kubeconfigs expired: {_names(over)}",
+        f"the client certificates in {counted(over, 'kubeconfig')} expired: {_names(over)}",
         tuple(f"{c.path} expired {age(c.not_after, cluster.now)}" for c in over),
         refs=("P02",),
     )
@@ -109,7 +113,7 @@ def admin_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
         return _no_stale_copy(node, cluster)
     return Found(
         "warning",
-        f"{len(stale)} copies of admin.conf are unusable or expire soon: {', '.join(c.path for c in stale)}",
+        f"{counted(stale, *_STALE)}: {', '.join(c.path for c in stale)}",
         tuple(_copy(c, cluster) for c in stale),
         refs=("P02",),
     )
@@ -126,7 +130,7 @@ def user_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
         return _no_stale_copy(node, cluster)
     return Found(
         "warning",
-        f"{len(theirs)} users' copies of admin.conf are unusable or expire soon: {', '.join(c.path for c in theirs)}",
+        f"in the homes of users, {counted(theirs, *_STALE)}: {', '.join(c.path for c in theirs)}",
         (*(_copy(c, cluster) for c in theirs), "renewed only if kuberevive_allow contains pki.user_kubeconfig"),
         refs=("P02",),
     )
@@ -161,7 +165,7 @@ def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity,
         return unless_seen(node, certs)
     return Found(
         severity,
-        f"{len(near)} certificates {what}: {_names(near)}",
+        f"{counted(near, 'certificate')} {what}: {_names(near)}",
         tuple(f"{c.path} expires {age(c.not_after, cluster.now)}" for c in near),
         refs=("P01", "P02"),
     )
@@ -175,7 +179,7 @@ def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     Repair: `certs_renew`, one control plane node at a time, while all others are healthy.
     """
     within = renew_within(cluster)
-    return _ending(node, cluster, within, "warning", f"expire within {within.days} days")
+    return _ending(node, cluster, within, "warning", f"will expire within {within.days} days")
 
 
 @check("pki.renewal_asked", on="masters", needs=("pki",))
@@ -186,7 +190,7 @@ def renewal_asked(node: Node, cluster: Cluster) -> Verdict:
     """
     if node.name not in cluster.renew_all:
         return NotApplicable("kuberevive_renew_all is not set")
-    what = "are to be renewed, because kuberevive_renew_all is set"
+    what = "will be renewed, because kuberevive_renew_all is set"
     return _ending(node, cluster, renew_within_on(node, cluster), "info", what)
 
 
@@ -202,7 +206,7 @@ def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
         return unless_seen(node, certs)
     return Found(
         "critical",
-        f"{len(early)} certificates are not valid yet: {_names(early)}",
+        f"{counted(early, 'certificate is', 'certificates are')} not valid yet: {_names(early)}",
         tuple(f"{c.path} becomes valid {age(c.not_before, cluster.now)}" for c in early),
         refs=("P12", "T12"),
     )
@@ -225,7 +229,7 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
     if bad:
         return Found(
             "critical",
-            f"{len(bad)} certificates cannot be used: {_names(bad)}",
+            f"{counted(bad, 'certificate')} cannot be used: {_names(bad)}",
             tuple(broken(c) for c in bad),
             refs=("P02", "P10"),
         )

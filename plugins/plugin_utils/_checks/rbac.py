@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac imp
     some,
     view,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 # Without these the cluster goes wrong by itself: admins, yearly rotation of kubelets' certificates, logs, services.
@@ -114,7 +115,7 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
         return _uncertain(seen)
     return Found(
         "critical",
-        f"{len(seen.reduced)} default roles or bindings lack rules or subjects",
+        f"rules or subjects are missing in {counted(seen.reduced, 'default role or binding', 'default roles or bindings')}",
         (*(f"{key} lacks: {some(lacks)}" for key, lacks in list(seen.reduced.items())[:SHOWN]), seen.by),
         refs=("B01",),
     )
@@ -139,7 +140,8 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if lacking:
         yield Found(
             "critical",
-            f"{len(lacking)} default roles or bindings are incomplete, and kube-apiserver does not restore them (autoupdate is off)",
+            f"{counted(lacking, 'default role or binding is', 'default roles or bindings are')} incomplete, and not restored by "
+            "kube-apiserver (autoupdate is off)",
             (
                 *(f"{key} lacks: {some(lacks)}" for key, lacks in list(lacking.items())[:SHOWN]),
                 'annotation rbac.authorization.kubernetes.io/autoupdate: "false"',
@@ -176,7 +178,8 @@ def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
     closed = (f"not recreated without consent to {JOIN_ACCESS}: {some(seen.closed)}",) if seen.closed else ()
     return Found(
         "critical" if vital else "warning",
-        f"{len(seen.kubeadm)} objects that kubeadm created are missing: {some(tuple(key.partition(' ')[2] for key in seen.kubeadm))}",
+        f"{counted(seen.kubeadm, 'object that kubeadm created is', 'objects that kubeadm created are')} missing: "
+        f"{some(tuple(key.partition(' ')[2] for key in seen.kubeadm))}",
         (*(f"{key}: missing" for key in seen.kubeadm[:SHOWN]), *closed, *refused, seen.by),
         refs=("B03", "B04", "B05"),
     )

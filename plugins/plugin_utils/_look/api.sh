@@ -182,9 +182,7 @@ kr_unverified() {
 kr_try() {
   KR_SAID=$(eval "$1")
   if kr_unverified "$KR_SAID" && kr_trust; then KR_SAID=$(eval "$1"); fi
-  case $KR_SAID in
-    *@code=40[13]*) [ -n "${KR_NSS:-}" ] || ! kr_nss || KR_SAID=$(eval "$1") ;;
-  esac
+  case $KR_SAID in *@code=40[13]*) [ -n "${KR_NSS:-}" ] || ! kr_nss || KR_SAID=$(eval "$1") ;; esac
 }
 
 # kr_nss: whether this curl was built with NSS, as in CentOS 7: it reads certificate and key from regular files only,

@@ -44,6 +44,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, max_skew
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 _LIFE = timedelta(days=365)
@@ -82,7 +83,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     )
     command = _kubeadm(facts) if names else ""  # kubeadm adds no names
     how = f"{command} all" if command and whole else command or "openssl with the CA key"
-    title = f"renew {len(chosen)} certificates ({how})"
+    title = f"renew {counted(chosen, 'certificate')} ({how})"
     if added:
         title += f", with new names: {'; '.join(f'{name}: {_bare(new)}' for name, new in added.items())}"
     if problems:
@@ -91,6 +92,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "rows": [rows[c.name] for c in chosen],
         "command": command,
         "names": names,
+        "offline": all(m.apiserver is not None and not m.apiserver.listening for m in cluster.masters),
         "added": added,
         **signing_args(node, cluster, chosen),
         "all": [c.name for c in chosen],

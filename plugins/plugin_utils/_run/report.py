@@ -15,12 +15,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone, plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Outcome, Step
 
 __all__ = [
     "cannot_settle",
-    "counted",
     "end",
     "ending",
     "grouped",
@@ -103,14 +103,22 @@ def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), rep
 def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
     if judgement.critical:
         causes = _root_causes(judgement)
-        return "broken", f"{len(judgement.critical)} critical findings: {causes}. The report above gives the details."
+        return (
+            "broken",
+            f"{counted(judgement.critical, 'critical finding')}: {causes}. The report above gives the details.",
+        )
     if would:
         return "predicted", f"--check: a run would make {would} repairs (listed above); nothing was changed."
     left = {(f.code, f.host) for f in judgement.findings}
     undone = [s for s in done if s.undone and any((c, s.host) in left for c in s.codes)]
     if undone:
         steps = _some([f"{s.host}: {s.msg or s.title}" for s in undone])
-        return "undone", f"{len(undone)} repairs failed or were refused, and their problems are still there: {steps}"
+        what = counted(
+            undone,
+            "repair failed or was refused, and its problem is",
+            "repairs failed or were refused, and their problems are",
+        )
+        return "undone", f"{what} still there: {steps}"
     unrenewed = [r for r in judgement.refusals if r.kind == "certs_renew" and repairs]
     if unrenewed:  # otherwise a job would stay silent until they expire
         reasons = _some([f"{r.host}: {r.reason}" for r in unrenewed])
@@ -198,11 +206,6 @@ def grouped(outcomes: Collection[Outcome], key: Callable[[Outcome], str]) -> lis
     for outcome in outcomes:
         groups.setdefault(key(outcome), []).append(outcome)
     return list(groups.values())
-
-
-def counted(things: Collection[object], what: str) -> str:
-    """How many there are, in words."""
-    return f"{len(things)} {what}{'' if len(things) == 1 else 's'}"
 
 
 def _briefly(unproven: Collection[Outcome]) -> str:

@@ -7,7 +7,6 @@ from collections.abc import Collection, Iterator
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
-    counted,
     grouped,
     packages,
     tone,
@@ -15,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report imp
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Line, command
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
     Judgement,

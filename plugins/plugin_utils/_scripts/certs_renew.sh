@@ -179,9 +179,9 @@ kr_rebuild() {
 }
 
 # kr_nowhere: into KR_WHERE an option for kubeadm. It asks the cluster for its configuration and waits for seconds, with
-# each certificate; after one failure, the others use an address that answers at once.
+# each certificate. If no API server listens (KR_ARG_OFFLINE), or after one failure, it gets an address that refuses at
+# once.
 kr_nowhere() {
-  [ -z "$KR_WHERE" ] && grep -q 'rror reading configuration from the' "$KR_WORK/kubeadm" || return 0
   printf '%s\n' 'apiVersion: v1' 'kind: Config' 'current-context: none' 'users: [{name: none, user: {}}]' \
     'clusters: [{name: none, cluster: {server: "https://127.0.0.1:1"}}]' \
     'contexts: [{name: none, context: {cluster: none, user: none}}]' >"$KR_WORK/none.conf" &&
@@ -191,9 +191,13 @@ kr_nowhere() {
 kr_kubeadm() {
   [ -n "$KR_ARG_COMMAND" ] && kr_have kubeadm || return 0
   KR_WHERE=
+  [ -z "${KR_ARG_OFFLINE:-}" ] || kr_nowhere
   for kr_n in $KR_ARG_NAMES; do
     # shellcheck disable=SC2086 # the command is several words, and an option with its value
-    if kr_limit 60 $KR_ARG_COMMAND "$kr_n" $KR_WHERE >"$KR_WORK/kubeadm" 2>&1 </dev/null; then kr_nowhere; continue; fi
+    if kr_limit 60 $KR_ARG_COMMAND "$kr_n" $KR_WHERE >"$KR_WORK/kubeadm" 2>&1 </dev/null; then
+      ! grep -q 'rror reading configuration from the' "$KR_WORK/kubeadm" || kr_nowhere
+      continue
+    fi
     kr_note "$KR_ARG_COMMAND $kr_n failed ($(grep . "$KR_WORK/kubeadm" | tail -n 1)); using openssl instead"
     return 0
   done

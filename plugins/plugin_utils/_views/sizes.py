@@ -1,8 +1,10 @@
-"""Sizes for people. Pure."""
+"""Sizes and counts for people. Pure."""
 
 from __future__ import annotations
 
-__all__ = ["human"]
+from collections.abc import Sized
+
+__all__ = ["counted", "human"]
 
 
 def human(size: float) -> str:
@@ -12,3 +14,8 @@ def human(size: float) -> str:
             return f"{size:.0f} {unit}"
         size /= 1024
     return f"{size:.1f} GiB"
+
+
+def counted(things: Sized, one: str, several: str = "") -> str:
+    """Their number, and the words that follow it. several: if an s at the end does not make the plural."""
+    return f"{len(things)} {one if len(things) == 1 else several or f'{one}s'}"

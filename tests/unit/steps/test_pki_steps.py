@@ -318,3 +318,13 @@ def test_while_a_ca_is_replaced_no_certificate_changes_its_issuer(host: Host) ->
     assert crt.read_text() == before
     # Where the cluster does not work any more, nobody loses anything.
     assert "@did apiserver: valid until" in host.renew(host.row("apiserver", crt, key)).stdout
+
+
+@pytest.mark.parametrize(("offline", "asks"), [("yes", [False, False]), ("", [True, False])])
+def test_kubeadm_does_not_wait_for_a_cluster_that_is_known_to_be_down(
+    host: Host, offline: str, asks: list[bool]
+) -> None:
+    crt, key = host.sign("apiserver", "/CN=kube-apiserver")
+    host.command("kubeadm", f'echo "$*" >>{host.root}/calls; echo "Error reading configuration from the Cluster"')
+    host.renew(host.row("apiserver", crt, key), command="kubeadm certs renew", names=["a", "b"], offline=offline)
+    assert ["--kubeconfig" not in call for call in (host.root / "calls").read_text().splitlines()] == asks

@@ -25,7 +25,7 @@ NEVER = "its kubelet to be healthy"
 def settle(shell: list[str], place: Path, looks: str, stuck: str = "", tools: str = "curl") -> Answer:
     """settle.sh with a clock of its own: each look takes two seconds. looks: sh that says what is still waited for."""
     stand_ins = f"""kr_tick() {{ KR_TICK=$(cat {place}/clock); }}
-    sleep() {{ echo $(($(cat {place}/clock) + $1)) >{place}/clock; }}
+    sleep() {{ echo $(($(cat {place}/clock) + 2)) >{place}/clock; }}
     kr_have() {{ case " {tools} " in *" $1 "*) ;; *) return 1 ;; esac; }}
     kr_started() {{ cat {place}/began 2>/dev/null; }}
     kr_host() {{ :; }}"""
