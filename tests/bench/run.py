@@ -6,7 +6,7 @@ look      processor time and programs that one inspection costs a node ÷ the pr
 fleet     diagnose of 100 inventory hosts ÷ `ansible -m raw -a true` of the same hosts (forks 20), and peak memory
 calendar  certificate-report of the same 100 hosts ÷ the same
 healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them (these three also ÷ one raw task that sends the probe's text)
-recovery  recover-power-loss after incident.power_loss ÷ oracle.sh, and ÷ by_the_book.sh, to the same finish line
+recovery  recover-power-loss after incident.power_loss ÷ oracle.sh, and ÷ by_the_book.sh: see repairs.py
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
@@ -118,10 +118,10 @@ def inventory(folder: Path, hosts: int) -> Path:
 
 
 def playbook(
-    path: Path, book: str, folder: Path, forks: int = 20, check: bool = True, env: dict[str, str] | None = None
+    path: Path, book: str, folder: Path, *more: str, check: bool = True, env: dict[str, str] | None = None
 ) -> str:
     """One ansible-playbook of ours."""
-    options = ["-i", path, "-f", forks, "-e", f"kuberevive_report_dir={folder}"]
+    options = ["-i", path, "-f", 20, "-e", f"kuberevive_report_dir={folder}", *more]
     return run([BIN / "ansible-playbook", *options, f"playbooks/{book}"], check=check, env=env)
 
 
@@ -226,53 +226,14 @@ def ssh_config(folder: Path) -> Path:
     return path
 
 
-def _repairs(
-    fault: str,
-    contenders: dict[str, Callable[[Path, Path], object]],
-    folder: Path,
-    runs: int,
-    profile: str,
-    living: bool,
-) -> dict[str, list[float]]:
-    """From the fault to the finish line, by each contender on its own fresh copy; living: the clock starts when it is well again."""
-    took: dict[str, list[float]] = {name: [] for name in contenders}
-    for _ in range(runs):
-        for name, repair in contenders.items():
-            lab("down")
-            lab("up", "--profile", profile)
-            lab("break", fault)
-            path, config = inventory(folder, 4), ssh_config(folder)
-            working: list[object] = [HERE / "wait_well.sh", config, 600]
-            if living:
-                run(working)
-            start = time.monotonic()
-            repair(path, config)
-            run(working)
-            took[name].append(time.monotonic() - start)
-            print(f"{name}: {took[name][-1]:.1f} s", flush=True)
-    return took
-
-
 def recovery(folder: Path, runs: int, profile: str) -> list[str]:
-    """From the broken cluster to the finish line."""
-    contenders: dict[str, Callable[[Path, Path], object]] = {
-        "ours": lambda path, config: playbook(path, "recover_power_loss.yml", folder),
-        "oracle": lambda path, config: run([HERE / "oracle.sh", config]),
-        "by the book": lambda path, config: run([HERE / "by_the_book.sh", config]),
-    }
-    took = _repairs("incident.power_loss", contenders, folder, runs, profile, living=False)
-    title = f"recovery of incident.power_loss, {profile}"
-    return [line(title, took["ours"], took[name], name) for name in ("oracle", "by the book")]
+    """Prints a table of its own."""
+    return _script("repairs.py", runs, profile, "recovery")
 
 
 def renewal(folder: Path, runs: int, profile: str) -> list[str]:
-    """All certificates of a cluster that lives and goes on living."""
-    contenders: dict[str, Callable[[Path, Path], object]] = {
-        "ours": lambda path, config: playbook(path, "renew_certificates.yml", folder),
-        "oracle": lambda path, config: run([HERE / "oracle_renewal.sh", config]),
-    }
-    took = _repairs("pki.certs_near_expiry", contenders, folder, runs, profile, living=True)
-    return [line(f"renewal of a living cluster, {profile}", took["ours"], took["oracle"], "oracle")]
+    """Prints a table of its own."""
+    return _script("repairs.py", runs, profile, "renewal")
 
 
 def judging(folder: Path, runs: int, profile: str) -> list[str]:
@@ -352,8 +313,8 @@ def quorum(folder: Path, runs: int, profile: str) -> list[str]:
     return _script("quorum.py", runs, profile)
 
 
-def _script(name: str, runs: int, profile: str) -> list[str]:
-    subprocess.run([BIN / "python", HERE / name, str(runs), profile], env={**os.environ, **_BUILDERS}, check=True)
+def _script(name: str, runs: int, *words: str) -> list[str]:
+    subprocess.run([BIN / "python", HERE / name, str(runs), *words], env={**os.environ, **_BUILDERS}, check=True)
     return []
 
 
@@ -384,8 +345,8 @@ def main() -> None:
         for name in options.bench or [each for each in BENCHES if each != "quorum"]:
             rows += BENCHES[name](Path(folder), options.runs, options.profile)
     lab("down")
-    print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|")
-    print("\n".join(rows))
+    if rows:
+        print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
 
 
 if __name__ == "__main__":

@@ -17,8 +17,9 @@ kr_section_apiserver() {
   [ "$kr_listening" = yes ] || return 0
   if ! kr_have curl; then kr_val tool none; return 0; fi
   kr_val tool curl
+  # livez only shows whether the kubelet's probe is let in: a silent etcd is waited for once, by readyz.
   # shellcheck disable=SC2016 # said when asked
-  kr_try 'kr_health "$KR_ARG_CA" 3 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/livez" "$KR_URL/readyz?verbose"'
+  kr_try 'kr_health "$KR_ARG_CA" 3 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/livez?exclude=etcd" "$KR_URL/readyz?verbose"'
   # shellcheck disable=SC2153 # of api.sh
   kr_answer=$KR_SAID
   # Without etcd it lets requests wait.

@@ -41,7 +41,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     own = [str(step.args["peer_endpoint"])]
     revision = "0"
     if step.args["source"] == "member":
-        if not wait(_election(step), lambda: "" if etcd.reads(own)[0].ok else "no quorum"):
+        seconds = _election(step)
+        if not wait(seconds, lambda: "" if etcd.reads(own, 5 if seconds else 2)[0].ok else "no quorum"):
             yield did(False, f"the etcd member on {etcd.peer} reaches a quorum")
             return
         # One that was restarted without a quorum answers nothing; the plan has compared the databases.

@@ -1,0 +1,82 @@
+"""A recovery or a renewal, in turn by Kuberevive and by its yardsticks, each on a fresh copy of the lab with the same fault. Prints a
+Markdown table; `run.py recovery` and `run.py renewal` call it.
+
+PYTHONPATH=collections:tests .venv/bin/python tests/bench/repairs.py RUNS PROFILE recovery|renewal
+
+A recovery has two finish lines (wait_well.sh). Leases: nodes and leaders renew them; Kuberevive runs without canary pods. DNS: CoreDNS
+answers, too; Kuberevive runs as it does by default, with canary pods, which wait for that.
+"""
+
+from __future__ import annotations
+
+import sys
+import tempfile
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from bench.run import HERE, inventory, lab, line, playbook, run, ssh_config
+
+Repair = Callable[[Path, Path], object]  # with the inventory and the configuration of ssh
+Times = dict[tuple[str, str], list[float]]  # by contender and finish line
+_LINES = {"leases": (), "DNS": ("dns",)}
+
+
+def timed(fault: str, contenders: dict[str, Repair], folder: Path, runs: int, profile: str, *, is_alive: bool) -> Times:
+    """From the fault to each finish line. is_alive: the clock starts when the cluster is healthy again, and DNS is not waited for."""
+    took: Times = {}
+    for _ in range(runs):
+        for name, repair in contenders.items():
+            lab("down")
+            lab("up", "--profile", profile)
+            lab("break", fault)
+            path, config = inventory(folder, 4), ssh_config(folder)
+            if is_alive:
+                run([HERE / "wait_well.sh", config, 600])
+            start = time.monotonic()
+            repair(path, config)
+            for finish in ["leases"] if is_alive else _LINES:
+                run([HERE / "wait_well.sh", config, 600, *_LINES[finish]])
+                took.setdefault((name, finish), []).append(time.monotonic() - start)
+                print(f"{name}, {finish}: {took[name, finish][-1]:.1f} s", file=sys.stderr, flush=True)
+    return took
+
+
+def recovery(folder: Path, runs: int, profile: str) -> list[str]:
+    """Of incident.power_loss."""
+    book, no_pods = "recover_power_loss.yml", ("-e", "kuberevive_canary_pods=false")
+    contenders: dict[str, Repair] = {
+        "DNS": lambda path, config: playbook(path, book, folder),
+        "leases": lambda path, config: playbook(path, book, folder, *no_pods),
+        "oracle": lambda path, config: run([HERE / "oracle.sh", config]),
+        "by the book": lambda path, config: run([HERE / "by_the_book.sh", config]),
+    }
+    took = timed("incident.power_loss", contenders, folder, runs, profile, is_alive=False)
+    return [
+        line(f"recovery, {profile}, until {finish}", took[finish, finish], took[name, finish], name)
+        for finish in _LINES
+        for name in ("oracle", "by the book")
+    ]
+
+
+def renewal(folder: Path, runs: int, profile: str) -> list[str]:
+    """All certificates of a cluster that keeps running."""
+    contenders: dict[str, Repair] = {
+        "ours": lambda path, config: playbook(path, "renew_certificates.yml", folder),
+        "oracle": lambda path, config: run([HERE / "oracle_renewal.sh", config]),
+    }
+    took = timed("pki.certs_near_expiry", contenders, folder, runs, profile, is_alive=True)
+    return [
+        line(f"renewal of a running cluster, {profile}", took["ours", "leases"], took["oracle", "leases"], "oracle")
+    ]
+
+
+def main() -> None:
+    """The one that is named."""
+    with tempfile.TemporaryDirectory() as folder:
+        rows = {"recovery": recovery, "renewal": renewal}[sys.argv[3]](Path(folder), int(sys.argv[1]), sys.argv[2])
+    print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
+
+
+if __name__ == "__main__":
+    main()
