@@ -65,7 +65,7 @@ def _untried(cluster: Cluster) -> str:
 @check("network.kubelet_blocked", layer="host", needs=("host",), explained_by=("network.blocked",))
 def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """The control plane cannot connect to the kubelet of this node, although the node is Ready: `kubectl logs`, `exec` and
-    `port-forward` fail, and metrics are missing. One control plane node tries it, with at most 50 nodes.
+    `port-forward` fail, and metrics are missing. The first control plane node that answers tries it, with at most 50 other nodes.
 
     Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
     """

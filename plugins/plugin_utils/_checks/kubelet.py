@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import was_reset
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
@@ -111,17 +112,17 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def flags_lost(node: Node, cluster: Cluster) -> bool:
-    """Whether kubeadm-flags.env is empty or missing here, while a peer of the same version has one."""
+    """Whether kubeadm-flags.env is empty or missing here, while a peer has one whose version is not known to differ."""
     own = facts_of(node, KubeletFacts)
     if own.flags_env is None or own.flags_env.usable:
         return False
-    return own.version in _versions_with_flags(cluster)
+    return bool({kubelet_version(node, cluster), ""} & _versions_with_flags(cluster))
 
 
 @once
 def _versions_with_flags(cluster: Cluster) -> frozenset[str]:
-    kubelets = (n.kubelet for n in cluster.nodes if n.kubelet is not None)
-    return frozenset(k.version for k in kubelets if k.flags_env is not None and k.flags_env.usable)
+    nodes = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
+    return frozenset(kubelet_version(n, cluster) for n in nodes)
 
 
 @check("kubelet.embedded_admin_credential", needs=("kubelet",))

@@ -113,6 +113,7 @@ class ControllersFacts:
     leases: tuple[Lease, ...] = ()
     nodes: tuple[NodeObject, ...] = ()
     nodes_listed: bool | None = None  # nodes are all that there are; None: they were not listed
+    scope: str = "all"  # own: of the nodes and their leases only its own, because another master was to read all
     # Serving CSRs, the three newest of each kubelet; None: this master did not read them.
     requests: tuple[ServingRequest, ...] | None = None
     workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
@@ -145,7 +146,8 @@ def parse(section: Section) -> ControllersFacts:
         raise ValueError(f"the inspection took too long ({section.state})")
     answers, error = _answered(section)
     nodes = _text(section, "nodes")
-    has_all = answers and section.value("only") != "own"
+    scope = section.value("scope", "all")
+    has_all = answers and scope == "all"
     failed = unreached(section)
     return ControllersFacts(
         controllers=tuple(_controller(section, name) for name in section.all("controller")),
@@ -155,6 +157,7 @@ def parse(section: Section) -> ControllersFacts:
         nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), _text(section, "hanging"))
         if answers
         else (),
+        scope=scope,
         nodes_listed=True if has_all and _CODE.findall(nodes) == ["200"] else None,
         requests=read_requests(_text(section, "requests")) if has_all else None,
         workloads=_workloads(_text(section, "workloads")) if answers else None,

@@ -79,7 +79,7 @@ kr_heartbeats() {
   [ -n "$KR_SAID" ] || { kr_val api no_credential; return 0; }
   kr_val api asked
   [ "${KR_NSS:-no}" = no ] || kr_val nss yes
-  [ -z "${KR_SET_CLUSTER:-}" ] || kr_val only own
+  [ -z "${KR_SET_CLUSTER:-}" ] || kr_val scope own
   printf '%s\n' "$KR_SAID" | awk -v edge="$KR_EDGE" "$KR_OBJECTS"
   case $KR_SAID in *"[\"$KR_OWN_NODE\",\"NotReady"*) kr_out api_errors kr_kubelet_api_errors ;; esac
   kr_servers

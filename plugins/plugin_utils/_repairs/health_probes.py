@@ -56,7 +56,7 @@ class _Change:
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     manifest, api = rewritable(node, cluster, "its probes"), facts_of(node, ApiserverFacts)
     found = _IMAGE.search(manifest.content)
-    minor = minor_of(found.group(1) if found else apiserver_version(node))
+    minor = minor_of(found.group(1) if found else apiserver_version(node, cluster))
     if minor is None:
         raise Refuse("the version of kube-apiserver is unknown, and the possible configurations depend on it")
     try:

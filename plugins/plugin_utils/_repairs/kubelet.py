@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_
     last_setting,
     lost_settings,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     name_to_sign,
@@ -162,10 +163,12 @@ def _settings(cluster: Cluster, peer: str) -> dict[str, Any]:
 
 
 def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
-    own, other = facts_of(node, KubeletFacts), facts_of(peer, KubeletFacts)
-    if own.version and other.version and own.version.split(".")[:2] != other.version.split(".")[:2]:
-        return f"its kubelet has version {other.version}, not {own.version}"
-    settings = _settings(cluster, peer.name)
+    own, theirs = kubelet_version(node, cluster), kubelet_version(peer, cluster)
+    if own and not theirs:
+        return "the version of its kubelet is unknown until an API server can be queried"
+    if own and own.split(".")[:2] != theirs.split(".")[:2]:
+        return f"its kubelet has version {theirs}, not {own}"
+    other, settings = facts_of(peer, KubeletFacts), _settings(cluster, peer.name)
     if other.config and "blanked" in other.config.content:
         return "it contains headers or credentials, which are not copied to other nodes"
     for key in _PER_HOST:

@@ -59,7 +59,7 @@ def kubelets_tried(cluster: Cluster) -> dict[str, Failed | None]:
         failed = {to.address: to for to in facts.kubelets_unreached} if facts is not None else {}
         for address in facts.kubelets if facts is not None else ():
             target, to = _host_of(address, cluster), failed.get(address)
-            if target is not None and target is not by:
+            if target is not None and target is not by and not found.get(target.name):
                 found[target.name] = Failed(by.name, to) if to is not None and _kubelet_listens(target, to) else None
     return found
 

@@ -73,7 +73,7 @@ class Heartbeats:
 
 @once
 def heartbeats(cluster: Cluster) -> Heartbeats | None:
-    """What the masters report; None if no apiserver let its leases be read."""
+    """What the masters report; None if the leases of all nodes were read through no apiserver."""
     pulses: dict[tuple[str, str], Pulse] = {}
     nodes: dict[str, NodeObject] = {}
     answered = listed = False
@@ -81,9 +81,9 @@ def heartbeats(cluster: Cluster) -> Heartbeats | None:
         facts = master.controllers
         if not master.reachable or facts is None or not facts.api_answers:
             continue
-        answered = True
+        answered = answered or facts.scope == "all"
         listed = listed or facts.nodes_listed is True
-        nodes = {**nodes, **{n.name: n for n in facts.nodes if facts.nodes_listed or n.name not in nodes}}
+        nodes = {**nodes, **{n.name: n for n in facts.nodes if facts.scope == "all" or n.name not in nodes}}
         for lease in facts.leases:
             pulse = Pulse(lease, _age(lease, master, cluster), master.name)
             best = pulses.get((lease.namespace, lease.name))

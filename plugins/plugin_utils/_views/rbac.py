@@ -18,7 +18,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
     minor_of,
     opens,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, names_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
+    heartbeats,
+    kubelet_version,
+    names_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -94,7 +98,7 @@ def view(cluster: Cluster) -> RbacView | str:
     if node is None or node.rbac is None:
         whys = sorted({m.rbac.why for m in cluster.masters if m.reachable and m.rbac is not None and m.rbac.why})
         return "roles could not be read from any control plane node: " + ("; ".join(whys) or "none could be inspected")
-    minor = minor_of(apiserver_version(node))
+    minor = minor_of(apiserver_version(node, cluster))
     if minor is None:
         return f"the version of kube-apiserver on {node.name} is unknown"
     if minor < OLDEST:
@@ -154,9 +158,9 @@ def _closed(defaults: Defaults, gone: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(key for key in gone if key in found)
 
 
-def apiserver_version(node: Node) -> str:
-    """kube-apiserver's own; while it is silent that of its kubelet, which is no newer, else that of its image."""
-    versions = (node.rbac and node.rbac.version, node.kubelet and node.kubelet.version, node.pki and node.pki.kubeadm)
+def apiserver_version(node: Node, cluster: Cluster) -> str:
+    """kube-apiserver's own; while it is silent that of its kubelet, which is no newer, else that of its image or of kubeadm."""
+    versions = (node.rbac and node.rbac.version, kubelet_version(node, cluster), node.pki and node.pki.kubeadm)
     return next((version for version in versions if version), "")
 
 

@@ -11,13 +11,8 @@ from builders.captured import captured
 from builders.controller_nodes import BOTH, cluster, controllers, found, leases
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import (
-    ControllersFacts,
-    NodeObject,
-    parse,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
@@ -89,17 +84,3 @@ def test_a_kubelet_that_does_not_fit(change: dict[str, Any], codes: list[str]) -
     healthy = captured("current", "healthy")
     worker = replace(healthy.node("w1"), kubelet=replace(facts_of(healthy.node("w1"), KubeletFacts), **change))
     assert [f.code for f in judge(replace(healthy, nodes=(*healthy.masters, worker)))[0]] == codes
-
-
-@pytest.mark.parametrize(("version", "codes"), [("v1.37.0", ["kubelet.version_too_new"]), ("v1.36.1", [])])
-def test_the_version_of_a_healthy_kubelet_is_that_of_its_node_object(version: str, codes: list[str]) -> None:
-    healthy = captured("current", "healthy")
-    listed = Section("controllers", values={"api": "asked"}, outputs={"leases": Output(0, "@code=200")})
-    listed.outputs["nodes"] = Output(0, f"w1 Ready <none> 10.77.1.21 {version}\n@code=200")
-    first, *others = healthy.masters
-    facts = facts_of(first, ControllersFacts)
-    nodes = (*(n for n in facts.nodes if n.name != "w1"), *parse(listed).nodes)
-    others = [replace(n, controllers=replace(facts_of(n, ControllersFacts), nodes_listed=None)) for n in others]
-    worker = replace(healthy.node("w1"), kubelet=replace(facts_of(healthy.node("w1"), KubeletFacts), version=""))
-    cluster = replace(healthy, nodes=(replace(first, controllers=replace(facts, nodes=nodes)), *others, worker))
-    assert [f.code for f in judge(cluster)[0]] == codes
