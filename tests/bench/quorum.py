@@ -119,9 +119,11 @@ def peer(case: Case, path: Path, folder: Path, made: Try) -> None:
     made.did += asked
 
 
-# Without an API server, a kubelet that was just started does not stop the pod of a manifest that is moved away.
+# Without an API server, a kubelet that was just started does not stop the pod of a manifest that is moved away, and
+# does not start it again when the manifest is back. The README of etcd-recovery does not say so; the operator is taken to know it.
 _STOP = """mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml
 timeout 120 sh -c 'while crictl pods --name ^etcd- --state ready -q | xargs -r crictl stopp; pgrep -x etcd; do sleep 0.5; done' >/dev/null
+systemctl restart kubelet
 """
 _KEEP = "cp -a /var/lib/etcd /root/etcd-data"
 
