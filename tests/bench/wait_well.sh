@@ -17,7 +17,9 @@ kubectl get lease -n kube-system kube-controller-manager kube-scheduler -o "$ren
 [ "$(wc -l </tmp/leases)" -eq 6 ]
 while read -r time; do [ $((now - $(date -d "$time" +%s))) -lt 30 ]; done </tmp/leases
 [ "${1:-}" = dns ] || exit 0
-exec 3<>"/dev/udp/$(kubectl -n kube-system get service kube-dns -o 'jsonpath={.spec.clusterIP}')/53"
+server=$(kubectl -n kube-system get service kube-dns --ignore-not-found -o 'jsonpath={.spec.clusterIP}')
+[ -n "$server" ] || exit 0 # the profile legacy has no CoreDNS
+exec 3<>"/dev/udp/$server/53"
 printf 'kr\1\0\0\1\0\0\0\0\0\0\12kubernetes\7default\3svc\7cluster\5local\0\0\1\0\1' |
   dd iflag=fullblock status=none >&3
 timeout 1 dd bs=4 count=1 status=none <&3 | od -An -tx1 | grep -q '6b 72 8. .0'
