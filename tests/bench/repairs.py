@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from bench.run import HERE, inventory, lab, line, playbook, run, ssh_config
+from bench.run import HERE, inventory, lab, line, playbook, print_table, run, ssh_config
 
 Repair = Callable[[Path, Path], object]  # with the inventory and the configuration of ssh
 Times = dict[tuple[str, str], list[float]]  # by contender and finish line
@@ -75,7 +75,7 @@ def main() -> None:
     """The one that is named."""
     with tempfile.TemporaryDirectory() as folder:
         rows = {"recovery": recovery, "renewal": renewal}[sys.argv[3]](Path(folder), int(sys.argv[1]), sys.argv[2])
-    print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
+    print_table(rows)
 
 
 if __name__ == "__main__":

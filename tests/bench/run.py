@@ -148,11 +148,6 @@ def raw_probe(path: Path, folder: Path, text: Path, forks: int = 20) -> str:
     return run([BIN / "ansible-playbook", "-i", path, "-f", forks, book, "-e", f"text={text}"])
 
 
-def look(folder: Path, runs: int, profile: str) -> list[str]:
-    """Prints tables of its own."""
-    return _script("look.py", runs, profile)
-
-
 def _hundred(title: str, folder: Path, runs: int, ours: Callable[[Path], object], sections: Sequence[str]) -> list[str]:
     """A look at 100 hosts ÷ what sending it takes."""
     path = inventory(folder, 100)
@@ -224,16 +219,6 @@ def ssh_config(folder: Path) -> Path:
     path = folder / "ssh_config"
     path.write_text("\n".join(lines) + "\n", encoding="utf-8")
     return path
-
-
-def recovery(folder: Path, runs: int, profile: str) -> list[str]:
-    """Prints a table of its own."""
-    return _script("repairs.py", runs, profile, "recovery")
-
-
-def renewal(folder: Path, runs: int, profile: str) -> list[str]:
-    """Prints a table of its own."""
-    return _script("repairs.py", runs, profile, "renewal")
 
 
 def judging(folder: Path, runs: int, profile: str) -> list[str]:
@@ -308,27 +293,29 @@ def encryption(folder: Path, runs: int, profile: str) -> list[str]:
     return [row, f"\nPeak memory: largest process here {here} MB, the scan's processes on the node {there} MB.\n"]
 
 
-def quorum(folder: Path, runs: int, profile: str) -> list[str]:
-    """Prints a table of its own, which says more than times."""
-    return _script("quorum.py", runs, profile)
-
-
-def _script(name: str, runs: int, *words: str) -> list[str]:
-    subprocess.run([BIN / "python", HERE / name, str(runs), *words], env={**os.environ, **_BUILDERS}, check=True)
+def script(name: str, folder: Path, runs: int, profile: str, words: Sequence[str] = ()) -> list[str]:
+    """A bench in a file of its own, which prints its tables itself."""
+    argv: list[str | Path] = [BIN / "python", HERE / name, str(runs), profile, *words]
+    subprocess.run(argv, env={**os.environ, **_BUILDERS}, check=True)
     return []
 
 
-BENCHES = {
-    "look": look,
+def print_table(rows: Sequence[str]) -> None:
+    """Of rows that line() has made."""
+    print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
+
+
+BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
+    "look": partial(script, "look.py"),
     "fleet": fleet,
     "calendar": calendar,
     "healthy": healthy,
     "simulated": simulated,
     "output": output,
     "judging": judging,
-    "recovery": recovery,
-    "renewal": renewal,
-    "quorum": quorum,
+    "recovery": partial(script, "repairs.py", words=["recovery"]),
+    "renewal": partial(script, "repairs.py", words=["renewal"]),
+    "quorum": partial(script, "quorum.py"),
     "encryption": encryption,
 }
 
@@ -346,7 +333,7 @@ def main() -> None:
             rows += BENCHES[name](Path(folder), options.runs, options.profile)
     lab("down")
     if rows:
-        print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
+        print_table(rows)
 
 
 if __name__ == "__main__":

@@ -9,6 +9,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import Kubeconfig, read_kubeconfig
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback, own_url, same_host
@@ -166,7 +167,7 @@ def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
     own, theirs = kubelet_version(node, cluster), kubelet_version(peer, cluster)
     if own and not theirs:
         return "the version of its kubelet is unknown until an API server can be queried"
-    if own and own.split(".")[:2] != theirs.split(".")[:2]:
+    if own and minor_of(own) != minor_of(theirs):
         return f"its kubelet has version {theirs}, not {own}"
     other, settings = facts_of(peer, KubeletFacts), _settings(cluster, peer.name)
     if other.config and "blanked" in other.config.content:

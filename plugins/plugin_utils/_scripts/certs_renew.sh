@@ -195,7 +195,7 @@ kr_kubeadm() {
   for kr_n in $KR_ARG_NAMES; do
     # shellcheck disable=SC2086 # the command is several words, and an option with its value
     if kr_limit 60 $KR_ARG_COMMAND "$kr_n" $KR_WHERE >"$KR_WORK/kubeadm" 2>&1 </dev/null; then
-      ! grep -q 'rror reading configuration from the' "$KR_WORK/kubeadm" || kr_nowhere
+      [ -n "$KR_WHERE" ] || ! grep -q 'rror reading configuration from the' "$KR_WORK/kubeadm" || kr_nowhere
       continue
     fi
     kr_note "$KR_ARG_COMMAND $kr_n failed ($(grep . "$KR_WORK/kubeadm" | tail -n 1)); using openssl instead"

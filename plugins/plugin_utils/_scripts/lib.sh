@@ -273,8 +273,10 @@ kr_unstage() {
   kr_wrote "$KR_STAGED_FOR"
 }
 
-# kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; reports a timeout. POSIX has no half
-# seconds, but every sleep of a node does.
+# kr_between_polls: POSIX has no half seconds, but every sleep of a node does.
+kr_between_polls() { sleep 0.5 2>/dev/null || sleep 1; }
+
+# kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; reports a timeout.
 kr_wait() {
   kr_secs=$1
   kr_what=$2
@@ -284,6 +286,6 @@ kr_wait() {
   until "$@" >/dev/null 2>&1; do
     kr_tick
     if [ "$KR_TICK" -ge "$kr_until" ]; then kr_note "waited $kr_secs s for: $kr_what"; return 1; fi
-    sleep 0.5 2>/dev/null || sleep 1
+    kr_between_polls
   done
 }

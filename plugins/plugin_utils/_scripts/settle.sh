@@ -262,7 +262,7 @@ while :; do
   kr_tick
   kr_took=$((KR_TICK - kr_begun))
   if [ -z "$KR_WAITS" ] || [ "$kr_took" -ge "$KR_ARG_SECONDS" ] || kr_no_progress; then break; fi
-  sleep 0.5 2>/dev/null || sleep 1
+  kr_between_polls
 done
 kr_value took "$kr_took"
 [ -z "$KR_NO_PROGRESS" ] || kr_value no_progress "$KR_NO_PROGRESS"

@@ -6,6 +6,7 @@ import re
 from collections import Counter
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
@@ -29,7 +30,7 @@ def lost_settings(node: Node, cluster: Cluster) -> tuple[str, ...]:
     if kubelet is None or not own or _ends_with_newline(kubelet):
         return ()
     known = _outlines(cluster)
-    keys = [(role, minor) for minor in (_minor(node, cluster), "") for role in (node.is_master, not node.is_master)]
+    keys = [(role, minor) for minor in (_minor(node, cluster), None) for role in (node.is_master, not node.is_master)]
     peers = next((known[key] for key in keys if key in known), Counter())
     lost = {theirs: found for theirs in peers if (found := _behind(own, theirs))}
     if 2 * sum(peers[theirs] for theirs in lost) < sum(peers.values()):
@@ -55,16 +56,16 @@ def _outline(kubelet: KubeletFacts | None) -> _Outline:
 
 
 @once
-def _outlines(cluster: Cluster) -> dict[tuple[bool, str], Counter[_Outline]]:
-    found: dict[tuple[bool, str], Counter[_Outline]] = {}
+def _outlines(cluster: Cluster) -> dict[tuple[bool, int | None], Counter[_Outline]]:
+    found: dict[tuple[bool, int | None], Counter[_Outline]] = {}
     for node in cluster.nodes:
         if node.kubelet is not None and _ends_with_newline(node.kubelet) and (outline := _outline(node.kubelet)):
             found.setdefault((node.is_master, _minor(node, cluster)), Counter())[outline] += 1
     return found
 
 
-def _minor(node: Node, cluster: Cluster) -> str:
-    return ".".join(kubelet_version(node, cluster).split(".")[:2])
+def _minor(node: Node, cluster: Cluster) -> int | None:
+    return minor_of(kubelet_version(node, cluster))
 
 
 def _behind(own: _Outline, theirs: _Outline) -> frozenset[str]:

@@ -83,7 +83,7 @@ def heartbeats(cluster: Cluster) -> Heartbeats | None:
             continue
         answered = answered or facts.scope == "all"
         listed = listed or facts.nodes_listed is True
-        nodes = {**nodes, **{n.name: n for n in facts.nodes if facts.scope == "all" or n.name not in nodes}}
+        nodes.update({n.name: n for n in facts.nodes if facts.scope == "all" or n.name not in nodes})
         for lease in facts.leases:
             pulse = Pulse(lease, _age(lease, master, cluster), master.name)
             best = pulses.get((lease.namespace, lease.name))
