@@ -9,6 +9,8 @@ plugin_routing:
     apiserver_probes: {redirect: kuberevive.cluster.step}
     auth_config_reset: {redirect: kuberevive.cluster.step}
     bridge_netfilter: {redirect: kuberevive.cluster.step}
+    ca_renew: {redirect: kuberevive.cluster.step}
+    ca_update: {redirect: kuberevive.cluster.step}
     certs_renew: {redirect: kuberevive.cluster.step}
     component_restart: {redirect: kuberevive.cluster.step}
     controller_backoff_reset: {redirect: kuberevive.cluster.step}
@@ -24,6 +26,7 @@ plugin_routing:
     etcd_member_replace: {redirect: kuberevive.cluster.step}
     etcd_quorum_restore: {redirect: kuberevive.cluster.step}
     etcd_release: {redirect: kuberevive.cluster.step}
+    etcd_restart: {redirect: kuberevive.cluster.step}
     etcd_stale_remove: {redirect: kuberevive.cluster.step}
     firewall_open: {redirect: kuberevive.cluster.step}
     host_address: {redirect: kuberevive.cluster.step}
@@ -32,6 +35,7 @@ plugin_routing:
     image_copy: {redirect: kuberevive.cluster.step}
     ip_forward: {redirect: kuberevive.cluster.step}
     key_mode: {redirect: kuberevive.cluster.step}
+    keys_restore: {redirect: kuberevive.cluster.step}
     kubeadm_config: {redirect: kuberevive.cluster.step}
     kubeconfig_refresh: {redirect: kuberevive.cluster.step}
     kubelet_admin_credential: {redirect: kuberevive.cluster.step}
@@ -41,8 +45,10 @@ plugin_routing:
     kubelet_config: {redirect: kuberevive.cluster.step}
     kubelet_credential: {redirect: kuberevive.cluster.step}
     kubelet_flags: {redirect: kuberevive.cluster.step}
+    kubelet_flags_file: {redirect: kuberevive.cluster.step}
     kubelet_kubeconfig: {redirect: kuberevive.cluster.step}
     kubelet_relist: {redirect: kuberevive.cluster.step}
+    kubelet_reload: {redirect: kuberevive.cluster.step}
     kubelet_resolver: {redirect: kuberevive.cluster.step}
     kubelet_serving: {redirect: kuberevive.cluster.step}
     kubelet_serving_approve: {redirect: kuberevive.cluster.step}
@@ -56,6 +62,7 @@ plugin_routing:
     node_delete: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
+    pod_tokens: {redirect: kuberevive.cluster.step}
     proxy_server: {redirect: kuberevive.cluster.step}
     rbac_autoupdate: {redirect: kuberevive.cluster.step}
     rbac_bootstrap: {redirect: kuberevive.cluster.step}
@@ -65,5 +72,7 @@ plugin_routing:
     runtime_start: {redirect: kuberevive.cluster.step}
     service_start: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}
+    unit_restore: {redirect: kuberevive.cluster.step}
+    upgrade_undo: {redirect: kuberevive.cluster.step}
     webhook_ignore: {redirect: kuberevive.cluster.step}
     webhook_restore: {redirect: kuberevive.cluster.step}

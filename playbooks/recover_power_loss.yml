@@ -47,6 +47,28 @@
         name: kuberevive.cluster.runtime
         rolespec_validate: false
 
+- name: "Restore the CAs and service account keys of the cluster"
+  hosts: "{{ groups['kr_pki_identity'] | default([]) }}"
+  gather_facts: false
+  tags: [pki]
+  tasks:
+    - name: Run the due repairs
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.pki
+        tasks_from: identity
+        rolespec_validate: false
+
+- name: "Give all nodes the current CA certificates"
+  hosts: "{{ groups['kr_pki_trust'] | default([]) }}"
+  gather_facts: false
+  tags: [pki]
+  tasks:
+    - name: Run the due repairs
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.pki
+        tasks_from: trust
+        rolespec_validate: false
+
 - name: "Renew control plane certificates"
   hosts: "{{ groups['kr_pki'] | default([]) }}"
   gather_facts: false

@@ -12,7 +12,6 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import why
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
@@ -52,7 +51,7 @@ class ActionModule(StepBase):
         except (AnsibleConnectionFailure, AnsibleError) as error:
             return {"changed": False, "msg": f"no evidence from this node: {error}"}
         if not answer.values:
-            return {"changed": False, "msg": f"no evidence from this node: {why(answer)}"}
+            return {"changed": False, "msg": f"no evidence from this node: {answer.why}"}
         place = folder / self.host
         place.mkdir(mode=0o700, parents=True, exist_ok=True)
         (place / "facts.json").write_text(json.dumps(to_plain(node), indent=2, sort_keys=True), encoding="utf-8")

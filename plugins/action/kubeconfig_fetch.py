@@ -15,7 +15,6 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import decoded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import why
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import own_url
@@ -80,7 +79,7 @@ class ActionModule(StepBase):
             "seal.sh admin_conf.sh", {"file": path, "cert": keyring.certificate()}, _TRANSFER, at=node.name
         )
         if "sealed" not in answer.values:
-            raise KeyringError(why(answer))
+            raise KeyringError(answer.why)
         keyring.add(node.name, path, answer.values["sealed"])
         try:
             config = yaml.safe_load(keyring.content(node.name, path))

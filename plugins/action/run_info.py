@@ -7,7 +7,6 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import why
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import changes_of, repairs_of, title_of
 
@@ -26,7 +25,7 @@ class ActionModule(StepBase):
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         try:
             answer = self.pipe("kubelet_lib.sh run_undo.sh", {"do": "list"}, 120)
-            problem = "" if answer.done else why(answer)
+            problem = "" if answer.done else answer.why
         except AnsibleError as error:
             problem = str(error)
         if problem:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: component_restart
-short_description: Restart kube-apiserver so that it serves the certificate on disk
+short_description: Restart kube-apiserver so that it uses the certificates and keys on disk
 version_added: 0.1.0
 description:
   - Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one. A systemd
@@ -24,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Restart kube-apiserver so that it serves the certificate on disk
+- name: Restart kube-apiserver so that it uses the certificates and keys on disk
   kuberevive.cluster.component_restart: {}
 """
 

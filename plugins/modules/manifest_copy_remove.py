@@ -5,13 +5,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: manifest_copy_remove
-short_description: Move copies of the manifest of kube-apiserver out of the manifests directory
+short_description: Move copies of the manifests of the control plane out of the manifests directory
 version_added: 0.1.0
 description:
   - The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs the
     last one in alphabetical order, which is usually the backup.
-  - Only done if kube-apiserver exits although etcd answers. The copies are moved to the backup directory, and moved back if
-    kube-apiserver does not become ready with its manifest either.
+  - The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not
+    work with its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data
+    and image.
 options:
   allow:
     description:
@@ -23,7 +24,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Move copies of the manifest of kube-apiserver out of the manifests directory
+- name: Move copies of the manifests of the control plane out of the manifests directory
   kuberevive.cluster.manifest_copy_remove: {}
 """
 

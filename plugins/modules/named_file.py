@@ -5,11 +5,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: named_file
-short_description: Copy a missing configuration file from the other control plane nodes
+short_description: Copy a missing or damaged configuration file from the other control plane nodes
 version_added: 0.1.0
 description:
-  - For example the audit policy, or the certificate of a CA (never its key). Refused unless all other control plane nodes have
-    the same file, and for files that may contain a password, a token or a key.
+  - For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same file. A
+    file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.
   - Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
 options:
   allow:
@@ -22,7 +22,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Copy a missing configuration file from the other control plane nodes
+- name: Copy a missing or damaged configuration file from the other control plane nodes
   kuberevive.cluster.named_file: {}
 """
 

@@ -13,7 +13,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import backing_off
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import gone_servers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected
@@ -45,7 +44,7 @@ def _last_log_lines(facts: ApiserverFacts, limit: int = 3) -> tuple[str, ...]:
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of kube-apiserver is missing, empty or not a Pod.
 
-    Repair: `manifest_restore`: recreates it from another control plane node.
+    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with consent.
     """
     facts = facts_of(node, ApiserverFacts)
     if facts.unit:
@@ -66,32 +65,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.manifest_shadowed", on="masters", needs=("apiserver", "kubelet"))
-def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
-    """kube-apiserver exits, and a copy of its manifest, such as `kube-apiserver.yaml.bak`, is in the manifests directory. The kubelet
-    runs the copy, so a correction of the manifest has no effect.
-
-    Repair: `manifest_copy_remove`: moves the copy to the backup directory.
-    """
-    facts, kubelet = facts_of(node, ApiserverFacts), facts_of(node, KubeletFacts)
-    if facts.manifest is None or not facts.parses or not kubelet.healthy:
-        return NotApplicable("the kubelet does not run kube-apiserver from a manifest")
-    path = facts.manifest.path
-    own = next((each.pod for each in kubelet.pods if each.path == path), "")
-    last = max((each.path for each in kubelet.pods if own and each.pod == own), default=path)  # the kubelet sorts them
-    has_exited = not facts.listening and not facts.started and 0 < facts.kubelet_started < facts.log_written
-    if last == path or not has_exited:
-        return Ok()
-    summary = f"kube-apiserver exits, and the kubelet runs it from {last.rpartition('/')[2]} instead of its manifest"
-    return Found(
-        "critical",
-        summary,
-        (f"{last} and {path} both define the pod {own}", *_last_log_lines(facts)),
-        refs=("T3", "A07"),
-    )
-
-
-@check("apiserver.flag_rejected", on="masters", needs=("apiserver",), explained_by=("apiserver.manifest_shadowed",))
+@check("apiserver.flag_rejected", on="masters", needs=("apiserver",), explained_by=("kubelet.manifest_shadowed",))
 def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     """kube-apiserver exits immediately because its version does not accept a flag.
 
@@ -121,9 +95,14 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     needs=("apiserver",),
     explained_by=(
         "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.shared_key_damaged",
+        "pki.cert_untrusted",
         "kubelet.down",
         "runtime.down",
         "host.address_changed",
+        "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
@@ -140,7 +119,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "pki.cert_expired",
         "pki.cert_unreadable",
         "pki.cert_not_yet_valid",
-        "apiserver.manifest_shadowed",
+        "kubelet.manifest_shadowed",
         "apiserver.crash_loop_backoff",
         "host.service_disabled",
         "apiserver.encryption_config_missing",
@@ -183,6 +162,9 @@ def down(node: Node, cluster: Cluster) -> Verdict:
     vital="it is unknown whether clients can use this API server",
     explained_by=(
         "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.cert_untrusted",
         "etcd.quorum_lost@any",
         "etcd.no_space@any",
         "etcd.data_corrupt@any",
@@ -244,6 +226,10 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     on="masters",
     needs=("apiserver",),
     explained_by=(
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.shared_key_damaged",
+        "pki.cert_untrusted",
         "etcd.quorum_lost@any",
         "etcd.member_unreachable",
         "apiserver.probe_unauthorized",
@@ -258,7 +244,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         "apiserver.encryption_config_missing",
         "apiserver.encryption_config_invalid",
         "apiserver.encryption_key_differs",
-        "apiserver.manifest_shadowed",
+        "kubelet.manifest_shadowed",
     ),
 )
 def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:

@@ -38,7 +38,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
-@check("controllers.unauthorized", on="masters", needs=("controllers",), explained_by=("pki.kubeconfig_expired",))
+@check(
+    "controllers.unauthorized",
+    on="masters",
+    needs=("controllers",),
+    explained_by=("pki.kubeconfig_expired", "pki.cert_untrusted", "pki.ca_differs"),
+)
 def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     """kube-controller-manager or kube-scheduler is running, but the API server rejects it (401), because it only reads its
     renewed kubeconfig at a restart.
@@ -112,7 +117,7 @@ def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of kube-controller-manager or kube-scheduler is missing, empty or damaged.
 
-    Repair: `manifest_restore`: recreates it from another control plane node.
+    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with consent.
     """
     lost = lost_manifests(node)
     if not lost:
@@ -138,10 +143,14 @@ def _state(node: Node, name: str) -> str:
     needs=("controllers",),
     explained_by=(
         "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.shared_key_damaged",
         "controllers.manifest_broken",
         "kubelet.down",
         "runtime.down",
         "host.address_changed",
+        "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
@@ -150,6 +159,7 @@ def _state(node: Node, name: str) -> str:
         "pki.kubeconfig_expired",
         "apiserver.down",
         "apiserver.not_ready",
+        "kubelet.manifest_shadowed",
         "controllers.crash_loop_backoff",
         "rbac.bootstrap_object_missing@any",
         "host.service_disabled",
@@ -203,11 +213,15 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     on="masters",
     needs=("controllers",),
     explained_by=(
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.shared_key_damaged",
         "rbac.bootstrap_object_missing@any",
         "pki.cert_unreadable",
         "pki.kubeconfig_expired",
         "apiserver.down",
         "apiserver.not_ready",
+        "kubelet.manifest_shadowed",
     ),
 )
 def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:

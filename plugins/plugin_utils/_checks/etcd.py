@@ -214,6 +214,9 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     vital="it is unknown whether this etcd member answers; if it does not, it is missing from the quorum",
     explained_by=(
         "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.cert_untrusted",
         "etcd.member_data_lost",
         "etcd.data_dir_empty",
         "etcd.member_removed",
@@ -229,6 +232,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "host.disk_full",
+        "kubelet.manifest_shadowed",
         "etcd.learner_stuck",
         "etcd.replacement_unfinished",
         "etcd.quorum_lost@any",

@@ -298,7 +298,7 @@ def _unmounted(mount: MissingMount) -> str:
     return f"{mount.mount} is not mounted; according to {mount.source}, {mount.device} should be mounted there"
 
 
-@check("host.service_disabled", needs=("host",), explained_by=("kubelet.node_reset",))
+@check("host.service_disabled", needs=("host",), explained_by=("kubelet.node_reset", "host.unit_damaged"))
 def _services(node: Node, cluster: Cluster) -> Verdict:
     """The unit of the kubelet, of the container runtime or of a control plane component is disabled or stopped, or systemd no
     longer restarts it.

@@ -21,11 +21,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_pro
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import was_reset
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import STRAY, shadows
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__: list[str] = []
 
-_STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
 # Files meant as manifests. The kubelet reads all others too, but a README there is not a lost pod.
 _MANIFEST = re.compile(r"\.(ya?ml|json|manifest)$")
 _BOOTSTRAP = "unable to load bootstrap kubeconfig"
@@ -82,7 +82,7 @@ def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
 def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet's config.yaml is missing, damaged or cut off, or its kubeadm-flags.env is missing or cut off.
 
-    Repair: `kubelet_config` for config.yaml; flags are reported only, because some are only for this node.
+    Repair: `kubelet_config` for config.yaml; `kubelet_flags_file` for the flags, if those of the other nodes fit this one.
     """
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.load == "not-found" or not kubelet.config_named or kubelet.config is None:
@@ -101,14 +101,19 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             (f"{kubelet.config.path} ends in the middle of a line, but those of other nodes continue",),
             refs=("H20",),
         )
-    elif kubelet.flags_env and kubelet.flags_env.state == "torn":
+    elif not _has_damaged_flags(node, cluster):
+        yield Ok()
+    if kubelet.flags_env and kubelet.flags_env.state == "torn":
         summary = "the kubelet's flags (kubeadm-flags.env) are cut off"
         yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
     elif flags_lost(node, cluster) and kubelet.flags_env:
         summary = "the kubelet's flags (kubeadm-flags.env) are missing, although other nodes have them"
         yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
-    else:
-        yield Ok()
+
+
+def _has_damaged_flags(node: Node, cluster: Cluster) -> bool:
+    file = facts_of(node, KubeletFacts).flags_env
+    return file is not None and (file.state == "torn" or flags_lost(node, cluster))
 
 
 def flags_lost(node: Node, cluster: Cluster) -> bool:
@@ -160,18 +165,19 @@ def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     seen: dict[str, str] = {}
     found = False
     elsewhere = _with_own_checks(node)
+    running = {copy.path for each in shadows(node) for copy in each.copies} if kubelet.healthy else set()
     # The plain names first, so that of two files for one pod the backup is the stray.
-    for pod in sorted(kubelet.pods, key=lambda p: (bool(_STRAY.search(p.path)), len(p.path), p.path)):
+    for pod in sorted(kubelet.pods, key=lambda p: (bool(STRAY.search(p.path)), len(p.path), p.path)):
         name = pod.path.rpartition("/")[2]
         why = ""
-        if pod.problem and pod.path in elsewhere:
+        if (pod.problem and pod.path in elsewhere) or pod.path in running:
             continue  # these have checks of their own
         if pod.problem and _MANIFEST.search(name):
             found = True
             evidence = (f"{pod.path}: {FILE_PROBLEMS.get(pod.problem, pod.problem)}",)
             summary = f"the kubelet cannot read the static pod manifest {name}, so it stops that pod"
             yield Found("critical", summary, evidence, refs=("K14", "T4"))
-        elif pod.problem or _STRAY.search(name):  # a manifest of any other name is as good
+        elif pod.problem or STRAY.search(name):  # a manifest of any other name is as good
             why = f"unexpected file among the static pod manifests: {name}; the kubelet loads it, too"
         elif pod.pod in seen:
             why = f"two static pod manifests define the same pod {pod.pod}: {name} and {seen[pod.pod]}"
@@ -236,6 +242,9 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     covered_by="node.not_ready",
     explained_by=(
         "kubelet.node_reset",
+        "pki.ca_missing",
+        "kubelet.named_file_missing",
+        "host.unit_damaged",
         "host.address_changed",
         "kubelet.flag_rejected",
         "kubelet.cgroup_outdated",

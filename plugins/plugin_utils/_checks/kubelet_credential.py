@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     soon,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["client_cert_empty", "client_cert_expired", "client_cert_near_expiry", "client_cert_untrusted"]
@@ -86,7 +87,7 @@ def client_cert_empty(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.client_cert_untrusted", needs=("kubelet",))
+@check("kubelet.client_cert_untrusted", needs=("kubelet",), explained_by=("pki.ca_differs",))
 def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
     """The kubelet's client certificate was not signed by the CA of this cluster.
 
@@ -100,6 +101,8 @@ def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("there is no certificate or no CA to compare it with")
     if cert.signed_by:
         return Ok()
+    if (proof := dispute(cluster, "ca")) is not None and proof.key not in kubelet.ca_public:
+        return CouldNotTell("the CA on this node may not be that of the cluster")
     masters = {ca.public_sha256 for m in cluster.masters if m.pki and (ca := m.pki.cert("ca")) and ca.state == "ok"}
     if not masters & set(kubelet.ca_public):
         return CouldNotTell("the CA on this node matches no CA that could be read from a control plane node")

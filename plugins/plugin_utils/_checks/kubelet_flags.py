@@ -77,7 +77,12 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.drop_in_missing", needs=("kubelet",), also={"kubelet.restart_unsafe": ()})
+@check(
+    "kubelet.drop_in_missing",
+    needs=("kubelet",),
+    explained_by=("host.unit_damaged",),
+    also={"kubelet.restart_unsafe": ("host.unit_damaged",)},
+)
 def _drop_in(node: Node, cluster: Cluster) -> Verdict:
     """kubeadm has set up the node, but systemd starts the kubelet without a kubeconfig: the drop-in 10-kubeadm.conf is missing, edited or
     overridden, for example because the package kubeadm was removed.

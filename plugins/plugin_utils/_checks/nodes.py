@@ -46,6 +46,8 @@ __all__ = ["node_not_ready"]
     unseen=True,
     explained_by=(
         "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_copy_differs",
         "kubelet.node_name_taken",
         "kubelet.drop_in_missing",
         "kubelet.down",

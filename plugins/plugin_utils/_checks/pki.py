@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import ends_soon
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
     MANAGED,
     age,
@@ -261,22 +262,14 @@ def ca_expired(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-_EARLY = timedelta(days=365)  # all nodes have to trust a new CA before the old one expires
-
-
-@check("pki.ca_near_expiry", on="masters", needs=("pki",))
+@check("pki.ca_near_expiry", on="masters", needs=("pki",), explained_by=("pki.ca_copy_outdated",))
 def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     """A CA expires within a year, or within a tenth of its lifetime if that is shorter. No certificate that it signs can outlast it.
 
-    Repair: reported only, because every node has to trust a new CA first.
+    Repair: `ca_renew`, with consent: a new certificate for the same key and name.
     """
     cas = [c for c in facts_of(node, PkiFacts).certs if c.kind == "ca"]
-    near = [
-        c
-        for c in cas
-        if c.not_after and c.not_before and not c.expired(cluster.now)
-        if c.not_after - cluster.now < min(_EARLY, (c.not_after - c.not_before) / 10)
-    ]
+    near = [c for c in cas if ends_soon(c, cluster.now) and not c.expired(cluster.now)]
     if not near:
         return unless_seen(node, cas, ("ca",))
     return Found(
@@ -287,11 +280,11 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.ca_missing", on="masters", needs=("pki",), explained_by=("kubelet.named_file_missing",))
+@check("pki.ca_missing", on="masters", needs=("pki",), explained_by=("kubelet.node_reset", "pki.ca_differs"))
 def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
     """A CA certificate that a component uses is missing or unusable, or certificates expired and the CA key is missing.
 
-    Repair: refused; restore the CA from a backup.
+    Repair: `keys_restore`, for a certificate or key that another control plane node has; otherwise restore the CA from a backup.
     """
     cas = [c for c in facts_of(node, PkiFacts).certs if c.kind == "ca"]
     if bad := unusable_cas(node):

@@ -8,13 +8,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pki import unless_seen
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import (
     is_foreign,
     missing_names,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import managed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__: list[str] = []
 
@@ -24,20 +23,16 @@ def untrusted(node: Node, cluster: Cluster) -> Verdict:
     """A certificate was signed by another CA that has the same name as the one of this cluster, for example because only a part of
     `/etc/kubernetes` was restored from a backup. Other components reject it.
 
-    Repair: `certs_renew`, if the CA of this node is proven to be that of the cluster; kubeconfigs are reported only, with the
-    command that renews them.
+    Repair: `certs_renew`, if the CA of this node is proven to be that of the cluster.
     """
-    facts = facts_of(node, PkiFacts)
     certs = managed(node)
     foreign = [cert for cert in certs if is_foreign(cert, node)]
     if not foreign:
         return unless_seen(node, certs)
-    names = " and ".join(cert.name for cert in foreign)
-    by_hand = next((cert.name for cert in foreign if cert.kind != "pair"), "")
-    command = f": renew with '{facts.renew_command or 'kubeadm certs renew'} {by_hand}'" if by_hand else ""
+    names = ", ".join(cert.name for cert in foreign)
     return Found(
         "critical",
-        f"{names} of {node.name} {'was' if len(foreign) == 1 else 'were'} not signed by this cluster's CA{command}",
+        f"{names} of {node.name} {'was' if len(foreign) == 1 else 'were'} not signed by this cluster's CA",
         tuple(f"{cert.path}: its issuer is named {cert.issuer}, but has another key" for cert in foreign),
         refs=("P05",),
     )

@@ -24,7 +24,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
     named_in,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import has_network_pods, missing_files
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
+    damaged_units,
+    has_network_pods,
+    missing_files,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__: list[str] = []
@@ -73,7 +77,7 @@ def _way_back(old: str, node: Node) -> str:
     return f"give it back until the next boot: {command}; to keep it, {lasting}"
 
 
-@check("runtime.image_missing", needs=("kubelet",), explained_by=("runtime.down",))
+@check("runtime.image_missing", needs=("kubelet",), explained_by=("runtime.down", "kubelet.upgrade_unfinished"))
 def _images(node: Node, cluster: Cluster) -> Verdict:
     """A static pod of the control plane does not start, because its image or the pause image was removed from the node, and no
     registry answers.
@@ -210,9 +214,11 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
     there = beats.object(node) if beats is not None else None
     others = _with_network(cluster)
     is_current = there is not None and there.ready == "True" and kubelet.healthy and (kubelet.active_for or 0) > STALE
+    # The node may still be Ready, with what the runtime has loaded before.
+    is_theirs = others is not None and needs.network_config == facts_of(others, KubeletFacts).needs.network_config
     if there is not None and "NetworkPluginNotReady" in there.message:
         evidence = there.message
-    elif others is not None and needs.network_state in ("missing", "empty", "nul") and not is_current:
+    elif others is not None and (is_theirs or (needs.network_state in ("missing", "empty", "nul") and not is_current)):
         evidence = f"{others.name} has {facts_of(others, KubeletFacts).needs.network_config}"
     else:
         return NotApplicable("the kubelet does not miss it")
@@ -266,13 +272,13 @@ def _leases(node: Node, cluster: Cluster) -> Verdict:
 
 @check("kubelet.named_file_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing"))
 def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A file that the kubelet or a component of the control plane is configured with does not exist, or is empty, for example the
-    audit policy or the certificate of a CA: the component does not start any more.
+    """A file that the kubelet or a component of the control plane is configured with is missing, empty or cut off, for example the
+    audit policy or the ca.crt of a worker: the component does not start any more.
 
-    Repair: `named_file`: copies it from the other control plane nodes if theirs are equal; never a file that may contain a secret.
+    Repair: `named_file`: copies it from the other control plane nodes if theirs are equal; with consent if it may contain a secret.
     """
     lost: dict[str, list[NamedFile]] = {}
-    for each in missing_files(node):
+    for each in missing_files(node, cluster):
         lost.setdefault(each.file.path, []).append(each)
     if not lost:
         yield Ok()
@@ -283,3 +289,19 @@ def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         summary = f"{names} {verb} not start any more: {path} ({users[0].flag}) {FILE_PROBLEMS[state]}"
         evidence = (*(f"{each.component} {each.flag}" for each in users), f"{path}: {state}")
         yield Found("critical", summary, evidence, refs=("A08",))
+
+
+@check("host.unit_damaged", layer="kubelet", needs=("kubelet",))
+def _units(node: Node, cluster: Cluster) -> Verdict:
+    """A file of the systemd unit of the kubelet or the container runtime is empty or cut off, usually by a power loss. systemd takes an
+    empty unit for a masked one.
+
+    Repair: `unit_restore`: copies it from the other nodes if theirs are equal.
+    """
+    files = damaged_units(node, cluster)
+    if not files:
+        return Ok()
+    summary = f"systemd cannot start a service as before, because {briefly([file.path for file in files])} is damaged"
+    return Found(
+        "critical", summary, tuple(f"{file.path} {FILE_PROBLEMS[file.state]}" for file in files), refs=("H20",)
+    )

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac imp
     some,
     view,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import retired
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -204,7 +205,14 @@ def kubeadm_config_missing(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("apiserver.extension_auth_config", on="masters", needs=("rbac",), reported_by=_asked, layer="rbac")
+@check(
+    "apiserver.extension_auth_config",
+    on="masters",
+    needs=("rbac",),
+    reported_by=_asked,
+    layer="rbac",
+    explained_by=("pki.ca_differs@master",),
+)
 def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     """The ConfigMap `extension-apiserver-authentication` lacks a CA, or contains an invalid or old CA.
 
@@ -242,6 +250,9 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
             settling=True,
             refs=("C02", "P08"),
         )
+    if wrong := sorted(retired(cluster).intersection((*config.client_cas, *config.front_proxy_cas))):
+        summary = f"{where} still has a CA that a repair has replaced, so aggregated API servers trust it"
+        return Found("warning", summary, tuple(f"certificate {each[:12]}" for each in wrong), refs=("P08",))
     return Ok()
 
 

@@ -18,14 +18,19 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
     RuntimeFacts,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import config_donors, is_off
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
+    config_donors,
+    config_problem,
+    is_off,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-# bbolt's errors.
+# bbolt's errors, and that of the CRI plugin for records that contradict each other.
 _BOLT = re.compile(
     r"invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt"
-    r"|invalid database|file size too small|checksum error"
+    r"|invalid database|file size too small|checksum error|boltdb|failed to recover state"
 )
+_DATABASES = {"snapshot": "snapshotter's metadata.db", "metadata": "meta.db"}  # by a word in the caller or plugin
 
 __all__: list[str] = []
 
@@ -37,6 +42,7 @@ __all__: list[str] = []
     covered_by="node.not_ready",
     explained_by=(
         "runtime.database_corrupted",
+        "host.unit_damaged",
         "runtime.config_empty",
         "runtime.cri_not_loaded",
         "host.readonly_root",
@@ -90,7 +96,8 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     if facts.kind != "containerd" or not said:
         return Ok()
     does = "does not run" if said == facts.panic else "is running without its interface for the kubelet (CRI)"
-    return Found("critical", f"containerd {does}, because one of its databases is corrupted", (said,), refs=("R01",))
+    which = next((f"its {name}" for word, name in _DATABASES.items() if word in said), "one of its databases")
+    return Found("critical", f"containerd {does}, because {which} is corrupted", (said,), refs=("R01", "R02"))
 
 
 def _unknown(facts: RuntimeFacts) -> str:
@@ -133,7 +140,8 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("no container runtime")
     if facts.config_secret:
         return Ok() if facts.answers else CouldNotTell(f"{facts.config.path} contains credentials, so it was not read")
-    if not facts.config_problem:
+    problem = config_problem(node, cluster)
+    if not problem:
         return Ok()
     donors = config_donors(node, cluster)
     usual = "Docker does not start with it" if facts.kind == "docker" else f"{facts.kind} silently uses its defaults"
@@ -145,7 +153,7 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
         return Found("info", f"{facts.config.path} is empty on every node that could be compared", _config_state(facts))
     return Found(
         "critical",
-        f"{facts.config.path}: {facts.config_problem}; {usual}",
+        f"{facts.config.path}: {problem}; {usual}",
         (*_config_state(facts), *others),
         refs=("R05", "H20"),
     )

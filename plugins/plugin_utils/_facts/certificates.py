@@ -6,8 +6,9 @@ import hashlib
 import re
 import warnings
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import lru_cache
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -16,6 +17,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import (
     User,
+    decoded,
     read_kubeconfig,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
@@ -26,7 +28,9 @@ __all__ = [
     "cert_of_kubeconfig",
     "cert_of_pem",
     "described",
+    "embedded_cas",
     "fingerprints",
+    "is_signed_by",
     "load_pems",
     "public_sha256",
     "rest_of_bundle",
@@ -71,6 +75,9 @@ class Cert:
     keeper: str = (
         ""  # user_kubeconfig: root or the one user who alone can change or replace the file; empty: several, or unknown
     )
+    key_sha256: str = ""  # ca: public_sha256 of the key in key_path
+    pem: str = field(default="", repr=False)  # the certificate itself
+    authority: str = field(default="", repr=False)  # kubeconfig: the CAs that it embeds, in base64 as written there
 
     def expired(self, now: datetime) -> bool:
         """Whether it is expired at that moment (False if nothing could be read)."""
@@ -117,6 +124,17 @@ def signer(certificate: x509.Certificate, authorities: Iterable[tuple[str, x509.
     return ""
 
 
+def is_signed_by(cert: Cert, authority: Cert) -> bool:
+    """Whether the key of that CA verifies its signature. They may come from different nodes."""
+    return any(signer(each, (("ca", ca) for ca in load_pems(authority.pem))) for each in load_pems(cert.pem))
+
+
+@lru_cache(maxsize=16)
+def embedded_cas(authority: str) -> tuple[Cert, ...]:
+    """The certificates in the certificate-authority-data of a kubeconfig."""
+    return tuple(described(Cert("ca", "", "ca", "ok"), each) for each in load_pems(decoded(authority)))
+
+
 def cert_of_pem(name: str, kind: str, file: FileFact, key_path: str = "", authorities: Authorities = ()) -> Cert:
     """A Cert from a file of certificates; its own certificate is the first one in it."""
     found = load_pems(file.content) if file.usable else ()
@@ -157,6 +175,7 @@ def cert_of_kubeconfig(
         bare,
         server=config.server,
         cluster_name=config.cluster,
+        authority=config.authority,
     )
     user = user or config.user
     if not user.has_certificate and (user.other_way or not must):
@@ -205,6 +224,7 @@ def described(cert: Cert, certificate: x509.Certificate) -> Cert:
         usages=_usages(certificate),
         sha256=hashlib.sha256(certificate.public_bytes(Encoding.DER)).hexdigest(),
         public_sha256=public_sha256(certificate),
+        pem=certificate.public_bytes(Encoding.PEM).decode(),
     )
 
 

@@ -26,15 +26,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
     read_kubeconfig,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import Checkpoint, checkpoints
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
-    ManifestUnreadable,
-    first_document,
-    incomplete,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mounts import mounts_of, paths_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import parse as parse_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod, static_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 
 __all__ = ["ADMIN_GROUPS", "AdminCredential", "Checkpoint", "KubeletFacts", "StaticPod", "parse"]
@@ -52,18 +47,6 @@ class AdminCredential:
 
     path: str
     subject: str
-
-
-@dataclass(frozen=True)
-class StaticPod:
-    """A file in the manifests directory as kubelet would read it."""
-
-    path: str
-    problem: str = ""  # empty | nul | not YAML | … ; empty string: a good Pod
-    pod: str = ""  # namespace/name
-    mounts: tuple[str, ...] = ()  # files and directories of the node that it mounts
-    paths: tuple[str, ...] = ()  # files of the node that its commands name
-    began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
 
 
 @dataclass(frozen=True)
@@ -89,6 +72,7 @@ class KubeletFacts:
     flags_env: FileFact | None = None  # kubeadm-flags.env, None where the unit names none
     kubeconfig: FileFact | None = None  # kubelet.conf, keys blanked
     kubeconfig_server: str = ""
+    kubeconfig_authority: str = field(default="", repr=False)  # the CAs that it embeds, in base64
     kubeconfig_cert: str = ""  # the client-certificate path it names, or "embedded", or empty
     bootstrap: FileFact | None = None  # None where the unit names none
     cert_dir: str = "/var/lib/kubelet/pki"
@@ -159,7 +143,7 @@ def parse(section: Section) -> KubeletFacts:
     client = _client(section, kubeconfig, login, cert_dir, authorities)
     spares = _spares(section, cert_dir, client, authorities)
     names = _names(section, client, spares)
-    pods = tuple(_begun(_static_pod(section.file(path)), section) for path in section.all("static_pod"))
+    pods = static_pods(section)
     authority = _authority(section, authorities)
     log = _log(section)
     serving, serving_by = _serving(section, settings, cert_dir, authorities)
@@ -173,6 +157,7 @@ def parse(section: Section) -> KubeletFacts:
         flags_env=section.file(section.value("flags_path")) if section.value("flags_path") else None,
         kubeconfig=kubeconfig,
         kubeconfig_server=login.server if login else "",
+        kubeconfig_authority=login.authority if login else "",
         kubeconfig_cert=("embedded" if login.user.embedded is not None else login.user.path) if login else "",
         bootstrap=section.file(section.value("bootstrap_path")) if section.value("bootstrap_path") else None,
         cert_dir=cert_dir,
@@ -366,31 +351,6 @@ def _admins(section: Section, client: Cert | None, cert_dir: str) -> tuple[Admin
         if path.startswith(f"{cert_dir}/") and fact.usable and not fact.link:
             certs.append(_cert(section, path, path, ()))
     return tuple(AdminCredential(c.path, c.subject) for c in certs if ADMIN_GROUPS.intersection(c.organizations))
-
-
-def _static_pod(fact: FileFact) -> StaticPod:
-    if not fact.usable:
-        return StaticPod(fact.path, fact.state)
-    try:
-        data = first_document(fact.content)
-    except ManifestUnreadable as error:
-        return StaticPod(fact.path, f"is not YAML: {error}"[:132])
-    if not isinstance(data, dict) or data.get("kind") != "Pod":
-        return StaticPod(fact.path, "is not of kind Pod")
-    metadata, spec = data.get("metadata") or {}, data.get("spec")
-    if not metadata.get("name") or not isinstance(spec, dict) or not spec.get("containers"):
-        return StaticPod(fact.path, "is a Pod without name or containers")
-    if problem := incomplete(data):
-        return StaticPod(fact.path, f"is incomplete: {problem}")
-    name = f"{metadata.get('namespace') or 'default'}/{metadata['name']}"
-    return StaticPod(fact.path, "", name, mounts_of(data), paths_of(data))
-
-
-def _begun(pod: StaticPod, section: Section) -> StaticPod:
-    """With the time its processes began: <namespace>_<name>-<node>_<uid>|<second>."""
-    start = pod.pod.replace("/", "_") + "-"
-    rows = [row.rpartition("|")[2] for row in section.all("pod_began") if pod.pod and row.startswith(start)]
-    return replace(pod, began=max((int(row) for row in rows if row.isdigit()), default=0))
 
 
 def _log(section: Section) -> tuple[str, ...]:

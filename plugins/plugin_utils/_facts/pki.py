@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
-import base64
-import hashlib
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import (
+    AccountKey,
+    Token,
+    account_keys,
+    tokens,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
     Authorities,
     Cert,
@@ -22,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import User, read_kubeconfig
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 
-__all__ = ["AccountKey", "Cert", "OpenKey", "PkiFacts", "Served", "parse"]
+__all__ = ["Cert", "OpenKey", "PkiFacts", "Served", "parse"]
 
 
 @dataclass(frozen=True)
@@ -34,15 +38,6 @@ class Served:
     sha256: str = ""  # of the DER certificate; empty if there was no handshake
     not_after: datetime | None = None
     file: str = ""  # name of the Cert that should be served, or empty (self-signed in memory)
-
-
-@dataclass(frozen=True)
-class AccountKey:
-    """A key of service accounts' tokens, by its public half."""
-
-    role: str  # signs | takes (kube-apiserver accepts what it signed)
-    path: str
-    public_sha256: str = ""  # empty: it could not be read, or several are in the file
 
 
 @dataclass(frozen=True)
@@ -71,6 +66,12 @@ class PkiFacts:
     openssl: bool = True  # whether keys and served certificates could be inspected
     others: tuple[Cert, ...] = ()  # what else the components' flags name, by "<component> <flag>"; never renewed by us
     accounts: tuple[AccountKey, ...] = ()  # service accounts' keys
+    tokens: tuple[Token, ...] = ()
+    signing_key: str = ""  # with which kube-controller-manager signs certificates; empty: it is not configured to
+    # Components that have been running since before a repair replaced their keys or CAs, and what it replaced: of a
+    # service account key public_sha256, of a CA sha256. Both are forgotten at the next boot.
+    not_loaded: tuple[str, ...] = ()
+    retired: tuple[str, ...] = ()
     open_keys: tuple[OpenKey, ...] = ()
     bundled: tuple[
         Cert, ...
@@ -114,7 +115,11 @@ def parse(section: Section) -> PkiFacts:
         apiserver=section.value("apiserver"),
         openssl=section.value("openssl") != "no",
         others=others,
-        accounts=tuple(_account(entry) for entry in section.all("account") if entry.count("|") >= 2),
+        accounts=account_keys(section),
+        tokens=tokens(section),
+        signing_key=section.value("signing_key"),
+        not_loaded=tuple(dict.fromkeys(section.all("not_loaded"))),
+        retired=section.all("retired"),
         open_keys=_open_keys(section, found),
         bundled=tuple(more for c in files for more in rest_of_bundle(c, section.file(c.path))),
     )
@@ -131,18 +136,10 @@ def _open_keys(section: Section, certs: list[Cert]) -> tuple[OpenKey, ...]:
     )
 
 
-def _account(entry: str) -> AccountKey:
-    role, _, rest = entry.partition("|")
-    path, _, body = rest.rpartition("|")
-    try:
-        return AccountKey(role, path, hashlib.sha256(base64.b64decode(body, validate=True)).hexdigest() if body else "")
-    except ValueError:
-        return AccountKey(role, path)
-
-
 def _ca_of_its_key(cert: Cert, section: Section, key: str) -> Cert:
     """In a bundle of several CAs the one that signs is the one the key fits."""
     digest = section.keys.get(key, ("", ""))[1]
+    cert = replace(cert, key_sha256=digest)
     for authority in load_pems(section.file(cert.path).content):
         if digest and public_sha256(authority) == digest:
             return described(cert, authority)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import yaml
@@ -85,6 +85,9 @@ class PodNeeds:
     programs: tuple[tuple[str, tuple[str, ...]], ...] = ()  # directory of such programs -> what is there
     reserved: tuple[Reserved, ...] = ()
     files: tuple[NamedFile, ...] = ()
+    unit_files: tuple[FileFact, ...] = ()  # of the kubelet and the container runtime, without their content
+    # Of both, by path: the lengths of their lines. The last is that of a line without an end, so usually 0.
+    lines: dict[str, tuple[int, ...]] = field(default_factory=dict)
     listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
     networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
     default_route: str = ""  # the interface that has it; reported along with networks
@@ -121,6 +124,7 @@ def parse(section: Section) -> PodNeeds:
     named = (row.split("|", 2) for row in section.all("named_file"))
     listens = (row.split("|", 2) for row in section.all("listens_at"))
     leases = (row.split(" ", 2) for row in section.all("reserved"))
+    lengths = (row.partition(" ") for row in section.all("lines"))
     directories = (row.split() for row in section.all("network_programs"))
     return PodNeeds(
         resolver=resolver,
@@ -135,6 +139,8 @@ def parse(section: Section) -> PodNeeds:
         programs=tuple((row[0], tuple(row[1:])) for row in directories if row),
         reserved=tuple(Reserved(r[2], int(r[0]), r[1]) for r in leases if len(r) == 3 and r[0].isdigit()),
         files=tuple(NamedFile(row[0], row[1], section.file(row[2])) for row in named if len(row) == 3),
+        unit_files=tuple(section.file(path) for path in section.all("unit_file")),
+        lines={path: tuple(map(int, numbers.split(","))) for numbers, _, path in lengths},
         listens_at=tuple(
             ListensAt(r[0], r[1], address) for r in listens if len(r) == 3 for address in _addresses(r[2])
         ),

@@ -191,8 +191,8 @@ kr_kubelet_plugins() {
 # The environment file of kubeadm that its unit names, the last one.
 kr_kubelet_env() {
   kr_said=
-  # shellcheck disable=SC2046 # a list of paths
-  set -- $(kr_unit_files kubelet)
+  # shellcheck disable=SC2086 # a list of paths
+  set -- $KR_KUBELET_UNITS
   [ $# -eq 0 ] || kr_said=$(sed -n 's/^EnvironmentFile=-\{0,1\}\(.*kubeadm-flags.env\)$/\1/p' "$@" 2>/dev/null)
   printf '%s\n' "${kr_said##*"$NL"}"
 }
@@ -236,10 +236,10 @@ kr_kubelet_pods() {
 # its next start. ENV-FILE: that of kubeadm, if its unit has it. A wrapper may pass flags of its own.
 kr_kubelet_standalone() {
   [ -n "$KUBELET_TEXT" ] && [ -s "$KUBELET_ROOT/kubeadm-flags.env" ] || return 0
-  # shellcheck disable=SC2046 # a list of paths
+  # shellcheck disable=SC2086 # a list of paths
   case $KUBELET_TEXT in
     *--kubeconfig*)
-      [ -n "$1" ] || case $(sed -n 's/^ExecStart=//p' /dev/null $(kr_unit_files kubelet) | tail -n 1) in
+      [ -n "$1" ] || case $(sed -n 's/^ExecStart=//p' /dev/null $KR_KUBELET_UNITS | tail -n 1) in
         *' '*) ;;
         *bin/kubelet) kr_val standalone next ;;
       esac ;;
@@ -275,6 +275,7 @@ kr_section_kubelet() {
   kr_kubelet_state
   kr_kubelet_stray /sys/fs/cgroup
   kr_guarded "$KUBELET_CONFIG" config
+  KR_KUBELET_UNITS=$(kr_unit_files kubelet)
   kr_env=$(kr_kubelet_env)
   kr_val flags_path "$kr_env"
   kr_kubelet_standalone "$kr_env"

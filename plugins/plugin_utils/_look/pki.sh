@@ -199,6 +199,7 @@ kr_pki_components() {
   fi
   kr_pick "$KCM_TEXT" cluster-signing-key-file
   kr_signing=$KR_PICK
+  kr_val signing_key "$kr_signing"
   kr_path "$APISERVER_TEXT" client-ca-file "$KR_PKI/ca.crt"
   kr_pki_ca ca "$KR_PICK" "$kr_signing"
   kr_path "$APISERVER_TEXT" requestheader-client-ca-file "$KR_PKI/front-proxy-ca.crt"
@@ -309,51 +310,6 @@ kr_pki_users() {
   done
 }
 
-# kr_pki_accounts TEXT: the public half, in one word, of each key that service accounts' tokens are signed with (signs)
-# or taken by kube-apiserver (takes); nothing if the file holds none or several.
-kr_pki_accounts() {
-  [ -n "$KR_OPENSSL" ] || return 0
-  kr_next=''
-  set -f
-  for kr_w in $1; do
-    case $kr_w in
-      -*=*) kr_next=${kr_w%%=*} kr_w=${kr_w#*=} ;;
-      -*) kr_next=$kr_w; continue ;;
-    esac
-    case $kr_next in
-      *service-account-signing-key-file | *service-account-private-key-file)
-        kr_pki_half "$kr_w"
-        kr_val account "signs|$kr_w|$KR_HALF" ;;
-      *service-account-key-file)
-        kr_pki_half "$kr_w"
-        kr_val account "takes|$kr_w|$KR_HALF" ;;
-    esac
-    kr_next=''
-  done
-  set +f
-}
-
-# kr_pki_half FILE: into KR_HALF. Components share files; of a public key nothing has to be made.
-kr_pki_half() {
-  [ "$1" != "${KR_HALF_OF:-}" ] || return 0
-  KR_HALF_OF=$1 KR_HALF=''
-  kr_begun=0 kr_on=''
-  while IFS= read -r kr_l; do
-    case $kr_on$kr_l in
-      *-BEGIN*KEY-* | *'-BEGIN CERTIFICATE-'*) kr_on=1 kr_begun=$((kr_begun + 1)) kr_kind=$kr_l ;;
-      *-END*) kr_on= ;;
-      1*) KR_HALF=$KR_HALF$kr_l ;;
-    esac
-  done 2>/dev/null <"$1"
-  case $kr_begun:${kr_kind:-} in
-    1:*'-BEGIN PUBLIC KEY-'*) ;;
-    1:*'PRIVATE KEY-'*) kr_openssl pkey -in "$1" -pubout ;;
-    1:*CERTIFICATE-*) kr_openssl x509 -in "$1" -noout -pubkey ;;
-    1:*) kr_openssl rsa -RSAPublicKey_in -in "$1" -pubout ;;
-    *) KR_HALF= ;;
-  esac
-}
-
 # kr_pki_kubeadm: its version is the cluster's; starting it costs more than the rest of this section.
 kr_pki_kubeadm() {
   kr_have kubeadm || return 0
@@ -390,4 +346,6 @@ kr_section_pki() {
   KR_PAIRS=''
   kr_pki_users
   kr_pki_keys
+  kr_pki_replaced
+  kr_pki_tokens "$KUBELET_ROOT" /var/log/pods
 }

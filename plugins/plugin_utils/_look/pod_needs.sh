@@ -100,6 +100,32 @@ kr_needs_files() {
     [ -n "$kr_f" ] || continue
     kr_val named_file "$1|--$kr_flag|$kr_f"
     case $KR_STATS$NL in *"$NL$kr_f$NL"*) ;; *) kr_stat "$kr_f" ;; esac
+    case $kr_flag in *ca-file | *cafile | token-auth-file) ;; *) kr_needs_lines "$kr_f" ;; esac
+  done
+}
+
+# kr_needs_lines FILE: the lengths of its lines, up to 400; after the last comma that of a line without an end. Compared
+# with those of other nodes, they show whether it was cut off.
+kr_needs_lines() {
+  [ -f "$1" ] || return 0
+  kr_lengths='' kr_l='' kr_n=0
+  while [ "$kr_n" -lt 400 ] && IFS= read -r kr_l; do
+    kr_lengths=$kr_lengths${#kr_l}, kr_n=$((kr_n + 1)) kr_l=''
+  done 2>/dev/null <"$1"
+  kr_val lines "$kr_lengths${#kr_l} $1"
+}
+
+# kr_needs_units: the files of the kubelet's unit, and the unit of the container runtime.
+kr_needs_units() {
+  kr_units=$KR_KUBELET_UNITS
+  for kr_d in $KR_UNIT_DIRS; do
+    kr_f=$kr_d/${KR_RUNTIME_UNIT:-}.service
+    if [ -f "$kr_f" ] && [ ! -L "${kr_d%/systemd/system}" ]; then kr_units="$kr_units $kr_f"; break; fi
+  done
+  for kr_f in $kr_units; do
+    kr_val unit_file "$kr_f"
+    kr_stat "$kr_f"
+    kr_needs_lines "$kr_f"
   done
 }
 
@@ -249,6 +275,7 @@ kr_pod_needs() {
   kr_needs_resolver
   kr_needs_network
   kr_needs_leases
+  kr_needs_units
   kr_setting authentication.x509.clientCAFile client-ca-file
   [ -z "$KR_PICK" ] || kr_val named_file "the kubelet|clientCAFile|$KR_PICK" # kr_kubelet_credentials reports the file
   kr_needs_files etcd "$ETCD_TEXT" "$ETCD_MANIFEST"

@@ -26,7 +26,7 @@ LIMITS: dict[str, int] = {
 # And what comes before them: where this node keeps its things. Without an answer to that there is none at all.
 DISCOVERY = 15
 
-_MORE = {"etcd": ("etcd_files", "etcd_content")}  # sections that are longer than one file
+_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}  # sections that are longer than one file
 
 
 def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None) -> str:

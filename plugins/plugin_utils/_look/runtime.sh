@@ -102,9 +102,31 @@ kr_runtime_panics() {
     kr_is_new 120 || return 0
     kr_lately=--since=-5min
   fi
-  kr_out panic kr_limit 3 sh -c \
-    "journalctl -u $KR_RUNTIME_UNIT.service $kr_lately -n 5000 -o cat --no-pager | grep '^panic: ' | tail -n 1 |
-      cut -c1-300"
+  kr_out panic kr_runtime_crash
+}
+
+kr_runtime_crash() {
+  kr_limit 3 journalctl -u "$KR_RUNTIME_UNIT.service" "$kr_lately" -n 5000 -o cat --no-pager | kr_crash_words
+}
+
+# kr_crash_words <LOG: its last crash. If the goroutine that crashed was in the database, a second line has the function
+# there, and the first one of containerd that called it: a torn page can cause any error.
+# guard:            kr_crash_words <FILE
+# leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Tx).page(0x1)
+# leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
+# stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
+# stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
+kr_crash_words() {
+  awk '
+    /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ {
+      said = substr($0, 1, 300); at = by = ""; goroutines = 0
+    }
+    /^goroutine / { goroutines++ }
+    goroutines != 1 || !/^[a-z].*\)$/ { next }
+    { sub(/\([^()]*\)$/, "") }
+    at == "" && /\/bbolt|\/boltdb\// { at = $0 }
+    at != "" && by == "" && /\/containerd\// && !/\/bbolt|\/boltdb\// { by = " from " $0 }
+    END { if (said != "") print said; if (said != "" && at != "") print "in " at by }'
 }
 
 # kr_runtime_refusals: containerd goes on without its CRI plugin if that does not accept the configuration; only its

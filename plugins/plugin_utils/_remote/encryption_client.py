@@ -8,11 +8,11 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import Record, read
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
-__all__ = ["EncryptionClient", "NotRead", "record_of", "why"]
+__all__ = ["EncryptionClient", "NotRead", "record_of"]
 
 _RESTART = 900  # seconds until kube-apiserver is stopped and ready again
 _AT_ONCE = 5000  # records per answer, which the controller keeps in memory
@@ -30,24 +30,8 @@ class EncryptionClient:
         self.keyring = Keyring()
 
     def fetch(self, host: str, path: str) -> None:
-        """Adds all configurations of that master to the keyring. Raises KeyringError.
-
-        An incomplete answer is requested again, with another certificate: on a busy machine, about one in a hundred
-        answers was incomplete, and a possible repair was refused.
-        """
-        for last in (False, True):
-            answer = self.work.pipe(
-                "seal.sh encryption_keys.sh", {"file": path, "cert": self.keyring.certificate()}, at=host
-            )
-            try:
-                if "sealed" not in answer.values:
-                    raise KeyringError(why(answer))
-                self.keyring.add(host, path, answer.values["sealed"])
-                break
-            except KeyringError:
-                if last or answer.refused:  # a refusal is final
-                    raise
-                self.keyring.forget_certificate()
+        """Adds all configurations of that master to the keyring. Raises KeyringError."""
+        answer = self.keyring.fetch(self.work, host, "encryption_keys.sh", {"file": path}, path)
         if "cut" in answer.values:
             self.keyring.unread[host] = f"only 40 of its {answer.values['cut']} configurations were read"
 
@@ -78,7 +62,7 @@ class EncryptionClient:
                     sent = {**args, "start": start, "revision": revision or "0"}
                     answer = self.work.pipe("encryption_scan.sh", sent, at=str(peer["peer"]))
                     if not answer.done or "revision" not in answer.values:
-                        raise NotRead(why(answer))
+                        raise NotRead(answer.why)
                     revision, start = answer.values["revision"], answer.values["next"]
                     yield resource, [record_of(line) for line in answer.rest if line.startswith("r ")], revision
 
@@ -96,11 +80,3 @@ def record_of(line: str) -> Record:
 
 def _bytes(text: str) -> bytes:
     return base64.b64decode(text[: len(text) // 4 * 4])
-
-
-def why(answer: Answer) -> str:
-    """Why a script failed."""
-    if answer.refused:
-        return answer.refused[1]
-    output = [line for line in answer.rest if not line.startswith("r ")]
-    return answer.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {answer.rc})"

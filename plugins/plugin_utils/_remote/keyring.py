@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     read_document,
     rules_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 
 __all__ = ["MARK", "Keyring", "KeyringError", "printed_rules"]
 
@@ -63,6 +64,25 @@ class Keyring:
     def forget_certificate(self) -> None:
         """Use another certificate for the next answer; the received configurations are kept."""
         self._certificate = self._key = None
+
+    def fetch(self, work: StepBase, host: str, script: str, args: dict[str, Any], current: str = "") -> Answer:
+        """Adds the files that a script seals on that host. current: its encryption configuration. Raises KeyringError.
+
+        An incomplete answer is requested again, with another certificate: on a busy machine, about one in a hundred
+        answers was incomplete, and a possible repair was refused.
+        """
+        for last in (False, True):
+            answer = work.pipe(f"seal.sh {script}", {**args, "cert": self.certificate()}, at=host)
+            try:
+                if "sealed" not in answer.values:
+                    raise KeyringError(answer.why)
+                self.add(host, current, answer.values["sealed"])
+                break
+            except KeyringError:
+                if last or answer.refused:  # a refusal is final
+                    raise
+                self.forget_certificate()
+        return answer
 
     def add(self, host: str, current: str, sealed: str) -> None:
         """Decrypt and add the answer of a host. Raises KeyringError."""

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-import base64
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_generate import generated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -20,22 +22,23 @@ _OPEN = re.compile(r"(https?|no|all)_proxy|GO[A-Z]+|TZ", re.IGNORECASE)  # varia
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """etcd comes last: what it refuses must not keep the others from being restored."""
     for each in sorted(step.args["manifests"], key=lambda m: bool(m["wal"])):
-        piece = {"do": "piece", "path": each["source"], "number": 0, "count": 1}
-        found = work.pipe("file_copy.sh", piece, 60, at=each["peer"]).values.get("piece", "")
-        text = base64.b64decode(found).decode("utf-8", errors="replace")
-        try:
-            content = adapted(text, each)
-        except ManifestUnreadable as error:
-            reason = f"{each['source']} of {each['peer']} cannot be used, because {error}: restore it manually"
-            raise StepRefused("no_source", reason) from None
+        content = _of_peer(work, each) if each["peer"] else generated(work, each)
         args = {
             "size": each["size"],
             "path": each["path"],
             "wal": each["wal"],
-            "peer": each["peer"],
-            "content": _coded(content),
+            "peer": f"that of {each['peer']}" if each["peer"] else "kubeadm-config",
+            "content": coded(content),
         }
         yield work.outcome(work.pipe("manifest_restore.sh", args), step.title)
+
+
+def _of_peer(work: StepBase, of: Mapping[str, Any]) -> str:
+    try:
+        return adapted(read(work, of["source"], of["peer"]), of)
+    except ManifestUnreadable as error:
+        reason = f"{of['source']} of {of['peer']} cannot be used, because {error}: restore it manually"
+        raise StepRefused("no_source", reason) from None
 
 
 def adapted(text: str, of: Mapping[str, Any]) -> str:
@@ -68,7 +71,3 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
         raise ManifestUnreadable("its --initial-cluster is not on a line of its own")
     pod_of(content)
     return content
-
-
-def _coded(text: str) -> str:
-    return base64.b64encode(text.encode()).decode()

@@ -16,6 +16,6 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """All sources are known before the first is copied. The kubelet would wait for minutes before it tried again."""
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
     for source in sources:
-        yield copied(work, source, source.path, step.title)
+        yield copied(work, source, source.path, step.title, source.path in step.args["secret"])
     if step.args["restart"]:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)

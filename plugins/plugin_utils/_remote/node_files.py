@@ -84,10 +84,10 @@ def completed(work: StepBase, answer: Answer) -> Part:
     return part
 
 
-def copied(work: StepBase, source: Source, path: str, title: str) -> Part:
+def copied(work: StepBase, source: Source, path: str, title: str, secret: bool = False) -> Part:
     """Copy it to its place on the task's own host, with mode and owner; an old file is backed up."""
     staged = f"{path}.kuberevive"
-    transfer(work, source, staged)
+    transfer(work, source, staged, secret=secret)
     return _placed(work, source, staged, path, title)
 
 

@@ -8,7 +8,6 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import certs_renew, etcd_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import why
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import (
@@ -45,7 +44,7 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     node = _node(work)
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
     if not answer.done:
-        raise StepRefused("unknown", f"the journal of the run could not be read: {why(answer)}")
+        raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
     undo = undo_in(answer.values, named)
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
         raise StepRefused(

@@ -64,6 +64,14 @@ class Answer:
         for line in stdout.splitlines():
             self._take(line.rstrip("\r"))
 
+    @property
+    def why(self) -> str:
+        """Why the script failed. Without the lines that are records of etcd (encryption_scan.sh)."""
+        if self.refused:
+            return self.refused[1]
+        output = [line for line in self.rest if not line.startswith("r ")]
+        return self.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {self.rc})"
+
     def _take(self, line: str) -> None:
         word, _, text = line.partition(" ")
         if word == "@changed":

@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encrypti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import is_renamed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["asking_args", "keep_keys", "loopback", "own_url", "peer_url", "restart_args", "same_host"]
@@ -153,6 +154,8 @@ def _unit(node: Node, component: str) -> str:
     """The systemd unit that runs it, or empty: a static pod."""
     if component == _APISERVER:
         return node.apiserver.unit if node.apiserver else ""
+    if component == "etcd":
+        return node.etcd.unit if node.etcd else ""
     each = node.controllers.controller(component) if node.controllers else None
     return each.unit if each else ""
 
@@ -167,6 +170,8 @@ def _started(node: Node, component: str) -> int:
 def _works(node: Node, component: str) -> bool:
     if component == _APISERVER:
         return node.apiserver is not None and node.apiserver.serves
+    if component == "etcd":
+        return node.etcd is not None and bool(node.etcd.linearizable)
     facts = node.controllers
     each = facts.controller(component) if facts else None
     return each is not None and facts is not None and bool(each.started) and not is_rejected(each, facts.now)
@@ -185,6 +190,8 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             "an earlier run moved the manifest of kube-apiserver away; once it is restored, kube-apiserver starts with the"
             " certificate on disk"
         )
+    if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, "etcd"):
+        raise Refuse(f"kube-apiserver would not become ready before etcd is restarted; {LATER}")
     keep_keys(node, cluster)
     return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, cluster, (_APISERVER,)))
 
@@ -204,7 +211,7 @@ def _restarted(node: Node, args: Mapping[str, Any]) -> Node:
         else s
         for s in node.pki.served
     )
-    return replace(node, pki=replace(node.pki, served=served))
+    return with_loaded(replace(node, pki=replace(node.pki, served=served)), (_APISERVER,))
 
 
 def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -245,12 +252,15 @@ register(
         10,
         _plan_restart,
         _restarted,
-        answers=(Case("pki.served_cert_stale", when=_waited),),
+        answers=(
+            Case("pki.served_cert_stale", when=_waited),
+            Case("pki.keys_not_loaded", when=has_not_loaded(_APISERVER)),
+        ),
         scripts=_RESTART,
         limit=1200,
         alone=True,
         undo=Undoing("needless"),
-        doc="""Restart kube-apiserver so that it serves the certificate on disk.
+        doc="""Restart kube-apiserver so that it uses the certificates and keys on disk.
 
 Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one.
 A systemd unit is restarted by systemd with the same time limits.

@@ -25,10 +25,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     renew_within_on,
     soon,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["new_names", "own_name_problem", "replaceable", "rows_of", "rows_with_address"]
+__all__ = ["new_names", "own_name_problem", "rows_of", "rows_with_address"]
 
 
 class _Row(NamedTuple):
@@ -80,11 +81,13 @@ def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple
 
 def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
     """more: names to add besides those that it lacks."""
-    name, foreign = authority_of(cert), replaceable(cert, node)
+    name, foreign = authority_of(cert), is_foreign(cert, node)
     problem = authority_problem(facts, replace(cert, signed_by=name) if foreign else cert, cluster.now)
     ca = facts.cert(name)
     if problem or ca is None:
         raise Refuse(problem)
+    if (proof := dispute(cluster, name)) is not None and proof.key != ca.public_sha256:
+        raise Refuse(f"{ca.path} of {node.name} may not be the CA of the cluster: see pki.ca_differs; {LATER}")
     missing = cert.name in missing_names(node, cluster)
     unproven = ca_unproven(node, cluster, name) if foreign or missing else ""
     if unproven and (foreign or not needs_renewal(cert, facts, cluster.now, renew_within_on(node, cluster))):
@@ -120,14 +123,6 @@ def new_names(cert: Cert, node: Node, cluster: Cluster) -> tuple[str, ...]:
     """Names that clients use and that it lacks; none while it is not certain that the CA is the right one."""
     names = missing_names(node, cluster).get(cert.name, ())
     return () if names and ca_unproven(node, cluster, authority_of(cert)) else names
-
-
-def replaceable(cert: Cert, node: Node) -> bool:
-    """Whether another CA signed it, and a new one helps.
-
-    Of a kubeconfig, the CA that it trusts may be the other one as well, which no renewal changes.
-    """
-    return cert.kind == "pair" and is_foreign(cert, node)
 
 
 def _openssl_name(name: str) -> str:

@@ -64,11 +64,28 @@ CONSENTS: dict[str, str] = {
     "kubelet.manifest_missing": (
         "recreate missing static pod manifests, and so start components that somebody may have stopped on purpose"
     ),
+    "kubelet.copy_secret_file": (
+        "copy a lost file that may contain a password or a token, such as the kubeconfig of an audit webhook, from the other control plane "
+        "nodes"
+    ),
+    "kubelet.manifest_generated": (
+        "let kubeadm generate a lost manifest of the only control plane node from `kubeadm-config`. Whatever was changed in the manifest "
+        "by hand, such as a flag for encryption at rest, is not in it"
+    ),
+    "kubelet.upgrade_undo": "restore the manifests from before a `kubeadm upgrade` whose new images are not on the node",
     "kubelet.cgroup_outdated": (
         "let a kubelet of version 1.35 or newer run on a machine with cgroup v1, which a future version will not support"
     ),
     "kubelet.checkpoint_broken": (
         "move a damaged state file away in which the kubelet may have stored the devices, CPUs or memory of running pods"
+    ),
+    "pki.ca_renew_same_key": (
+        "renew a CA that expires soon with the same key, give its certificate to all nodes, and restart etcd, the control plane and the "
+        "kubelets one after the other. Kubeconfigs elsewhere and running pods need it, too, before the old one expires"
+    ),
+    "pki.keys_from=HOST": (
+        "replace the CAs and service account keys that differ on other control plane nodes with those of this host, unless others are "
+        "proven to be right. What the replaced keys have signed is rejected afterwards"
     ),
     "pki.user_kubeconfig": (
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: check "

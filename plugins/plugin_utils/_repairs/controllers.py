@@ -9,14 +9,20 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
+    Case,
     Planned,
     Refuse,
     StepKind,
     Undoing,
     register,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected, outdated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import (
+    COMPONENTS,
+    is_rejected,
+    outdated,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, names_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 _MANAGER = "kube-controller-manager"
@@ -30,6 +36,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if facts is None:
         raise Refuse("the controllers of this node could not be inspected")
     wanted = {c.name for c in facts.controllers if is_rejected(c, facts.now) or outdated(c, node.pki)}
+    wanted |= set(COMPONENTS).intersection(node.pki.not_loaded if node.pki is not None else ())
     expired = _expired(node, cluster, wanted)
     if expired:
         raise Refuse(f"the client certificate in {expired} has expired and must be renewed first; {LATER}")
@@ -40,7 +47,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         later = f", once {_ENOUGH:.0%} of the nodes send heartbeats"
     # The controller-manager last.
     args = restart_args(node, cluster, tuple(sorted(wanted, reverse=True)))
-    return Planned(f"restart {' and '.join(args['components'])} with the renewed certificate{later}", args)
+    return Planned(f"restart {' and '.join(args['components'])} with the current certificates{later}", args)
 
 
 def _expired(node: Node, cluster: Cluster, names: set[str]) -> str:
@@ -89,7 +96,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
         else c
         for c in facts.controllers
     )
-    return replace(node, controllers=replace(facts, controllers=controllers))
+    return with_loaded(replace(node, controllers=replace(facts, controllers=controllers)), again)
 
 
 # It queries the node's own services, hence api.sh. The limit is enough for two components, one after the other.
@@ -100,7 +107,7 @@ register(
         10,
         _plan,
         _effect,
-        answers=("controllers.unauthorized",),
+        answers=("controllers.unauthorized", Case("pki.keys_not_loaded", when=has_not_loaded(*COMPONENTS))),
         scripts="api.sh component_restart.sh",
         limit=1200,
         alone=True,

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked, named_below
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import name_to_sign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -97,6 +98,8 @@ def _authority(master: Node, node: Node, cluster: Cluster) -> Cert:
         raise Refuse(f"its CA certificate expires on {ca.not_after:%Y-%m-%d}")
     if ca.public_sha256 not in facts_of(node, KubeletFacts).ca_public:
         raise Refuse("this node does not trust its CA")
+    if (proof := dispute(cluster, "ca")) is not None and proof.key != ca.public_sha256:
+        raise Refuse("its CA may not be that of the cluster")
     return ca
 
 

@@ -1,17 +1,31 @@
-"""Repair manifest_copy_remove: when it is possible."""
+"""Repairs manifest_copy_remove and upgrade_undo: the control plane is to run from the right files."""
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, keep_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
+    Case,
     Planned,
     Refuse,
     StepKind,
     Undoing,
+    critical,
     register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import (
+    Shadow,
+    not_started,
+    own_manifests,
+    shadows,
+    versions,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -19,17 +33,43 @@ __all__: list[str] = []
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    manifest = facts_of(node, ApiserverFacts).manifest
-    pods = {each.path: each.pod for each in facts_of(node, KubeletFacts).pods}
-    if manifest is None or not manifest.path.endswith("/kube-apiserver.yaml"):
-        raise Refuse("it is unknown which file is the manifest and which the copy: move the copy out of that directory")
-    if node.etcd is None or (node.etcd.here and not node.etcd.linearizable):
+    found = shadows(node)
+    pods = [
+        {"component": each.component, "manifest": each.manifest.path, "copies": [copy.path for copy in each.copies]}
+        | (_of_etcd(each, node, cluster) if each.component == "etcd" else {})
+        for each in found
+    ]
+    names = {each.component for each in found}
+    if "etcd" not in names and (node.etcd is None or (node.etcd.here and not node.etcd.linearizable)):
+        raise Refuse(f"etcd on {node.name} is not known to answer, so a component may exit with any manifest; {LATER}")
+    if "kube-apiserver" in names:
+        keep_keys(node, cluster)
+    title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
+    return Planned(
+        title, {"pods": pods, "working": node.apiserver is not None and node.apiserver.serves, **asking_args(node)}
+    )
+
+
+def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
+    """After a restore by hand, the manifest often names another data directory than its backup."""
+    own, running = shadow.manifest, shadow.copies[-1]
+    if (own.image, own.mounts, own.paths) != (running.image, running.mounts, running.paths):
         raise Refuse(
-            f"etcd on {node.name} is not known to answer, so kube-apiserver may exit with any manifest; {LATER}"
+            f"etcd would get other data or another version than with {running.path}: move the wrong file away yourself"
         )
-    copies = [path for path, pod in pods.items() if pod == pods[manifest.path] and path != manifest.path]
-    title = f"move {', '.join(copies)} out of the manifests directory"
-    return Planned(title, {"manifest": manifest.path, "copies": copies, **asking_args(node)})
+    facts = member_of(node)
+    voter = {
+        "voter": facts.endpoint,
+        "voter_ca": facts.ca_file,
+        "voter_cert": facts.cert_file,
+        "voter_key": facts.key_file,
+    }
+    return {**voter, **quorum_args(node, cluster)}
+
+
+def _moved(node: Node, args: Mapping[str, Any]) -> Node:
+    kubelet, gone = facts_of(node, KubeletFacts), {path for each in args["pods"] for path in each["copies"]}
+    return replace(node, kubelet=replace(kubelet, pods=tuple(pod for pod in kubelet.pods if pod.path not in gone)))
 
 
 register(
@@ -38,17 +78,59 @@ register(
         "apiserver",
         4,
         _plan,
-        answers=("apiserver.manifest_shadowed",),
-        scripts="api.sh manifest_copy_remove.sh",
+        _moved,
+        answers=("kubelet.manifest_shadowed",),
         alone=True,
-        undo=Undoing("never", "kube-apiserver would exit again; the copy is in the backup directory"),
-        doc="""Move copies of the manifest of kube-apiserver out of the manifests directory.
+        undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
+        doc="""Move copies of the manifests of the control plane out of the manifests directory.
 
 The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs the last one in
 alphabetical order, which is usually the backup.
 
-Only done if kube-apiserver exits although etcd answers. The copies are moved to the backup directory, and moved back if kube-apiserver
-does not become ready with its manifest either.
+The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not work with
+its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data and image.
+""",
+    )
+)
+
+
+def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    own, found = own_manifests(node), versions(node)
+    old = "v" + ".".join(map(str, min(found.values())))
+    rows = [
+        f"{own[name].image}|{own[name].image.rpartition(':')[0]}:{old}|{own[name].path}" for name in not_started(node)
+    ]
+    conf_dir = node.pki.conf_dir if node.pki is not None else "/etc/kubernetes"
+    title = f"restore the manifest of {' and '.join(not_started(node))} {old} from the backup of kubeadm"
+    if "kubelet.upgrade_undo" not in cluster.allow:
+        raise Refuse(
+            f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
+        )
+    return Planned(title, {"rows": rows, "conf_dir": conf_dir}, "kubelet.upgrade_undo")
+
+
+def _undone(node: Node, args: Mapping[str, Any]) -> Node:
+    kubelet, images = facts_of(node, KubeletFacts), dict(row.split("|")[:2] for row in args["rows"])
+    pods = tuple(replace(pod, image=images.get(pod.image, pod.image)) for pod in kubelet.pods)
+    return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
+
+
+register(
+    StepKind(
+        "upgrade_undo",
+        "kubelet",
+        3,
+        _plan_undo,
+        _undone,
+        answers=(Case("kubelet.upgrade_unfinished", when=critical),),
+        scripts="api.sh upgrade_undo.sh",
+        undo=Undoing("if_named", "the component would not start"),
+        doc="""Restore the manifests from before an interrupted upgrade.
+
+Only for components whose new image is not on the node, so that the new version has never run there. The manifests come from the newest
+C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is not changed.
+
+Needs the consent C(kubelet.upgrade_undo).
 """,
     )
 )

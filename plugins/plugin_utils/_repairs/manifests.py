@@ -6,10 +6,12 @@ import ipaddress
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
+from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
     Case,
@@ -29,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 _CONSENT = "kubelet.manifest_missing"
+_GENERATED = "kubelet.manifest_generated"  # a consent, too
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -52,6 +55,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     for component, (path, _) in lost.items():
         source = next((m for m in cluster.masters if m.name != node.name and _file(m, component) is not None), None)
         file = _file(source, component) if source is not None else None
+        if (source is None or file is None) and component != "etcd" and len(cluster.masters) == 1:
+            manifests.append(
+                {"path": path, "size": _size(node, path), "wal": "", **_generated(node, cluster, component, address)}
+            )
+            continue
         if source is None or file is None:
             phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
             raise Refuse(
@@ -61,7 +69,30 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         of = {"address": address, "peer_address": _own_address(source), "name": "", "members": [], "wal": ""}
         manifests.append({**place, **of, **(_etcd(node, address, source, cluster) if component == "etcd" else {})})
     names = briefly([path.rpartition("/")[2] for path, _ in lost.values()])
-    return Planned(f"recreate {names} from another control plane node", {"manifests": manifests})
+    how = "from another control plane node" if len(cluster.masters) > 1 else "with kubeadm, from kubeadm-config"
+    return Planned(f"recreate {names} {how}", {"manifests": manifests})
+
+
+def _generated(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
+    """What kubeadm needs to generate it. Its configuration is read from etcd, because the API server may be the one that is lost."""
+    if node.etcd is None or not node.etcd.linearizable or node.pki is None or node.kubelet is None:
+        raise Refuse(
+            f"kubeadm could generate the manifest of {component} from its configuration, but etcd does not answer; {LATER}"
+        )
+    if _GENERATED not in cluster.allow:
+        raise Refuse(
+            f"only kubeadm can generate the manifest of {component}, without what was changed in it by hand", _GENERATED
+        )
+    servers = (urlsplit(c.server) for c in node.pki.certs if c.name in ("scheduler.conf", "controller-manager.conf"))
+    port = next((url.port for url in servers if url.hostname == address and url.port), 6443)
+    return {
+        "peer": "",
+        "component": component,
+        "address": address,
+        "port": port,
+        "name": node.kubelet.node_name,
+        "etcd": peer_args(node),
+    }
 
 
 def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
@@ -170,6 +201,9 @@ register(
 Copies a missing, empty or damaged manifest from another control plane node, with the address and the name of this one. Refused for
 etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with variables that
 may contain a secret.
+
+On the only control plane node, its kubeadm generates the manifest from C(kubeadm-config), except that of etcd. What was changed by hand is
+lost, so this needs the consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them.
 
 A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the consent
 C(kubelet.manifest_missing).

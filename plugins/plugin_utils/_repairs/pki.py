@@ -14,7 +14,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.certificate_rows import (
     new_names,
-    replaceable,
     rows_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
@@ -28,7 +27,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import missing_names
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import (
+    is_foreign,
+    missing_names,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
     authority_of,
     authority_problem,
@@ -66,7 +68,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     within = renew_within_on(node, cluster)
     lacking = missing_names(node, cluster)
     wanted = [
-        c for c in managed(node) if needs_renewal(c, facts, now, within) or c.name in lacking or replaceable(c, node)
+        c for c in managed(node) if needs_renewal(c, facts, now, within) or c.name in lacking or is_foreign(c, node)
     ]
     rows, refused = rows_of(node, cluster)
     problems = {c.name: refused[c.name] for c in wanted if c.name in refused}
@@ -118,7 +120,7 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
     Otherwise nothing is queried. An API server that could not be queried counts as a working one.
     """
     facts, api, now = facts_of(node, PkiFacts), node.apiserver, cluster.now
-    if any(broken(c) or c.expired(now) or future(c, now) or (c.sans and replaceable(c, node)) for c in managed(node)):
+    if any(broken(c) or c.expired(now) or future(c, now) or _locks_out(c, node) for c in managed(node)):
         return {"working": ""}
     if unasked := _unasked(node):
         raise Refuse(
@@ -152,6 +154,11 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
         **_voter_args(node),
         "shown": [f"{address}|{cert.path}" for address, cert in shown if cert],
     }
+
+
+def _locks_out(cert: Cert, node: Node) -> bool:
+    """Whether another CA signed a certificate without which the API server or etcd of this node is not healthy."""
+    return (bool(cert.sans) or cert.name == "apiserver-etcd-client") and is_foreign(cert, node)
 
 
 def _voter_args(node: Node) -> dict[str, str]:
@@ -273,10 +280,6 @@ def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, pki=replace(facts, certs=tuple(refreshed(c) for c in facts.certs)))
 
 
-def _has_foreign(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    return any(replaceable(cert, node) for cert in managed(node))
-
-
 def _is_working(args: Mapping[str, Any]) -> bool:
     return bool(args["working"])
 
@@ -298,7 +301,7 @@ register(
             "pki.cert_not_yet_valid",
             "pki.cert_unreadable",
             "pki.names_missing",
-            Case("pki.cert_untrusted", when=_has_foreign),
+            "pki.cert_untrusted",
         ),
         limit=1200,
         alone=_is_working,

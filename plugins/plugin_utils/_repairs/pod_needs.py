@@ -21,12 +21,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
+    damaged_units,
     missing_files,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import not_started
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
 
+_COPY_SECRET = "kubelet.copy_secret_file"  # a consent
 _ASKED = 5  # nodes that are asked for a file
 # They may hold a password, a token or a key.
 _SECRET = frozenset(
@@ -72,6 +75,11 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     return Planned(f"copy {briefly(images)} from another node", args)
 
 
+def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """With the image of an unfinished upgrade, the node would go on with it, which is the operator's decision."""
+    return not not_started(node)
+
+
 def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
     return _without(node)
 
@@ -83,7 +91,7 @@ register(
         62,
         _plan_images,
         _effect_images,
-        answers=("runtime.image_missing",),
+        answers=(Case("runtime.image_missing", when=_is_wanted),),
         limit=600,
         alone=True,
         undo=Undoing("never", "images are left in place"),
@@ -179,17 +187,17 @@ whose container is unknown to the container runtime are moved to the backup dire
 
 def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     kubelet = facts_of(node, KubeletFacts)
-    lost = missing_files(node)
+    lost = missing_files(node, cluster)
     secret = [each for each in lost if each.flag in _SECRET]
-    if secret:
+    if secret and _COPY_SECRET not in cluster.allow:
         names = briefly([f"{each.file.path} ({each.flag})" for each in secret])
-        raise Refuse(f"{names} may contain a secret, which is not copied to other nodes: copy it manually")
+        raise Refuse(f"{names} may contain a secret, which may be meant for another node only", _COPY_SECRET)
     paths = list(dict.fromkeys(each.file.path for each in lost))
     restart = bool(kubelet.needs.errors) and kubelet.healthy
     if restart:
         plan_own_start(node, cluster, ())
     args = {"paths": paths, "peers": _others(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
-    args["unheld"] = unheld(node, cluster)
+    args |= {"unheld": unheld(node, cluster), "secret": [each.file.path for each in secret]}
     return Planned(f"copy {briefly(paths)} from the other control plane nodes", args)
 
 
@@ -206,12 +214,61 @@ register(
         _effect_files,
         answers=("kubelet.named_file_missing",),
         undo=Undoing("if_named", "a component of the control plane would not start again"),
-        doc="""Copy a missing configuration file from the other control plane nodes.
+        doc="""Copy a missing or damaged configuration file from the other control plane nodes.
 
-For example the audit policy, or the certificate of a CA (never its key). Refused unless all other control plane nodes have the same
-file, and for files that may contain a password, a token or a key.
+For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same
+file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.
 
 Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
+""",
+    )
+)
+
+
+# unit_restore
+
+
+def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    paths = [file.path for file in damaged_units(node, cluster)]
+    args = {
+        "paths": paths,
+        "peers": _others(node, cluster.nodes),
+        "useless": facts_of(node, KubeletFacts).standalone == "now",
+    }
+    # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
+    return Planned(f"copy {briefly(paths)} from the other nodes", {**args, "unheld": unheld(node, cluster)})
+
+
+def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
+    kubelet, host = facts_of(node, KubeletFacts), node.host
+    names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
+    kubelet = replace(kubelet, standalone="", needs=replace(kubelet.needs, unit_files=()))
+    if "kubelet" in names:
+        kubelet = replace(kubelet, load="loaded", enabled="enabled")
+    if args["useless"]:
+        kubelet = replace(kubelet, running=False, healthz="", active="inactive", log_tail=())
+    if host is not None:
+        host = replace(
+            host,
+            units=tuple(replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in host.units),
+        )
+    return replace(node, kubelet=kubelet, host=host)
+
+
+register(
+    StepKind(
+        "unit_restore",
+        "host",
+        15,
+        _plan_units,
+        _effect_units,
+        answers=("host.unit_damaged",),
+        leads_to=("runtime", "kubelet"),
+        undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
+        doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
+
+Refused unless all nodes that are asked have the same file. A kubelet that was started without its flags is stopped;
+M(kuberevive.cluster.kubelet_start) starts it again.
 """,
     )
 )

@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_config import missing_authorities
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import odd_cas
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import RbacView, some, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -118,7 +118,7 @@ def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 def _plan_auth_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     args = admin_args(node)
-    if any(odd_cas(m, cluster) for m in cluster.masters if m.pki is not None):
+    if any(dispute(cluster, name) for name in CAS):
         raise Refuse(
             "the control plane nodes have different CAs, so each API server would write a different one: see pki.ca_differs"
         )

@@ -33,8 +33,8 @@ __all__ = [
 # The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is started
 # again, lost etcd members must be kept from starting.
 PHASES = (
-    *("etcd_hold", "host", "runtime", "pki", "kubelet", "etcd", "apiserver_encryption", "apiserver", "rbac"),
-    *("controllers", "kubelet_serving"),
+    *("etcd_hold", "host", "runtime", "pki_identity", "pki_trust", "pki", "kubelet", "etcd"),
+    *("apiserver_encryption", "apiserver", "rbac", "controllers", "kubelet_serving"),
 )
 
 LATER = "this is checked again later in the run"  # ends the reason of a refusal that an earlier repair may resolve

@@ -41,12 +41,17 @@ _NAMED = 5  # so many are named in one sentence
 _CODES_OF = {
     "etcd_hold": ("etcd.",),
     "host": ("host.", "network."),
+    "pki_identity": ("pki.ca_", "pki.account_key_differs", "pki.shared_key_damaged"),
+    "pki_trust": ("pki.ca_copy_",),
     "apiserver_encryption": ("apiserver.encryption_",),
     "kubelet_serving": ("kubelet.serving_csr_",),
     "rbac": ("rbac.", "apiserver.extension_auth_config", "apiserver.aggregated_api_down"),
     "controllers": ("controllers.", "node."),
 }
 
+# Phases that visit all hosts after such a step: kubelets may wait for changes that are lost, or have what the old keys signed.
+_AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
+_ALL_AFTER = {"etcd_quorum_restore": ("controllers",), "keys_restore": _AFTER_KEYS, "ca_renew": _AFTER_KEYS}
 
 _NOT_VISITED = ("host.unreachable", "host.distribution")  # hosts that no repair ever visits
 
@@ -64,8 +69,9 @@ def order(judgement: Judgement, leaders: Collection[str] = ()) -> dict[str, list
         hosts = [s.host for s in judgement.steps if s.phase == phase]
         hosts += [s.host for s in judgement.steps if phase in registry.KINDS[s.kind].leads_to]
         hosts += [host for s in judgement.steps if s.phase == phase for host in _left_behind(s)]
-        if phase == "controllers" and any(s.kind == "etcd_quorum_restore" for s in judgement.steps):
-            hosts += [o.host for o in judgement.outcomes]  # their kubelets may wait for changes that are lost
+        if any(phase in _ALL_AFTER.get(s.kind, ()) for s in judgement.steps):
+            hosts += [o.host for o in judgement.outcomes]
+        hosts += [f.host for f in judgement.findings if f.repair and registry.KINDS[f.repair].phase == phase]
         hosts += [f.host for f in judgement.findings if f.code.startswith(codes) and f.code not in _NOT_VISITED]
         hosts += [o.host for o in judgement.unknown if o.code.startswith(codes)]
         visits[phase] = list(dict.fromkeys(hosts))

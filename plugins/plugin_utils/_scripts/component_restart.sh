@@ -90,6 +90,7 @@ kr_serves() {
       kr_wait 120 "$1 to be ready at $KR_ARG_ADDRESS:$KR_ARG_PORT" \
         kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT" ||
         kr_fail "$1 was restarted, but was not ready within 120 s" ;;
+    etcd) ;; # the controller asks it
     *) kr_wait 90 "$1 to be accepted by the API server" kr_accepted "$1" "$2" ||
         kr_fail "$1 was restarted, but the API server still rejects it" ;;
   esac

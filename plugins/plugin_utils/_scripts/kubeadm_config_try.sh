@@ -12,7 +12,7 @@ kr_generate='
   mkdir "$dir/kubeadm" && cat >"$dir/kubeadm/config" || exit 1
   phase() {
     kubeadm init phase "$@" --config "$dir/kubeadm/config" >"$dir/kubeadm/said" 2>&1 && return 0
-    printf "@refused not_generated kubeadm cannot generate manifests from the reconstructed configuration: %s\n" \
+    printf "@refused not_generated kubeadm cannot generate manifests from the configuration: %s\n" \
       "$(tail -n 2 "$dir/kubeadm/said" | tr "\n" " ")"
     exit 3
   }

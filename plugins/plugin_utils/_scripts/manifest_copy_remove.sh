@@ -1,11 +1,21 @@
 # shellcheck shell=sh
-# Moves KR_ARG_COPIES, which the kubelet runs instead of KR_ARG_MANIFEST, to the backup directory, and back if that does
-# not help. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health. Needs api.sh.
-# Writes only: files that define the pod of kube-apiserver.
+# Moves KR_ARG_COPIES, which the kubelet runs instead of KR_ARG_MANIFEST, to the backup directory, and back if
+# KR_ARG_COMPONENT does not work then. KR_ARG_VOTER: where etcd must answer; empty: it has no quorum anyway.
+# Needs api.sh and certs_health.sh, with their arguments.
+# Writes only: files that define the pod of that component.
 
 kr_newline='
 '
-kr_copy_ready() { kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT"; }
+
+# kr_copy_works: a new process, which serves, or has outlived the errors of a start.
+kr_copy_works() {
+  kr_newer "$KR_ARG_COMPONENT" "$KR_BEFORE" || return 1
+  case $KR_ARG_COMPONENT:${KR_ARG_VOTER:-} in
+    kube-apiserver:*) kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT" ;;
+    etcd:?*) kr_reads_at "$KR_ARG_VOTER" ;;
+    *) ! kr_is_new 10 ;;
+  esac
+}
 
 # kr_copy_each COMMAND…: for each copy.
 kr_copy_each() {
@@ -18,7 +28,7 @@ kr_copy_each() {
 
 kr_copy_check() {
   [ "$(readlink -f "$KR_ARG_MANIFEST")" != "$(readlink -f "$1")" ] ||
-    kr_refuse same_file "$1 and $KR_ARG_MANIFEST are the same file, so it is not why kube-apiserver exits"
+    kr_refuse same_file "$1 and $KR_ARG_MANIFEST are the same file, so it is no copy"
 }
 
 kr_copy_out() {
@@ -30,17 +40,17 @@ kr_copy_out() {
 kr_copy_back() {
   kr_copy_kept=$(kr_kept "$1") || return 0
   cp -a "$kr_copy_kept" "${1%/*}/.kuberevive.$$" && mv "${1%/*}/.kuberevive.$$" "$1" ||
-    kr_fail "kube-apiserver is not ready, and $1 could not be restored from $kr_copy_kept"
+    kr_fail "$KR_ARG_COMPONENT does not work, and $1 could not be restored from $kr_copy_kept"
 }
 
 kr_alone control_plane 300
 [ -s "$KR_ARG_MANIFEST" ] || kr_refuse changed "$KR_ARG_MANIFEST was removed after it was inspected: run again"
-! kr_copy_ready || kr_refuse changed "kube-apiserver is ready by now, so it is not restarted with another manifest"
+KR_BEFORE=$(kr_started "$KR_ARG_COMPONENT") || KR_BEFORE=0
 kr_copy_each kr_copy_check
 kr_copy_each kr_backup
 kr_copy_each kr_copy_out
-if ! kr_wait 180 "kube-apiserver to be ready at $KR_ARG_ADDRESS:$KR_ARG_PORT" kr_copy_ready; then
+if ! kr_wait 180 "$KR_ARG_COMPONENT to work with its manifest" kr_copy_works; then
   kr_copy_each kr_copy_back
-  kr_fail "kube-apiserver is not ready with $KR_ARG_MANIFEST either; the copies were moved back"
+  kr_fail "$KR_ARG_COMPONENT does not work with $KR_ARG_MANIFEST; the copies were moved back"
 fi
-kr_note "kube-apiserver is ready"
+kr_note "$KR_ARG_COMPONENT runs from $KR_ARG_MANIFEST"

@@ -14,5 +14,5 @@ else
   [ ! -e "$KR_ARG_PATH" ] || kr_backup "$KR_ARG_PATH"
   mkdir -p "${KR_ARG_PATH%/*}"
   printf %s "$KR_ARG_CONTENT" | base64 -d | kr_put_manifest "$KR_ARG_PATH" 600 root:root || exit 4
-  kr_did "recreated $KR_ARG_PATH from that of $KR_ARG_PEER"
+  kr_did "recreated $KR_ARG_PATH from $KR_ARG_PEER"
 fi

@@ -5,16 +5,13 @@ from __future__ import annotations
 from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds, plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["ca_keys", "ca_unproven", "is_foreign", "missing_names", "odd_cas"]
-
-_CAS = ("ca", "front-proxy-ca", "etcd-ca")
+__all__ = ["ca_keys", "ca_unproven", "is_foreign", "missing_names"]
 
 
 def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
@@ -154,17 +151,3 @@ def ca_unproven(node: Node, cluster: Cluster, name: str) -> str:
 @once
 def _trusting(cluster: Cluster) -> dict[str, tuple[str, ...]]:
     return {n.name: n.kubelet.ca_public for n in cluster.nodes if n.kubelet is not None and n.kubelet.ca_public}
-
-
-def odd_cas(node: Node, cluster: Cluster) -> dict[str, str]:
-    """Name of each CA that differs from that of most other control plane nodes -> the evidence."""
-    others = [m for m in cluster.masters if m.name != node.name and m.pki is not None]
-    differing = {}
-    for name in _CAS:
-        mine = ca_keys(node, name)
-        theirs = {m.name: held for m in others if (held := ca_keys(m, name))}
-        unlike = [m for m, held in theirs.items() if not held & mine]
-        if mine and unlike and 2 * len(unlike) > len(theirs):
-            ca = facts_of(node, PkiFacts).cert(name)
-            differing[name] = f"{ca.path if ca else name} differs from the CA of {', '.join(unlike)}"
-    return differing

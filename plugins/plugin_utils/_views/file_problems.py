@@ -14,5 +14,5 @@ FILE_PROBLEMS = {
     "not_a_file": "is not a file",
     "unparsable": "contains no readable certificate",
     "mismatch": "does not match the certificate",
-    "torn": "is cut off in the middle of its line",
+    "torn": "is cut off in the middle of a line",
 }

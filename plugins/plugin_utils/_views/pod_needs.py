@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__ = [
     "REFERENCE_PLUGINS",
     "RESOLVER_UNIT",
+    "damaged_units",
     "has_network_pods",
     "kubelet_says",
     "missing_files",
@@ -51,14 +55,50 @@ def resolver_stopped(node: Node) -> bool:
     )
 
 
-def missing_files(node: Node) -> tuple[NamedFile, ...]:
-    """Files that the control plane of this node is configured to read, and cannot."""
-    files = node.kubelet.needs.files if node.kubelet is not None else ()
+def missing_files(node: Node, cluster: Cluster) -> tuple[NamedFile, ...]:
+    """Files that the components of this node are configured to read, and cannot. The CAs of a control plane belong to layer pki."""
+    of_pki = {c.path for c in node.pki.certs if c.kind == "ca"} if node.is_master and node.pki is not None else set()
+    named = (each for each in (node.kubelet.needs.files if node.kubelet else ()) if each.file.path not in of_pki)
+    files = (replace(each, file=_judged(each.file, node, cluster)) for each in named)
     return tuple(
-        each
-        for each in files
-        if each.file.state in FILE_PROBLEMS and (each.file.state != "empty" or each.flag not in _EMPTY)
+        f for f in files if f.file.state in FILE_PROBLEMS and (f.file.state != "empty" or f.flag not in _EMPTY)
     )
+
+
+def damaged_units(node: Node, cluster: Cluster) -> tuple[FileFact, ...]:
+    """Files of the kubelet's and the runtime's units. An empty one in /etc is how a unit or drop-in is turned off."""
+    files = (_judged(file, node, cluster) for file in (node.kubelet.needs.unit_files if node.kubelet else ()))
+    return tuple(
+        file
+        for file in files
+        if file.state in ("nul", "torn") or (file.state == "empty" and not _is_turned_off(file.path, cluster))
+    )
+
+
+def _is_turned_off(path: str, cluster: Cluster) -> bool:
+    return path.startswith(("/etc/", "/run/")) and path not in _whole_files(cluster)
+
+
+def _judged(file: FileFact, node: Node, cluster: Cluster) -> FileFact:
+    """With the state that its content shows. It is cut off if it ends in the middle of a line that all other nodes have."""
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.ca is not None and (kubelet.ca.path, kubelet.ca.state) == (file.path, "unparsable"):
+        return replace(file, state="unparsable")
+    *whole, last = kubelet.needs.lines.get(file.path, (0,))
+    others = _whole_files(cluster).get(file.path, ()) if whole and last and file.state == "ok" else ()
+    is_cut = all(list(each[: len(whole)]) == whole and each[len(whole)] > last for each in others)
+    return replace(file, state="torn") if others and is_cut else file
+
+
+@once
+def _whole_files(cluster: Cluster) -> dict[str, set[tuple[int, ...]]]:
+    """Path -> the lengths of its lines on the nodes where it ends with a whole one."""
+    found: dict[str, set[tuple[int, ...]]] = {}
+    for kubelet in (n.kubelet for n in cluster.nodes if n.kubelet is not None):
+        for path, lengths in kubelet.needs.lines.items():
+            if len(lengths) > 1 and not lengths[-1]:
+                found.setdefault(path, set()).add(lengths)
+    return found
 
 
 @once

@@ -7,7 +7,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
-__all__ = ["config_donors", "is_masked", "is_off", "is_restorable"]
+__all__ = ["config_donors", "config_problem", "is_masked", "is_off", "is_restorable"]
 
 
 def is_off(node: Node) -> bool:
@@ -29,10 +29,21 @@ def config_donors(node: Node, cluster: Cluster) -> tuple[Node, ...]:
     return tuple(sorted((n for n in found if n.name != node.name), key=lambda other: other.is_master != node.is_master))
 
 
+def config_problem(node: Node, cluster: Cluster) -> str:
+    """Why its configuration cannot be used, or empty. It is also cut off if it ends in the middle of a line of another node's."""
+    mine = facts_of(node, RuntimeFacts)
+    own = mine.config.content if mine.config is not None else ""
+    if mine.config_problem or not own or own.endswith("\n"):
+        return mine.config_problem
+    others = (n.runtime.config.content for n in config_donors(node, cluster) if n.runtime and n.runtime.config)
+    is_cut = any(text.startswith(own) and text[len(own) :].partition("\n")[0].strip() for text in others)
+    return "it is cut off in the middle of a line" if is_cut else ""
+
+
 def is_restorable(node: Node, cluster: Cluster) -> bool:
     """Whether its configuration is broken and another node's can be put there: one without credentials."""
     donors = (other.runtime for other in config_donors(node, cluster) if other.runtime)
-    return bool(facts_of(node, RuntimeFacts).config_problem) and any(not facts.config_secret for facts in donors)
+    return bool(config_problem(node, cluster)) and any(not facts.config_secret for facts in donors)
 
 
 @once

@@ -18,3 +18,15 @@ argument_specs:
         description: Maximum clock difference in seconds. Beyond it, no certificate is signed on or for the node.
         type: int
         default: 30
+  identity:
+    short_description: Restore the CAs and service account keys of the cluster
+    author: The Kuberevive engineers
+    description:
+      - Inspects the node and runs the due repairs of phase pki_identity. The roles of the components restart them afterwards.
+    options: {}
+  trust:
+    short_description: Give all nodes the current CA certificates
+    author: The Kuberevive engineers
+    description:
+      - Inspects the node and runs the due repairs of phase pki_trust. The roles of the components restart them afterwards.
+    options: {}

@@ -1,0 +1,50 @@
+#!/usr/bin/python
+"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: kubelet_flags_file
+short_description: Recreate the kubelet's kubeadm-flags.env from those of other nodes
+version_added: 0.1.0
+description:
+  - Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in nothing but
+    their names and addresses. A flag that only this node had is lost.
+  - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
+    M(kuberevive.cluster.kubelet_start).
+options:
+  allow:
+    description:
+      - Names of irreversible changes that are allowed.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Recreate the kubelet's kubeadm-flags.env from those of other nodes
+  kuberevive.cluster.kubelet_flags_file: {}
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""

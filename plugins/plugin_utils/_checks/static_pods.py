@@ -1,0 +1,65 @@
+"""Checks of layer kubelet: whether the control plane runs from the manifests that it is meant to run from."""
+
+from __future__ import annotations
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
+    Found,
+    NotApplicable,
+    Ok,
+    Verdict,
+    check,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import (
+    not_started,
+    own_manifests,
+    shadows,
+    versions,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
+
+__all__: list[str] = []
+
+
+@check("kubelet.manifest_shadowed", on="masters", needs=("kubelet",))
+def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet runs a component of the control plane from a backup in the manifests directory, such as `kube-apiserver.yaml.bak`,
+    so that changes of the manifest have no effect.
+
+    Repair: `manifest_copy_remove`: moves the copy to the backup directory.
+    """
+    if not facts_of(node, KubeletFacts).healthy:
+        return NotApplicable("the kubelet does not run static pods")
+    found = shadows(node)
+    if not found:
+        return Ok()
+    names = " and ".join(f"{each.component} from {each.copies[-1].path.rpartition('/')[2]}" for each in found)
+    evidence = tuple(
+        f"{each.copies[-1].path} and {each.manifest.path} both define the pod {each.manifest.pod}" for each in found
+    )
+    return Found("critical", f"the kubelet runs {names}, and ignores the manifest", evidence, refs=("T3", "A07"))
+
+
+@check("kubelet.upgrade_unfinished", on="masters", needs=("kubelet",))
+def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
+    """The manifests of a control plane node have different versions, because `kubeadm upgrade` was interrupted. Critical if the image of
+    the new version is not on the node.
+
+    Repair: `upgrade_undo`, with consent, if the new version has never started; otherwise reported with the command that finishes it.
+    """
+    found = versions(node)
+    if len(set(found.values())) < 2:
+        return Ok()
+    old, new = ("v" + ".".join(map(str, pick(found.values()))) for pick in (min, max))
+    command = f"kubeadm upgrade apply {new}" + (
+        ", or kubeadm upgrade node if another node has finished" * (len(cluster.masters) > 1)
+    )
+    return Found(
+        "critical" if not_started(node) else "warning",
+        f"an upgrade of {node.name} from {old} to {new} is unfinished",
+        (
+            *(f"{pod.path}: {pod.image}" for name, pod in own_manifests(node).items() if name in found),
+            f"to finish it: {command}",
+        ),
+        refs=("K14",),
+    )

@@ -1,0 +1,61 @@
+"""The files in the manifests directory, as the kubelet reads them: part of the facts of layer kubelet."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass, replace
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+    ManifestUnreadable,
+    first_document,
+    incomplete,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mounts import mounts_of, paths_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
+
+__all__ = ["StaticPod", "static_pods"]
+
+
+@dataclass(frozen=True)
+class StaticPod:
+    """A file in the manifests directory as kubelet would read it."""
+
+    path: str
+    problem: str = ""  # empty | nul | not YAML | … ; empty string: a good Pod
+    pod: str = ""  # namespace/name
+    mounts: tuple[str, ...] = ()  # files and directories of the node that it mounts
+    paths: tuple[str, ...] = ()  # files of the node that its commands name
+    image: str = ""  # of its first container
+    digest: str = ""  # of all that it says, except what may be a secret
+    began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
+
+
+def static_pods(section: Section) -> tuple[StaticPod, ...]:
+    """In the order of their names."""
+    return tuple(_begun(_static_pod(section.file(path)), section) for path in section.all("static_pod"))
+
+
+def _static_pod(fact: FileFact) -> StaticPod:
+    if not fact.usable:
+        return StaticPod(fact.path, fact.state)
+    try:
+        data = first_document(fact.content)
+    except ManifestUnreadable as error:
+        return StaticPod(fact.path, f"is not YAML: {error}"[:132])
+    if not isinstance(data, dict) or data.get("kind") != "Pod":
+        return StaticPod(fact.path, "is not of kind Pod")
+    metadata, spec = data.get("metadata") or {}, data.get("spec")
+    if not metadata.get("name") or not isinstance(spec, dict) or not spec.get("containers"):
+        return StaticPod(fact.path, "is a Pod without name or containers")
+    if problem := incomplete(data):
+        return StaticPod(fact.path, f"is incomplete: {problem}")
+    name = f"{metadata.get('namespace') or 'default'}/{metadata['name']}"
+    digest = hashlib.sha256(repr(data).encode()).hexdigest()
+    return StaticPod(fact.path, "", name, mounts_of(data), paths_of(data), str(spec["containers"][0]["image"]), digest)
+
+
+def _begun(pod: StaticPod, section: Section) -> StaticPod:
+    """With the time its processes began: <namespace>_<name>-<node>_<uid>|<second>."""
+    start = pod.pod.replace("/", "_") + "-"
+    rows = [row.rpartition("|")[2] for row in section.all("pod_began") if pod.pod and row.startswith(start)]
+    return replace(pod, began=max((int(row) for row in rows if row.isdigit()), default=0))

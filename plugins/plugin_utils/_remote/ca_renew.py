@@ -1,0 +1,58 @@
+"""Makes a new certificate for the key of a CA."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from cryptography import x509
+from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.serialization import Encoding, load_pem_private_key
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.shared_keys import NewFile, fetched, put
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+__all__ = ["apply", "renewed"]
+
+
+def apply(work: StepBase, step: Step) -> Iterator[Part]:
+    """It is signed here: before version 3.4, openssl cannot keep the start of its validity, which nodes with a slow clock need."""
+    args = {key: value for key, value in step.args.items() if key != "cas"}
+    cas, ends = step.args["cas"], datetime.fromisoformat(args["not_after"])
+    keys = fetched(work, step.host, (ca["key"] for ca in cas))
+    try:
+        new = {ca["name"]: renewed(ca["pem"], keys[ca["key"]], ends) for ca in cas}
+    except (ValueError, TypeError, InvalidSignature, UnsupportedAlgorithm):
+        raise StepRefused(
+            "changed", "the key of a CA is not an RSA or ECDSA key that matches its certificate"
+        ) from None
+    # First, because a later run that finds the file renewed does not come here again.
+    for ca in (ca for ca in cas if ca["name"] == "ca"):
+        words = {"old": coded(ca["pem"]), "new": coded(new["ca"])}
+        yield work.outcome(work.pipe("api.sh x509.sh admin.sh cluster_info_ca.sh", {**args, **words}), step.title)
+    yield put(
+        work, [NewFile(ca["path"], new[ca["name"]], ca["readers"]) for ca in cas], "renewed", step.title, always=True
+    )
+
+
+def renewed(pem: str, key: bytes, not_after: datetime) -> bytes:
+    """The same certificate in PEM, but for its serial number and its end. Raises ValueError or InvalidSignature for another key."""
+    (old,), private = load_pems(pem), load_pem_private_key(key, None)
+    if not isinstance(private, rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey):
+        raise ValueError("Kubernetes does not sign with such a key")
+    builder = x509.CertificateBuilder(
+        old.issuer, old.subject, private.public_key(), x509.random_serial_number(), old.not_valid_before_utc, not_after
+    )
+    for extension in old.extensions:
+        # It may have the serial number of the old certificate.
+        if not isinstance(extension.value, x509.AuthorityKeyIdentifier):
+            builder = builder.add_extension(extension.value, extension.critical)
+    new = builder.sign(private, hashes.SHA256())
+    old.verify_directly_issued_by(new)  # then so is all else that the old one has signed
+    return new.public_bytes(Encoding.PEM)

@@ -1,0 +1,31 @@
+"""Recreates the kubeadm-flags.env of a node from those of the others."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.shared_keys import fetched
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import adapted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+__all__ = ["apply"]
+
+
+def apply(work: StepBase, step: Step) -> Iterator[Part]:
+    """Only if they differ in nothing but names and addresses. They are read like keys, because a flag may be a secret."""
+    path, peers = step.args["path"], step.args["peers"]
+    texts = set()
+    for peer in peers:
+        try:
+            text = fetched(work, peer, [path])[path].decode(errors="replace")
+            texts.add(adapted(text, step.args["name"], step.args["addresses"]))
+        except Refuse as no:
+            raise StepRefused("no_source", f"{path} of {peer} cannot be used, because {no.reason}") from None
+    if len(texts) > 1:
+        raise StepRefused("no_source", f"{path} differs between {', '.join(peers)}: copy the right one manually")
+    yield work.outcome(
+        work.pipe("kubelet_lib.sh kubelet_flags_file.sh", {"path": path, "content": texts.pop()}), step.title
+    )

@@ -1,0 +1,46 @@
+"""Reads certificates and keys of a control plane node into the memory of this worker, and writes them on the step's node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+
+__all__ = ["NewFile", "fetched", "put"]
+
+
+@dataclass(frozen=True)
+class NewFile:
+    """See keys_put.sh."""
+
+    path: str
+    content: bytes = field(repr=False)
+    readers: Sequence[str]
+    is_public: bool = True
+    embedded: str = ""  # of a kubeconfig: the word that is replaced
+    retired: str = ""
+
+
+def fetched(work: StepBase, host: str, paths: Iterable[str]) -> dict[str, bytes]:
+    """Path -> content. Refuses if they cannot be read."""
+    keyring, wanted = Keyring(), list(dict.fromkeys(paths))
+    try:
+        keyring.fetch(work, host, "keys_send.sh", {"files": wanted})
+        return {path: keyring.content(host, path) for path in wanted}
+    except KeyringError as error:
+        raise StepRefused("not_fetched", f"the keys of {host} could not be read: {error}") from None
+
+
+def put(work: StepBase, files: Iterable[NewFile], what: str, title: str, always: bool = False) -> Part:
+    """what: a few words before each path. always: also components that are older than the old file have to be restarted."""
+    rows = [
+        "|".join(
+            (f.path, "644" if f.is_public else "600", f.embedded, coded(f.content), ",".join(f.readers), f.retired)
+        )
+        for f in files
+    ]
+    return work.outcome(work.pipe("api.sh keys_put.sh", {"rows": rows, "what": what, "always": always}), title)

@@ -1,0 +1,207 @@
+"""Repair keys_restore: from where a control plane node gets the CAs and service account keys of the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
+    Cert,
+    embedded_cas,
+    is_signed_by,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld, unheld_of_etcd
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import READERS, with_unloaded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Case,
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import ends_soon
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, unusable_cas
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import (
+    ACCOUNTS,
+    CAS,
+    KEYS_FROM,
+    ca_of,
+    dispute,
+    has_other,
+    keys_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import SharedFile, damaged, files_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+
+__all__: list[str] = []
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Each CA for itself: one that cannot be restored does not keep the others from it."""
+    files: list[dict[str, Any]] = []
+    refusals: list[Refuse] = []
+    for name in (*CAS, ACCOUNTS):
+        try:
+            files += list(_restored(node, cluster, name))
+        except Refuse as no:
+            refusals.append(no)
+    reasons = "; ".join(dict.fromkeys(no.reason for no in refusals))
+    if not files:
+        raise Refuse(reasons or "nothing is left to restore", next((no.consent for no in refusals if no.consent), ""))
+    names = ", ".join(each["path"].removeprefix(f"{facts_of(node, PkiFacts).directory}/") for each in files)
+    hosts = briefly(list(dict.fromkeys(each["host"] for each in files)))
+    title = f"restore {names} from {hosts}" + (f"; not the rest: {reasons}" if reasons else "")
+    # With its CA, a lost member could start or be filled, and a kubelet that exits would start etcd.
+    held = (
+        unheld_of_etcd(node, cluster) or unheld(node, cluster) if any(f["role"] == "certificate" for f in files) else ""
+    )
+    return Planned(title, {"files": files, "unheld": held})
+
+
+def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
+    """The files of that name that are to be replaced, each with its source. Raises Refuse."""
+    key = _proven(node, cluster, name)
+    files = files_of(node, name)
+    is_wrong = bool(key) and has_other(node, name, key)
+    for file in files:
+        if file in damaged(node) or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
+            own = ca_of(node, name)
+            # What runs has started before the damage, and a CA's key is only read to sign.
+            is_loaded = is_wrong and file.key and (name == ACCOUNTS or file.role == "certificate")
+            retired = file.key if name == ACCOUNTS else own.sha256 if own is not None else ""
+            yield {
+                **to_plain(file),
+                **_source(node, cluster, file, key),
+                "readers": list(READERS[name]) if is_loaded else [],
+                "retired": retired if is_loaded else "",
+            }
+
+
+def _proven(node: Node, cluster: Cluster, name: str) -> str:
+    """The right key; empty if all agree. Refuses if it is not known, or if the other one may be there on purpose."""
+    proof = dispute(cluster, name)
+    if proof is None:
+        return ""
+    if proof.is_rotation:
+        raise Refuse(f"a rotation of {name} is unfinished, because {proof.why}: finish it on all control plane nodes")
+    if not proof.key:
+        raise Refuse(
+            f"the right {name} could not be determined, because {proof.why}: allow {KEYS_FROM} with a node that has it"
+        )
+    right = [m for m in cluster.masters if proof.key in keys_of(m, name) and not has_other(m, name, proof.key)]
+    if any((ca := ca_of(m, name)) and ends_soon(ca, cluster.now) for m in right) and node not in right:
+        raise Refuse(
+            f"the CA {name} of the cluster expires soon, so somebody may have begun to replace it: finish or undo that"
+        )
+    alike = [
+        m.name for m in cluster.masters if has_other(m, name, proof.key) and keys_of(m, name) == keys_of(node, name)
+    ]
+    if right and len(alike) > 1 and not any(KEYS_FROM.replace("HOST", m.name) in cluster.allow for m in right):
+        why = f"{' and '.join(alike)} have the same other keys, so somebody may have begun to replace those of {right[0].name}"
+        raise Refuse(why, KEYS_FROM.replace("HOST", right[0].name))
+    return proof.key
+
+
+def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any]:
+    """host and source: the file to read; key: its public key; ca: of a certificate its facts. key: the proven one, or empty."""
+    found = [(m, each) for m in cluster.masters if m is not node for each in _alike(m, file) if key in ("", each.key)]
+    if len({each.key for _, each in found}) > 1:
+        raise Refuse(f"{file.path} differs between the other control plane nodes: copy the right one manually")
+    own = next(
+        (each for each in files_of(node, file.name) if each.role == "key" and each.key and key in ("", each.key)), None
+    )
+    if not found and file.role == "public" and own is not None and len(files_of(node, ACCOUNTS)) == 2:
+        found = [(node, own)]  # it is the public half of that
+    if found:
+        peer, source = found[0]
+        ca = ca_of(peer, file.name) if file.role == "certificate" else None
+        return {"host": peer.name, "source": source.path, "key": source.key, "ca": to_plain(ca)}
+    embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
+    if file.role == "certificate" and own and (ca := next((c for c in embedded if c.public_sha256 == own.key), None)):
+        return {"host": node.name, "source": "", "key": own.key, "ca": to_plain(ca)}
+    raise Refuse(
+        f"no control plane node has the right {file.path}: restore it from a backup, and do not restart the control plane before"
+    )
+
+
+def _alike(peer: Node, file: SharedFile) -> list[SharedFile]:
+    """The usable file with the same purpose. Of several, such as an old and a new public key, only its path can tell."""
+    files = [each for each in files_of(peer, file.name) if each.role == file.role]
+    return [f for f in files if f.state == "ok" and f.key and (len(files) == 1 or f.path == file.path)]
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    for each in args["files"]:
+        facts = facts_of(node, PkiFacts)
+        accounts = (
+            replace(k, state="ok", public_sha256=each["key"]) if k.path == each["path"] else k for k in facts.accounts
+        )
+        ca = from_plain(Cert, each["ca"]) if each["ca"] else None
+        certs = tuple(_after(cert, each, ca) for cert in facts.certs)
+        retired = (*facts.retired, each["retired"]) if each["retired"] else facts.retired
+        node = replace(node, pki=replace(facts, accounts=tuple(accounts), certs=certs, retired=retired))
+        kubelet = node.kubelet
+        if ca is not None and kubelet is not None and kubelet.ca is not None and kubelet.ca.path == each["path"]:
+            client = _after(kubelet.client, each, ca) if kubelet.client is not None else None
+            trusting = replace(kubelet, ca=replace(ca, path=each["path"]), ca_public=(each["key"],), client=client)
+            node = replace(node, kubelet=trusting)
+        node = with_unloaded(node, each["readers"])
+    return node
+
+
+def _after(cert: Cert, file: Mapping[str, Any], ca: Cert | None) -> Cert:
+    """ca: what the file has become, if it is a certificate."""
+    if ca is not None and cert.path == file["path"]:
+        return replace(ca, name=cert.name, path=cert.path, key_path=cert.key_path, key_state=_fits(cert, ca))
+    if cert.key_path == file["path"]:
+        return replace(cert, key_state="ok", key_sha256=file["key"])
+    if ca is not None and cert.kind != "ca" and cert.state == "ok" and authority_of(cert) == file["name"]:
+        return replace(cert, signed_by=file["name"] if is_signed_by(cert, ca) else "")
+    return cert
+
+
+def _fits(old: Cert, new: Cert) -> str:
+    return "ok" if old.key_sha256 == new.public_sha256 else old.key_state
+
+
+def _is_unusable(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Otherwise the node has no key to sign with, which may be so on purpose."""
+    return bool(unusable_cas(node))
+
+
+register(
+    StepKind(
+        "keys_restore",
+        "pki_identity",
+        10,
+        _plan,
+        _effect,
+        answers=(
+            "pki.ca_differs",
+            "pki.account_key_differs",
+            "pki.shared_key_damaged",
+            Case("pki.ca_missing", when=_is_unusable),
+        ),
+        limit=120,
+        undo=Undoing(
+            "never", "the earlier keys were damaged or not those of the cluster; they are in the backup directory"
+        ),
+        doc="""Restore the CAs and service account keys of the cluster on a control plane node.
+
+Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only written if it
+has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
+
+Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key.
+
+If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, and if several nodes have the same
+wrong key, the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.
+
+Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.
+""",
+    )
+)

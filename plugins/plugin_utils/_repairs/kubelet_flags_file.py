@@ -1,0 +1,88 @@
+"""Repair kubelet_flags_file: the kubeadm-flags.env of a node, from those of the others."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import OF_PODS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import name_to_sign
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+
+__all__ = ["adapted", "effect_flags_file", "plan_flags_file"]
+
+_ASKED = 3  # other nodes
+_LINE = re.compile(r'KUBELET_KUBEADM_ARGS="([^"\n]*)"\s*')
+# What kubeadm itself writes there. Anything else, such as labels or a provider ID, was meant for that node.
+_COMMON = frozenset(
+    ("cgroup-driver", "cloud-provider", "container-runtime", "container-runtime-endpoint", "network-plugin")
+) | {"pod-infra-container-image", "resolv-conf"}
+_BY_HAND = "write it manually, with the file of another node as an example"
+
+
+def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The peers have the same version and container runtime; those of the node's own group are preferred."""
+    kubelet = facts_of(node, KubeletFacts)
+    name, why = name_to_sign(node, cluster)
+    if why or kubelet.flags_env is None:
+        raise Refuse(why or "the unit of the kubelet names no such file")
+    whole = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
+    alike = [n for n in whole if _kind(n, cluster) == _kind(node, cluster)]
+    peers = [n for n in alike if n.is_master == node.is_master] or alike
+    if not peers:
+        raise Refuse(f"no other node with this version and container runtime has {kubelet.flags_env.path}: {_BY_HAND}")
+    own = [a for on, a in kubelet.addresses if a not in kubelet.floating and not on.startswith(OF_PODS)]
+    args = {"path": kubelet.flags_env.path, "peers": [n.name for n in peers[:_ASKED]], "name": name, "addresses": own}
+    return Planned(f"recreate {kubelet.flags_env.path} from those of the other nodes", args)
+
+
+def _kind(node: Node, cluster: Cluster) -> tuple[int | None, str]:
+    return minor_of(kubelet_version(node, cluster)), node.runtime.kind if node.runtime is not None else ""
+
+
+def adapted(text: str, name: str, addresses: list[str]) -> str:
+    """Another node's file with the name and the address of this one. Raises Refuse, which quotes no value."""
+    line = _LINE.fullmatch(text)
+    if line is None:
+        raise Refuse(f"it is not as kubeadm writes it: {_BY_HAND}")
+    words = []
+    for word in line[1].split():
+        flag, _, value = word.removeprefix("--").partition("=")
+        if flag == "node-ip":
+            value = ",".join(_beside(each, addresses) for each in value.split(","))
+        elif flag == "hostname-override":
+            value = name
+        elif flag not in _COMMON or not value:
+            what = f"--{flag}" if word.startswith("--") else "a value"
+            raise Refuse(f"it has {what}, which may be for that node only: {_BY_HAND}")
+        words.append(f"--{flag}={value}")
+    return f'KUBELET_KUBEADM_ARGS="{" ".join(sorted(words))}"\n'
+
+
+def _beside(other: str, addresses: list[str]) -> str:
+    """The only address of this node in the network of another node's."""
+    try:
+        networks = [
+            ipaddress.ip_network(f"{other}/{bits}", strict=False) for bits in ((64,) if ":" in other else (24, 16))
+        ]
+    except ValueError:
+        networks = []
+    for network in networks:
+        if len(found := [each for each in addresses if ipaddress.ip_address(each) in network]) == 1:
+            return found[0]
+    raise Refuse(f"it is unknown which address of this node corresponds to its --node-ip: {_BY_HAND}")
+
+
+def effect_flags_file(node: Node, args: Mapping[str, Any]) -> Node:
+    """The file is whole."""
+    kubelet = facts_of(node, KubeletFacts)
+    return replace(
+        node, kubelet=replace(kubelet, flags_env=kubelet.flags_env and replace(kubelet.flags_env, state="ok"))
+    )

@@ -1,0 +1,3 @@
+# shellcheck shell=sh
+# Sends the files KR_ARG_FILES, encrypted (see seal.sh).
+kr_seal "$KR_ARG_FILES"

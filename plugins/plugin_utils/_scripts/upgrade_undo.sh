@@ -1,0 +1,34 @@
+# shellcheck shell=sh
+# Puts the manifests back that kubeadm saved before an upgrade. KR_ARG_ROWS: new image|old image|manifest. Needs api.sh.
+# Writes only: a manifest whose pod cannot start.
+
+# kr_with_image IMAGE FILE
+kr_with_image() { sed -n 's/^[ -]*image: *//p' "$2" 2>/dev/null | tr -d "\"'" | grep -qxF -e "$1"; }
+
+# kr_upgrade_rows COMMAND: for each row that is still as it was seen, with the newest backup in KR_SAVED.
+kr_upgrade_rows() {
+  printf '%s\n' "$KR_ARG_ROWS" | while IFS='|' read -r kr_new kr_old KR_PATH; do
+    kr_with_image "$kr_new" "$KR_PATH" || continue
+    KR_SAVED='' KR_NAME=${KR_PATH##*/}
+    for kr_f in "$KR_ARG_CONF_DIR"/tmp/kubeadm-backup-manifests-*/"$KR_NAME"; do
+      ! kr_with_image "$kr_old" "$kr_f" || KR_SAVED=$kr_f
+    done
+    "$1" </dev/null
+  done || exit $?
+}
+
+kr_upgrade_check() {
+  [ -n "$KR_SAVED" ] || kr_refuse no_backup "kubeadm has no backup of $KR_NAME with $kr_old in $KR_ARG_CONF_DIR/tmp"
+  ! kr_since "${KR_NAME%.yaml}" || kr_refuse changed "${KR_NAME%.yaml} is running by now: finish the upgrade"
+  kr_backup "$KR_PATH"
+}
+
+kr_upgrade_back() {
+  kr_put_manifest "$KR_PATH" 600 root:root <"$KR_SAVED"
+  kr_did "restored $KR_PATH from $KR_SAVED"
+  kr_wait 120 "${KR_NAME%.yaml} to start" kr_since "${KR_NAME%.yaml}" || kr_fail "${KR_NAME%.yaml} has not started"
+}
+
+kr_alone control_plane 300
+kr_upgrade_rows kr_upgrade_check
+kr_upgrade_rows kr_upgrade_back

@@ -1,0 +1,92 @@
+"""The files that all control plane nodes have in common: the CAs with their keys, and the service account keys. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from dataclasses import dataclass, replace
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import Token
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import (
+    ACCOUNTS,
+    CAS,
+    account_files,
+    dispute,
+    has_other,
+    keys_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
+
+__all__ = ["SharedFile", "damaged", "files_of", "has_not_loaded", "rejected_tokens", "retired", "with_loaded"]
+
+
+@dataclass(frozen=True)
+class SharedFile:
+    """One of them."""
+
+    name: str  # of a CA, or ACCOUNTS
+    role: str  # certificate | key | public
+    path: str
+    state: str  # ok, or see FILE_PROBLEMS; of a key also mismatch and unknown
+    key: str  # public_sha256 of what is in it; empty: nothing, or several
+
+    @property
+    def problem(self) -> str:
+        """What is wrong with it, as a sentence."""
+        words = FILE_PROBLEMS[self.state]
+        return f"{self.path} {words if self.role == 'certificate' else words.replace('readable certificate', 'readable key')}"
+
+
+def files_of(node: Node, name: str) -> tuple[SharedFile, ...]:
+    """Without a CA key that the node need not have: kubeadm works without it if certificates are signed elsewhere."""
+    if node.pki is None:
+        return ()
+    if name == ACCOUNTS:
+        roles = {"signs": "key", "takes": "public"}
+        files = {k.path: k for role in ("takes", "signs") for k in account_files(node, role)}  # one file can be both
+        return tuple(SharedFile(name, roles[k.role], k.path, k.state, k.public_sha256) for k in files.values())
+    ca = node.pki.cert(name)
+    if ca is None:
+        return ()
+    certificate = SharedFile(name, "certificate", ca.path, ca.state, ca.public_sha256)
+    state = ca.key_state if ca.state == "ok" or not ca.key_sha256 else "ok"
+    if state == "missing" and ca.key_path != node.pki.signing_key:
+        return (certificate,)
+    return certificate, SharedFile(name, "key", ca.key_path, state, ca.key_sha256)
+
+
+def damaged(node: Node) -> tuple[SharedFile, ...]:
+    """Those that cannot be used. A pod may see a file under another path, so it is only missing from a directory that is known."""
+    known = {c.path.rpartition("/")[0] for c in node.pki.certs if c.state == "ok"} if node.pki is not None else set()
+    files = (file for name in (*CAS, ACCOUNTS) for file in files_of(node, name) if file.state in FILE_PROBLEMS)
+    return tuple(
+        f for f in files if f.state != "missing" or f.role == "certificate" or f.path.rpartition("/")[0] in known
+    )
+
+
+@once
+def retired(cluster: Cluster) -> frozenset[str]:
+    """The wrong service account keys (public_sha256), and the keys and CA certificates (sha256) that repairs have replaced."""
+    found = {key for m in cluster.masters if m.pki is not None for key in m.pki.retired}
+    proof = dispute(cluster, ACCOUNTS)
+    if proof is not None and proof.key:
+        wrong = (m for m in cluster.masters if has_other(m, ACCOUNTS, proof.key))
+        return frozenset(found.union(*(keys_of(m, ACCOUNTS) for m in wrong)) - {proof.key})
+    in_use = {key for m in cluster.masters for key in keys_of(m, ACCOUNTS)}  # again, after an undo
+    return frozenset(found - in_use - {c.sha256 for m in cluster.masters if m.pki is not None for c in m.pki.certs})
+
+
+def rejected_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:
+    """Tokens of its pods that such a key has signed. Those of other unknown keys may be for another cluster."""
+    return tuple(token for token in (node.pki.tokens if node.pki is not None else ()) if token.key in retired(cluster))
+
+
+def has_not_loaded(*components: str) -> Callable[[Finding, Node, Cluster], bool]:
+    """Whether a finding pki.keys_not_loaded is about one of these components."""
+    return lambda finding, node, cluster: finding.summary.partition(" ")[0] in components
+
+
+def with_loaded(node: Node, components: Collection[str]) -> Node:
+    """The effect of their restart."""
+    left = tuple(name for name in (node.pki.not_loaded if node.pki else ()) if name not in components)
+    return replace(node, pki=replace(node.pki, not_loaded=left)) if node.pki is not None else node

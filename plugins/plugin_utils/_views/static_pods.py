@@ -1,0 +1,60 @@
+"""Which files the kubelet runs the control plane from, and in which versions. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+
+__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "shadows", "versions"]
+
+# What editors, package managers and Ansible call their backups.
+STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
+_COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
+
+
+@dataclass(frozen=True)
+class Shadow:
+    """A manifest of which the kubelet runs a copy."""
+
+    component: str
+    manifest: StaticPod
+    copies: tuple[StaticPod, ...]  # the last one runs
+
+
+def own_manifests(node: Node) -> dict[str, StaticPod]:
+    """Component -> its manifest, if it has the name that kubeadm gives it."""
+    pods = {pod.path.rpartition("/")[2]: pod for pod in (node.kubelet.pods if node.kubelet else ()) if not pod.problem}
+    return {name: pods[f"{name}.yaml"] for name in _COMPONENTS if f"{name}.yaml" in pods}
+
+
+def shadows(node: Node) -> tuple[Shadow, ...]:
+    """Backups that differ from the manifest, and any copy for a kube-apiserver that exits. Of two files, the later name wins."""
+    api, found = node.apiserver, []
+    has_exited = api is not None and not api.listening and not api.started and 0 < api.kubelet_started < api.log_written
+    for name, own in own_manifests(node).items():
+        pods = node.kubelet.pods if node.kubelet is not None else ()
+        copies = sorted((pod for pod in pods if pod.pod == own.pod and pod is not own), key=lambda pod: pod.path)
+        if not copies or copies[-1].path < own.path:
+            continue
+        if (copies[-1].digest != own.digest and STRAY.search(copies[-1].path)) or (
+            name == "kube-apiserver" and has_exited
+        ):
+            found.append(Shadow(name, own, tuple(copies)))
+    return tuple(found)
+
+
+def versions(node: Node) -> dict[str, tuple[int, ...]]:
+    """Of the components that kubeadm upgrades to one version, by the tags of their images."""
+    tags = {name: re.search(r":v(\d+)\.(\d+)\.(\d+)$", pod.image) for name, pod in own_manifests(node).items()}
+    return {name: tuple(map(int, tag.groups())) for name, tag in tags.items() if tag and name != "etcd"}
+
+
+def not_started(node: Node) -> tuple[str, ...]:
+    """The components with a newer version than the others, if the kubelet cannot get the image of any of them."""
+    found, own = versions(node), own_manifests(node)
+    newer = tuple(name for name, version in found.items() if version > min(found.values()))
+    missing = node.kubelet.needs.missing_images if node.kubelet is not None else ()
+    return newer if all(own[name].image in missing for name in newer) else ()
