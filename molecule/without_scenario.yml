@@ -21,6 +21,7 @@
     - kubelet.endpoint_unreachable
     - kubelet.pods_stuck
     - node.canary_failed
+    - pki.tokens_rejected
     - runtime.down
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
@@ -28,6 +29,8 @@
     - etcd.replacement_unfinished
     - host.run_in_progress
     - node.cache_outdated
+    - pki.ca_copy_outdated
+    - pki.keys_not_loaded
     - pki.renewal_asked
     - pki.served_cert_stale
 - reason: Needs hours of history, or a machine that the lab is not (another distribution, cgroup v2, its own kernel or a slow disk).
@@ -46,15 +49,14 @@
     - apiserver.encryption_records_unreadable
     - apiserver.flag_rejected
     - host.named_twice
+    - kubelet.manifest_broken
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
     - kubelet.version_too_new
     - node.missing
-    - pki.ca_differs
     - pki.ca_expired
-    - pki.ca_missing
-    - pki.ca_near_expiry
     - pki.loaded_before_renewal
+    - pki.signer_untrusted
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
   codes:
     - apiserver.encryption_config_missing
@@ -63,6 +65,7 @@
     - kubelet.client_cert_near_expiry
     - kubelet.client_cert_untrusted
     - kubelet.serving_cert_unusable
+    - pki.ca_copy_differs
     - pki.cert_not_yet_valid
     - pki.cert_untrusted
     - rbac.bootstrap_rules_missing

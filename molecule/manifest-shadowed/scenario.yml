@@ -4,8 +4,7 @@ topology: 1+0
 breaks:
   - {fault: apiserver.manifest_shadowed}
 finds:
-  apiserver.manifest_shadowed: [m1]
-  kubelet.manifest_broken: [m1]
+  kubelet.manifest_shadowed: [m1]
 follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   manifest_copy_remove: [m1]

@@ -1,14 +1,12 @@
 says: >-
-  Four things are wrong on three nodes. Two are repaired: kubelet's state file without content, and a deleted Node object. What nobody
-  but a person may decide is named and left: a master's own key for service accounts, an expired copy of admin.conf in a colleague's home.
+  Three things are wrong on three nodes. Two are repaired: kubelet's state file without content, and a deleted Node object. What nobody
+  but a person may decide is named and left: an expired copy of admin.conf in a colleague's home.
 profile: current
 breaks:
-  - {fault: pki.account_key_replaced, at: [m2]}
   - {fault: pki.user_kubeconfig_expired, at: [m1]}
   - {fault: kubelet.dra_state_zeroed, at: [m2]}
   - {fault: kubelet.node_object_deleted, at: [w1]}
 finds:
-  pki.account_key_differs: [m2]
   pki.user_kubeconfig_stale: [m1]
   kubelet.checkpoint_broken: [m2]
   node.object_missing: [w1]
@@ -19,7 +17,6 @@ steps:
   node_register: [w1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 leaves:
-  pki.account_key_differs: [m2]
   pki.user_kubeconfig_stale: [m1]
 refuses:
   pki.user_kubeconfig_stale: needs consent

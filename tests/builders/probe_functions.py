@@ -32,7 +32,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
     assert _MAIN in text
     text = text.replace(_MAIN, f"KR_EDGE={EDGE} KR_SECRET=$NL$NL KR_PAIRS= KR_KNOWN= KR_OPENSSL=1\n{script}")
     if root is not None:
-        for place in (*("/proc/", "/var/log/", "/var/lib/cni/", "/etc/systemd/"), *_OF_NETWORK):
+        for place in (*("/proc/", "/var/log/", "/var/lib/cni/", "/etc/systemd/", "/run/kuberevive/"), *_OF_NETWORK):
             text = text.replace(place, f"{root}{place}")
     values = {**os.environ, "PATH": ":".join([*map(str, path), os.environ["PATH"]]), **env}
     done = subprocess.run(

@@ -12,6 +12,7 @@ import argparse
 import os
 import shlex
 import sys
+import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatch
@@ -25,6 +26,7 @@ __all__ = ["Cell", "played", "table"]
 
 _NODE = "m2"
 _KEPT = "/root/undamaged"
+_NOTICED = 30  # seconds until a kubelet has reported that its node has no network
 _DAMAGES = {
     "empty": 'truncate -s 0 "$f"',
     "torn": 'truncate -s "$(($(stat -L -c %s "$f") / 2))" "$f"',
@@ -76,11 +78,9 @@ def _cell(story: Story, path: str, damage: str, repair: bool) -> Cell:
     name, file = f"{path.strip('/').replace('/', '_')}.{damage}", f"f={shlex.quote(path)}"
     until(300, lambda: not play(story, "diagnose", "before").findings, f"a healthy cluster before {name}")
     ask(story, _NODE, f'{file}; cat "$f" >{_KEPT}; {_DAMAGES[damage]}')
-    seen = play(story, "diagnose", name)
-    naming = [
-        f for f in seen.report["findings"] if f["host"] == _NODE and path in " ".join((f["summary"], *f["evidence"]))
-    ]
-    codes = tuple(dict.fromkeys(f["code"] for f in naming))
+    deadline = time.monotonic() + _NOTICED
+    while not (codes := _naming(seen := play(story, "diagnose", name), path)) and time.monotonic() < deadline:
+        time.sleep(1)
     result = _result(seen, codes)
     if repair and result == "planned":
         done = play(story, "recover-power-loss", f"{name}.repair")
@@ -88,6 +88,11 @@ def _cell(story: Story, path: str, damage: str, repair: bool) -> Cell:
     if result != "repaired":
         ask(story, _NODE, f'{file}; cat {_KEPT} >"$f"')
     return Cell(path, damage, result, codes)
+
+
+def _naming(seen: Run, path: str) -> tuple[str, ...]:
+    own = (f for f in seen.report["findings"] if f["host"] == _NODE and f["severity"] != "info")
+    return tuple(dict.fromkeys(f["code"] for f in own if path in " ".join((f["summary"], *f["evidence"]))))
 
 
 def _result(seen: Run, codes: tuple[str, ...]) -> str:

@@ -3,7 +3,8 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not repeat its damage.
-The operator runs recover-power-loss.yml, and again with each consent that a refusal asks for. Prints the table of docs/damage.md.
+The operator runs recover-power-loss.yml, and again while its report has a plan or asks for a consent.
+Prints the table of docs/damage.md.
 """
 
 from __future__ import annotations
@@ -44,7 +45,8 @@ class Cut:
     profile: str
     seed: int
     nodes: tuple[str, ...]  # whose disks were torn
-    found: tuple[str, ...]  # CODE@HOST that were repaired, refused or left
+    found: tuple[str, ...]  # CODE@HOST that were repaired, refused or left, without the usual consequences
+    runs: int
     consents: tuple[str, ...]
     result: str  # healthy | refused: all that is left has a refusal | unexplained
     is_data_kept: bool | None  # None: no API server answers
@@ -53,9 +55,7 @@ class Cut:
         """In Markdown."""
         found, consents = (", ".join(f"`{each}`" for each in words) or "–" for words in (self.found, self.consents))
         data = {True: "kept", False: "LOST", None: "not readable"}[self.is_data_kept]
-        return (
-            f"| {self.profile} | {self.seed} | {' '.join(self.nodes)} | {found} | {consents} | {self.result} | {data} |"
-        )
+        return f"| {self.profile} | {self.seed} | {' '.join(self.nodes)} | {found} | {self.runs} | {consents} | {self.result} | {data} |"
 
 
 def played(profile: str, seed: int, keep: bool = False) -> Cut:
@@ -73,7 +73,7 @@ def played(profile: str, seed: int, keep: bool = False) -> Cut:
         result = _result(runs[-1])
         after = json.loads(lab("snapshot-data", "--name", story.lab)) if result == "healthy" else None
         is_kept = None if after is None else {key: after.get(key) for key in data} == data
-        cut = Cut(profile, seed, nodes, _found(runs), consents, result, is_kept)
+        cut = Cut(profile, seed, nodes, _found(runs), len(runs), consents, result, is_kept)
         return cut
     finally:
         if not keep or (cut is not None and cut.result == "healthy"):
@@ -101,7 +101,7 @@ def _repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
         asked = [
             name for each in runs[-1].report["refused"] for name in each["consent"].split() if name not in story.allow
         ]
-        if not runs[-1].rc or not asked:
+        if not runs[-1].rc or not (asked or runs[-1].planned):
             break
         story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
     return runs, story.allow
@@ -120,6 +120,11 @@ def _result(run: Run) -> str:
 
 def _found(runs: list[Run]) -> tuple[str, ...]:
     done = [(code, step["host"]) for run in runs for step in run.report["done"] for code in step["codes"]]
+    done = [
+        (code, host)
+        for code, host in done
+        if not code.endswith((".down", "_backoff", ".start_unsafe", ".start_overdue"))
+    ]
     return tuple(dict.fromkeys(f"{code}@{host}" for code, host in (*done, *_roots(runs[-1]))))
 
 

@@ -172,7 +172,7 @@ def _concerned(cluster: Cluster, on: str, unseen: bool) -> tuple[Node, ...]:
 
 def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
     for layer in each.needs:
-        if getattr(node, layer) is None:
+        if getattr(node, layer) is None or node.sections.get(layer, "ok") != "ok":
             yield CouldNotTell(f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}")
             return
     try:

@@ -55,7 +55,9 @@ def node_reset(node: Node, cluster: Cluster) -> Verdict:
 
 
 @check(
-    "kubelet.kubeconfig_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing@mount")
+    "kubelet.kubeconfig_missing",
+    needs=("kubelet",),
+    explained_by=("kubelet.node_reset", "host.mount_missing@mount", "host.unit_damaged"),
 )
 def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     """kubelet.conf is missing or empty, or has no current cluster or user.
@@ -78,7 +80,11 @@ def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("kubelet.config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing@mount"))
+@check(
+    "kubelet.config_missing",
+    needs=("kubelet",),
+    explained_by=("kubelet.node_reset", "host.mount_missing@mount", "host.unit_damaged"),
+)
 def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet's config.yaml is missing, damaged or cut off, or its kubeadm-flags.env is missing or cut off.
 

@@ -41,9 +41,6 @@ __all__ = ["unless_seen"]
 
 def unless_seen(node: Node, certs: Sequence[object], kinds: Sequence[str] = MANAGED) -> Verdict:
     """What to say when nothing was found: ok only when everything of those kinds was inspected."""
-    state = node.sections.get("pki", "ok")
-    if state != "ok":
-        return CouldNotTell(f"the inspection of the certificates did not finish: {state}")
     withheld = [c.path for c in facts_of(node, PkiFacts).certs if c.state == "withheld" and c.kind in kinds]
     if withheld:
         return CouldNotTell(f"unsupported format, so not read: {', '.join(withheld)}")

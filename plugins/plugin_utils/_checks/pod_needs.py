@@ -77,14 +77,21 @@ def _way_back(old: str, node: Node) -> str:
     return f"give it back until the next boot: {command}; to keep it, {lasting}"
 
 
-@check("runtime.image_missing", needs=("kubelet",), explained_by=("runtime.down", "kubelet.upgrade_unfinished"))
+@check(
+    "runtime.image_missing",
+    needs=("kubelet",),
+    explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
+)
 def _images(node: Node, cluster: Cluster) -> Verdict:
     """A static pod of the control plane does not start, because its image or the pause image was removed from the node, and no
-    registry answers.
+    registry answers. Also if containerd has lost all images.
 
-    Repair: `image_copy`: copies it from another node.
+    Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
     """
     needs = facts_of(node, KubeletFacts).needs
+    if not needs.missing_images and node.runtime is not None and node.runtime.lost_images:
+        summary = "containerd has no images any more, so no pod starts unless a registry answers"
+        return Found("critical", summary, ("ctr -n k8s.io images ls: empty",), refs=("R04", "R11"), settling=True)
     if not needs.missing_images:
         return Ok()
     names = " and ".join(needs.missing_images)
@@ -214,11 +221,9 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
     there = beats.object(node) if beats is not None else None
     others = _with_network(cluster)
     is_current = there is not None and there.ready == "True" and kubelet.healthy and (kubelet.active_for or 0) > STALE
-    # The node may still be Ready, with what the runtime has loaded before.
-    is_theirs = others is not None and needs.network_config == facts_of(others, KubeletFacts).needs.network_config
     if there is not None and "NetworkPluginNotReady" in there.message:
         evidence = there.message
-    elif others is not None and (is_theirs or (needs.network_state in ("missing", "empty", "nul") and not is_current)):
+    elif others is not None and needs.network_state in ("missing", "empty", "nul") and not is_current:
         evidence = f"{others.name} has {facts_of(others, KubeletFacts).needs.network_config}"
     else:
         return NotApplicable("the kubelet does not miss it")
@@ -301,7 +306,7 @@ def _units(node: Node, cluster: Cluster) -> Verdict:
     files = damaged_units(node, cluster)
     if not files:
         return Ok()
-    summary = f"systemd cannot start a service as before, because {briefly([file.path for file in files])} is damaged"
+    summary = f"systemd cannot start a service as before, because its unit is damaged: {briefly([file.path for file in files])}"
     return Found(
         "critical", summary, tuple(f"{file.path} {FILE_PROBLEMS[file.state]}" for file in files), refs=("H20",)
     )

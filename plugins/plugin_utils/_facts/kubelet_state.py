@@ -46,7 +46,8 @@ def _outdated(each: Checkpoint, last: str) -> str:
 def _checkpoint(fact: FileFact) -> Checkpoint:
     if not fact.usable:
         return Checkpoint(fact.path, fact.state)
-    if "\0" not in fact.content and fact.size > len(fact.content.encode()):  # longer than the probe sends
+    is_longer = "\0" not in fact.content and fact.size > len(fact.content.encode())  # than the probe sends
+    if is_longer and fact.content.startswith('{"'):
         return Checkpoint(fact.path)
     try:
         data = json.loads(fact.content)

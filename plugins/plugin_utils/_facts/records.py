@@ -16,7 +16,7 @@ import hashlib
 import zlib
 from dataclasses import dataclass, field, replace
 
-__all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "read_probe"]
+__all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "printable", "read_probe"]
 
 
 class ProbeError(ValueError):
@@ -109,12 +109,17 @@ class ProbeAnswer:
 
 def read_probe(text: str) -> ProbeAnswer:
     """Turn the probe's answer into sections. Raises ProbeError if it is not an answer of this probe at all."""
-    lines = text.split("\n")  # and at nothing else: a name on the node may hold any other kind of line break
+    lines = printable(text).split("\n")  # and at nothing else: a name on the node may hold any other kind of line break
     for number, line in enumerate(lines):
         if line.startswith("@kuberevive 2 "):
             return _Reader(line.split()[2]).read(lines[number + 1 :])
     head = " ".join(text.split())[:120]
     raise ProbeError(f"the node did not return the expected data; its answer begins with: {head or 'nothing at all'}")
+
+
+def printable(text: str) -> str:
+    """With "?" for each byte that was not UTF-8: after a power loss, a file may have the blocks of any other."""
+    return text.encode(errors="replace").decode()
 
 
 def _unpacked(text: str) -> str:

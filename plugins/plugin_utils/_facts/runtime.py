@@ -63,6 +63,7 @@ class RuntimeFacts:
     shim_unit: Unit | None = None  # what systemd says of that unit; None: it did not report it
     shim_runs: bool = False  # its process was seen
     shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
+    lost_images: bool = False  # containerd was asked, and has no image at all
     panic: str = ""  # its last error, and where in its database; only if it is not running or was recently restarted
     ask_error: str = ""  # what the client said if the daemon did not answer
 
@@ -100,6 +101,7 @@ def parse(section: Section) -> RuntimeFacts:
         shim_unit=next(iter(read_units(section.outputs.get("shim_unit"))), None),
         shim_runs=section.value("shim_runs") == "yes",
         shim_log=_lines(section.outputs.get("shim_log")),
+        lost_images=section.value("images") == "none",
         panic=", ".join(_lines(section.outputs.get("panic"))),
         ask_error=" ".join(asked.text.split())[:300] if asked and asked.rc != 0 else "",
     )

@@ -48,8 +48,8 @@ kr_pki_half() {
   esac
 }
 
-# kr_pki_replaced: what keys_lib.sh has noted since the boot: keys that are not valid any more, and the components that
-# have been running since before their keys were replaced.
+# kr_pki_replaced: what keys_put.sh has noted since the boot: keys that are not valid any more, and the
+# components that have been running since before their keys were replaced.
 kr_pki_replaced() {
   { while read -r kr_what kr_value; do
     if [ "$kr_what" = retired ]; then kr_val retired "$kr_value"

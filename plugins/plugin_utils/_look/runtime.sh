@@ -71,6 +71,15 @@ kr_runtime_ask() {
   esac
 }
 
+# kr_runtime_store: a power loss can leave the database of containerd without any image. Asked if the kubelet or etcd
+# does not keep running.
+kr_runtime_store() {
+  [ "$KR_RUNTIME:$kr_state_of" = containerd:active ] && [ -S "$KR_SOCKET" ] && kr_have ctr || return 0
+  if kr_since kubelet && ! kr_is_new 61 && { [ -z "$ETCD_MANIFEST" ] || kr_find_own etcd; }; then return 0; fi
+  kr_images=$(kr_limit 4 ctr -a "$KR_SOCKET" -n k8s.io images ls -q 2>/dev/null) || return 0
+  [ -n "$kr_images" ] || kr_val images none
+}
+
 # kubelet's links name every container's id, pod and log; a daemon is not needed for it. Newest first.
 kr_runtime_logs() {
   # shellcheck disable=SC2012 # names here are made by kubelet
@@ -90,7 +99,8 @@ kr_runtime_processes() {
   done
 }
 
-# kr_runtime_panics: why a runtime that does not run, or was started again lately, ended: Go says so before it lists its
+# kr_runtime_panics: why a runtime that does not run, or was started again lately or in vain,
+# ended: Go says so before it lists its
 # goroutines, which are all that the journal ends with.
 kr_runtime_panics() {
   [ -n "$KR_RUNTIME_UNIT" ] && kr_have journalctl || return 0
@@ -99,8 +109,9 @@ kr_runtime_panics() {
     # systemd starts it repeatedly; whoever starts it by hand begins a new count.
     case $NL$KR_SAID$NL in *"${NL}NRestarts=0$NL"*) return 0 ;; *"${NL}NRestarts="*) ;; *) return 0 ;; esac
     kr_since "$KR_RUNTIME_UNIT" || return 0
-    kr_is_new 120 || return 0
-    kr_lately=--since=-5min
+    # The snapshotter's database is only opened to unpack an image or to make a container.
+    kr_is_new 120 || ! grep -qx containerd-shim /proc/[0-9]*/comm || return 0
+    kr_lately=--since=@$((KR_SINCE - 180))
   fi
   kr_out panic kr_runtime_crash
 }
@@ -173,6 +184,7 @@ kr_section_runtime() {
   fi
   kr_runtime_config
   kr_runtime_ask
+  kr_runtime_store
   kr_runtime_logs
   kr_runtime_processes
   kr_runtime_shim

@@ -26,7 +26,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
     EncryptionClient,
     NotRead,
-    why,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import Record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did, snapshot
@@ -143,7 +142,7 @@ class _Rewrite(EncryptionClient):
             "etcd_record.sh", {**peer, "path": path, "body": json.dumps(body)}, at=self.args["peer"]
         )
         if "reply" not in answer.values:
-            raise NotRead(why(answer))
+            raise NotRead(answer.why)
         reply = etcd_gateway.reply(base64.b64decode(answer.values["reply"]).decode("utf-8", errors="replace"))
         if not reply.ok:
             raise NotRead(f"etcd on {self.args['peer']}: {reply.error}")
@@ -159,7 +158,7 @@ class _Rewrite(EncryptionClient):
                 "api.sh encryption_rewrite.sh", {**place, "records": lines}, _PATIENCE, place["host"]
             )
             if answer.refused or "rewritten" not in answer.values:
-                raise NotRead(why(answer))
+                raise NotRead(answer.why)
             done += int(answer.values["rewritten"])
             failed += [line[2:] for line in answer.rest if line.startswith("f ")]
             rate = done / max(time.monotonic() - began, 0.001)

@@ -11,30 +11,31 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["apply", "others_serve"]
+__all__ = ["apply", "keeps_quorum"]
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
-    """It can only answer afterwards if others do."""
+    """Without a quorum, it cannot answer afterwards either."""
     args = dict(step.args)
     quorum = args.pop("quorum")
-    is_awaited = others_serve(work, quorum)
+    is_awaited = keeps_quorum(work, quorum)
     yield work.outcome(work.pipe("api.sh component_restart.sh", args), step.title)
     if is_awaited and wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer"):
         raise PartFailed("etcd was restarted, but did not answer a linearizable read within 120 s")
 
 
-def others_serve(work: StepBase, quorum: Mapping[str, Any]) -> bool:
-    """Before a member is stopped. True: the others have a quorum without it. False: there is no quorum to lose. Else it refuses.
+def keeps_quorum(work: StepBase, quorum: Mapping[str, Any]) -> bool:
+    """Before a member is stopped. Refuses unless enough others serve, or there is no quorum to lose; returns whether there is one.
 
     quorum: see quorum_args. A member that cannot be asked, for example with the wrong CA, may vote all the same.
     """
     serving = {_member(work, each) for each in quorum["others"]} - {""}
-    if len(serving) < quorum["needed"] and (serving or _member(work, quorum["own"])):
+    has_quorum = bool(serving or _member(work, quorum["own"]))
+    if has_quorum and len(serving) < quorum["needed"]:
         raise StepRefused(
             "no_quorum", "etcd may have no quorum without this member: restart it yourself, or repair the others first"
         )
-    return bool(serving)
+    return has_quorum
 
 
 def _member(work: StepBase, peer: Mapping[str, Any]) -> str:

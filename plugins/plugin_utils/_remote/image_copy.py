@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import chain
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -11,25 +13,51 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, transfer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["apply", "copy"]
+__all__ = ["apply", "copy_needed"]
 
 _SCRIPT = "image.sh"
+_CONTROL_PLANE = re.compile(
+    r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
+)  # only as its own manifests say
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """One after the other; then the kubelet is restarted, because it would wait up to five minutes before it tried again."""
     copied = False
-    for image in step.args["images"]:
-        part = copy(work, step, image)
+    for part in chain((_copy(work, step, image) for image in step.args["images"]), copy_needed(work, step)):
         copied = copied or part.changed
         yield part
     if copied:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)
 
 
-def copy(work: StepBase, step: Step, image: str) -> Part:
+def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
+    """The images of the node's static pods (also), and those that kube-system uses on a peer, as far as a peer has them."""
+    system: list[str] = []
+    for peer in step.args["peers"] if step.args["runtime"] == "containerd" else ():
+        with suppress(AnsibleError):  # another one may know
+            system = (
+                work.pipe(
+                    _SCRIPT, {"do": "system", "socket": step.args["socket"], "runtime": "containerd"}, 60, at=peer
+                )
+                .values.get("images", "")
+                .split()
+            )
+        if len(system) > 1:  # more than the pause image
+            break
+    images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
+    for image in (name for name in images if name not in step.args.get("images", ())):
+        try:
+            if (part := _copy(work, step, image)).changed or part.failed:
+                yield part
+        except StepRefused as refusal:
+            yield Part(lines=(f"{refusal}",))
+
+
+def _copy(work: StepBase, step: Step, image: str) -> Part:
     """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already."""
     args = {"runtime": step.args["runtime"], "socket": step.args["socket"], "image": image}
     own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
@@ -37,7 +65,9 @@ def copy(work: StepBase, step: Step, image: str) -> Part:
         return Part(lines=(f"{image} is there",))
     host, file = _packed(work, step, {**args, "machine": own.get("machine", "")})
     try:
-        transfer(work, agreed(work, file, [host]), file)
+        source = agreed(work, file, [host])
+        work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
+        transfer(work, source, file)
         loaded = work.pipe(_SCRIPT, {**args, "do": "load", "file": file, "peer": host})
     finally:
         for where in (host, ""):

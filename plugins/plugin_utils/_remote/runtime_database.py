@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_needed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -16,11 +16,4 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry."""
     args = {key: step.args[key] for key in ("root", "unit", "socket")}
     yield work.outcome(work.pipe("runtime_lib.sh kubelet_lib.sh runtime_database.sh", args), step.title)
-    store = {"runtime": "containerd", "socket": step.args["socket"]}
-    peers = step.args["peers"]
-    images = work.pipe("image.sh", {**store, "do": "system"}, 60, at=peers[0]).values.get("images", "") if peers else ""
-    for image in images.split():
-        try:
-            yield copy(work, step, image)
-        except StepRefused as refusal:
-            yield Part(lines=(f"{refusal}",))
+    yield from copy_needed(work, step)

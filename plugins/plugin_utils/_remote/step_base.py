@@ -16,6 +16,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import printable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.paramiko_input import take_input
@@ -250,7 +251,7 @@ class StepBase(ActionBase):
             answer = ask(self._there[at] if at else self, text, seconds + _GRACE + _MARGIN)
         except AnsibleConnectionFailure as error:
             raise AnsibleConnectionFailure(f"{at}: {error}" if at else str(error)) from None
-        return Answer(int(answer.get("rc", -1)), str(answer.get("stdout", "")), str(answer.get("stderr", "")))
+        return Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
 
     def outcome(self, answer: Answer, title: str) -> Part:
         """The result of a script; title: of the step or of this part."""

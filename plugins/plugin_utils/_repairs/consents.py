@@ -81,7 +81,8 @@ CONSENTS: dict[str, str] = {
     ),
     "pki.ca_renew_same_key": (
         "renew a CA that expires soon with the same key, give its certificate to all nodes, and restart etcd, the control plane and the "
-        "kubelets one after the other. Kubeconfigs elsewhere and running pods need it, too, before the old one expires"
+        "kubelets one after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs elsewhere and running "
+        "pods need the certificate, too, before the old one expires"
     ),
     "pki.keys_from=HOST": (
         "replace the CAs and service account keys that differ on other control plane nodes with those of this host, unless others are "

@@ -54,19 +54,26 @@ def with_unloaded(node: Node, components: list[str]) -> Node:
     return replace(node, pki=replace(facts, not_loaded=tuple(names)))
 
 
-def quorum_args(node: Node, cluster: Cluster) -> dict[str, Any]:
-    """For a step that restarts the etcd member of this node: whom it asks first. Refuses if that would lose the quorum."""
+def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> dict[str, Any]:
+    """For a step that restarts the etcd member of this node: whom it asks first. Refuses if that would lose the quorum.
+
+    may_pause: a cluster of one or two members, which cannot spare any, may lose it meanwhile.
+    """
     seen, count = etcd_membership.condition(node, cluster), etcd_membership.quorum(cluster)
     if seen.state != "good":
         raise Refuse(f"the etcd member of {node.name} may have to be replaced, so it is not restarted")
     others = [peer_args(cluster.node(name)) for name in count.good if name != node.name]
-    if member_of(node).linearizable and len(others) < count.needed:
+    needed = min(count.needed, count.voters - 1) if may_pause else count.needed
+    if member_of(node).linearizable and len(others) < needed:
         raise Refuse("etcd has no quorum without this member: restart it yourself when a short outage is acceptable")
-    return {"quorum": {"own": peer_args(node), "others": others, "needed": count.needed}}
+    return {"quorum": {"own": peer_args(node), "others": others, "needed": needed}}
 
 
 def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    args = {**quorum_args(node, cluster), **restart_args(node, cluster, ("etcd",))}
+    args = {
+        **quorum_args(node, cluster, "pki.ca_renew_same_key" in cluster.allow),
+        **restart_args(node, cluster, ("etcd",)),
+    }
     return Planned(
         "restart etcd, so that it loads its CA", {**args, "may_reset": "", "unheld": unheld_of_etcd(node, cluster)}
     )
@@ -86,6 +93,8 @@ register(
 
 etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which linearizable reads
 confirm immediately before. Waits until it serves again.
+
+One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key).
 """,
     )
 )

@@ -66,13 +66,16 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse("images can only be copied between nodes with containerd or Docker")
     plan_own_start(node, cluster, ())  # the kubelet is restarted
     images = list(kubelet.needs.missing_images)
+    names = briefly(images) or "the images of kube-system"
     same = [n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == runtime.kind and n.runtime.answers]
     peers = _others(node, same)
     if not peers:
-        raise Refuse(f"no other node with {runtime.kind} can be reached to copy {briefly(images)} from")
+        raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
     store = {"images": images, "peers": peers, "runtime": runtime.kind, "socket": runtime.socket}
     args = {**store, "healthz": kubelet.healthz_at, "unheld": unheld(node, cluster)}
-    return Planned(f"copy {briefly(images)} from another node", args)
+    return Planned(
+        f"copy {names} from another node", {**args, "also": [pod.image for pod in kubelet.pods if pod.image]}
+    )
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -81,7 +84,7 @@ def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
-    return _without(node)
+    return _without(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)))
 
 
 register(
@@ -98,7 +101,8 @@ register(
         doc="""Copy missing images of the control plane from another node.
 
 Exports an image that the kubelet cannot pull from the container runtime of another node, and imports it under the same name. Images
-are never renamed or removed.
+are never renamed or removed. The other images of the static pods and of kube-system follow if they are missing, too: the kubelet only
+names them once it has the pause image.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
 """,
@@ -240,19 +244,14 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
-    kubelet, host = facts_of(node, KubeletFacts), node.host
+    """A damaged unit also names the wrong files for the kubelet, so what it needs then is not predicted."""
     names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
-    kubelet = replace(kubelet, standalone="", needs=replace(kubelet.needs, unit_files=()))
-    if "kubelet" in names:
-        kubelet = replace(kubelet, load="loaded", enabled="enabled")
-    if args["useless"]:
-        kubelet = replace(kubelet, running=False, healthz="", active="inactive", log_tail=())
-    if host is not None:
-        host = replace(
-            host,
-            units=tuple(replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in host.units),
-        )
-    return replace(node, kubelet=kubelet, host=host)
+    if node.host is not None:
+        units = (replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in node.host.units)
+        node = replace(node, host=replace(node.host, units=tuple(units)))
+    if any("/kubelet.service" in path for path in args["paths"]):
+        return replace(node, kubelet=None, sections={**node.sections, "kubelet": "its unit would be restored"})
+    return _without(node, unit_files=())
 
 
 register(

@@ -134,6 +134,7 @@ def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
         "unit": facts.unit,
         "socket": facts.socket,
         "runtime": facts.kind,
+        "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
         "peers": [n.name for n in sorted(same, key=lambda n: n.is_master != node.is_master)][:5],
     }
     return Planned("start containerd with new databases, and copy the images of kube-system from another node", args)

@@ -3,7 +3,7 @@
 # pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
 # load    the images in KR_ARG_FILE into the store
 # drop    takes KR_ARG_FILE away
-# system  says which images the containers of kube-system have
+# system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause image is there
 # there   says whether KR_ARG_IMAGE is there, and the processor
 
@@ -60,8 +60,11 @@ kr_load() {
 }
 
 kr_system() {
-  kr_names=$(kr_limit 20 ctr -a "$KR_ARG_SOCKET" -n k8s.io containers ls \
-    'labels."io.kubernetes.pod.namespace"==kube-system' </dev/null | awk 'NR > 1 { print $2 }' | sort -u | tr '\n' ' ')
+  kr_names=$({
+    kr_limit 20 ctr -a "$KR_ARG_SOCKET" -n k8s.io containers ls \
+      'labels."io.kubernetes.pod.namespace"==kube-system' </dev/null | awk 'NR > 1 { print $2 }'
+    kr_pause_images
+  } | sort -u | tr '\n' ' ')
   kr_value images "$kr_names"
 }
 

@@ -71,7 +71,7 @@ def dispute(cluster: Cluster, name: str) -> Proof | None:
     candidates = _account_candidates(cluster) if name == ACCOUNTS else _ca_candidates(cluster, name)
     if not candidates:
         return None
-    if both := [n.name for n in cluster.nodes if len(_accepted(n, name) & candidates) > 1]:
+    if both := [n.name for n in cluster.nodes if any(len(keys & candidates) > 1 for keys in _accepted(n, name))]:
         return Proof("", f"the old and the new key are both accepted by {briefly(both)}", is_rotation=True)
     proof = Proof("", "nothing was found that only one of them has signed")
     for what, witnesses in _evidence(cluster, name):
@@ -87,17 +87,18 @@ def dispute(cluster: Cluster, name: str) -> Proof | None:
     return Proof(named.pop(), f"kuberevive_allow names {chosen[0].name}") if len(named) == 1 else proof
 
 
-def _accepted(node: Node, name: str) -> frozenset[str]:
+def _accepted(node: Node, name: str) -> tuple[frozenset[str], ...]:
+    """By its control plane, and by its kubelet."""
     if name == ACCOUNTS:
-        return frozenset(k.public_sha256 for k in account_files(node, "takes"))
-    return ca_keys(node, name) | frozenset(node.kubelet.ca_public if node.kubelet and name == "ca" else ())
+        return (frozenset(k.public_sha256 for k in account_files(node, "takes")),)
+    return ca_keys(node, name), frozenset(node.kubelet.ca_public if node.kubelet and name == "ca" else ())
 
 
 def _account_candidates(cluster: Cluster) -> frozenset[str]:
     signing = {k.public_sha256 for m in cluster.masters for k in account_files(m, "signs")} - {""}
     if not any(_rejects(m, key) for m in cluster.masters for key in signing):
         return frozenset()
-    alone = (keys for m in cluster.masters if len(keys := _accepted(m, ACCOUNTS)) == 1)
+    alone = (keys for m in cluster.masters for keys in _accepted(m, ACCOUNTS) if len(keys) == 1)
     return frozenset(signing.union(*alone) - {""})
 
 

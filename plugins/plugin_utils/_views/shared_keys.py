@@ -58,7 +58,12 @@ def files_of(node: Node, name: str) -> tuple[SharedFile, ...]:
 def damaged(node: Node) -> tuple[SharedFile, ...]:
     """Those that cannot be used. A pod may see a file under another path, so it is only missing from a directory that is known."""
     known = {c.path.rpartition("/")[0] for c in node.pki.certs if c.state == "ok"} if node.pki is not None else set()
-    files = (file for name in (*CAS, ACCOUNTS) for file in files_of(node, name) if file.state in FILE_PROBLEMS)
+    files = (
+        file
+        for name in (*CAS, ACCOUNTS)
+        for file in files_of(node, name)
+        if file.state not in ("ok", "unknown", "mismatch")
+    )
     return tuple(
         f for f in files if f.state != "missing" or f.role == "certificate" or f.path.rpartition("/")[0] in known
     )

@@ -1,23 +1,32 @@
-"""A copy of the manifest of kube-apiserver that the kubelet runs instead: the finding, the plan and the script."""
+"""The control plane runs from the wrong files, or has none: copies of manifests, an interrupted upgrade, a generated manifest."""
 
 from __future__ import annotations
 
+import base64
+import json
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
-from builders.captured import captured
+import yaml
+from builders.captured import captured, changed
 from builders.judged import judge
 from builders.small_steps import AT_ONCE, Machine
+from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_generate import generated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Refusal, Step, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Refusal, Step, facts_of
 
 FOLDER = "/etc/kubernetes/manifests"
-SCRIPTS = "api.sh manifest_copy_remove.sh"
+SCRIPTS = "api.sh certs_health.sh manifest_copy_remove.sh"
 
 
 def decided(name: str, exits: bool = True, etcd: bool = True) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
@@ -30,13 +39,13 @@ def decided(name: str, exits: bool = True, etcd: bool = True) -> tuple[tuple[Ste
     member = replace(facts_of(m1, EtcdFacts), linearizable=etcd)
     m1 = replace(m1, kubelet=replace(kubelet, pods=(*kubelet.pods, copy)), apiserver=api, etcd=member)
     cluster = replace(cluster, nodes=(m1, *cluster.nodes[1:]))
-    return plan(cluster, tuple(f for f in judge(cluster)[0] if f.code == "apiserver.manifest_shadowed"))
+    return plan(cluster, tuple(f for f in judge(cluster)[0] if f.code == "kubelet.manifest_shadowed"))
 
 
 @pytest.mark.parametrize("name", ["kube-apiserver.yaml.bak", "kube-apiserver.yaml.812.2026-12-24@03:00:00~", "old"])
 def test_the_copy_that_the_kubelet_runs_is_moved(name: str) -> None:
     (step,), refusals = decided(name)
-    assert (step.kind, step.args["copies"], refusals) == ("manifest_copy_remove", [f"{FOLDER}/{name}"], ())
+    assert (step.kind, step.args["pods"][0]["copies"], refusals) == ("manifest_copy_remove", [f"{FOLDER}/{name}"], ())
 
 
 def test_a_copy_is_not_blamed_if_it_does_not_run_or_the_api_server_does() -> None:
@@ -48,16 +57,50 @@ def test_etcd_is_repaired_first() -> None:
     assert (steps, "may exit with any manifest" in refusal.reason) == ((), True)
 
 
+def with_copy(component: str, name: str, **differs: Any) -> Cluster:
+    cluster = captured("current", "healthy")
+    pods = facts_of(cluster.node("m2"), KubeletFacts).pods
+    own = next(pod for pod in pods if pod.path.endswith(f"/{component}.yaml"))
+    return changed(
+        cluster, "m2", "kubelet", pods=(*pods, replace(own, path=f"{FOLDER}/{name}", digest="other", **differs))
+    )
+
+
+@pytest.mark.parametrize("component", ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"])
+def test_a_backup_that_differs_is_moved_although_the_component_works(component: str) -> None:
+    cluster = with_copy(component, f"{component}.yaml.bak")
+    findings, _ = judge(cluster)
+    assert [(f.id, f.severity) for f in findings] == [("kubelet.manifest_shadowed@m2", "critical")]
+    assert [each["component"] for step in plan(cluster, findings)[0] for each in step.args["pods"]] == [component]
+    for name in ("a.bak", "own.yaml"):  # it does not run, or it may be meant to
+        assert [(f.severity, f.repair) for f in judge(with_copy(component, name))[0]] == [("warning", "")]
+
+
+@pytest.mark.parametrize("differs", [{"mounts": ("/var/lib/etcd-old",)}, {"image": "etcd:3.4"}])
+def test_etcd_never_gets_other_data_or_another_version_that_way(differs: dict[str, Any]) -> None:
+    cluster = with_copy("etcd", "etcd.yaml.bak", **differs)
+    steps, (refusal,) = plan(cluster, judge(cluster)[0])
+    assert (steps, "other data or another version" in refusal.reason) == ((), True)
+
+
+@pytest.mark.parametrize("component", ["etcd", "kube-apiserver", "kube-scheduler"])
 @pytest.mark.parametrize(
-    ("ready", "result"),
-    [("[ ! -e '{copy}' ]", "done"), ("false", "moved back"), ("true", "ready by now")],
+    ("newer", "works", "result"),
+    [("true", "[ ! -e '{copy}' ]", "done"), ("true", "false", "moved back"), ("false", "true", "moved back")],
 )
-def test_it_stays_away_only_if_that_helps(shell: list[str], tmp_path: Path, ready: str, result: str) -> None:
+def test_it_stays_away_only_if_that_helps(
+    shell: list[str], tmp_path: Path, *, component: str, newer: str, works: str, result: str
+) -> None:
     manifest, copy = tmp_path / "a.yaml", tmp_path / "a.yaml (copy)"
     manifest.write_text("right")
     copy.write_text("wrong")
-    asked = f"{AT_ONCE}\nkr_ready_at() {{ {ready.format(copy=copy)}; }}"
-    answer = Machine(tmp_path, shell).run(SCRIPTS, asked, manifest=manifest, copies=copy)
+    test = {"etcd": "kr_reads_at() {", "kube-apiserver": "kr_ready_at() {", "kube-scheduler": "kr_is_new() { !"}[
+        component
+    ]
+    asked = f"{AT_ONCE}\nkr_newer() {{ {newer}; }}\n{test} {works.format(copy=copy)}; }}"
+    answer = Machine(tmp_path, shell).run(
+        SCRIPTS, asked, manifest=manifest, copies=copy, component=component, voter="https://e"
+    )
     assert result in ("done" if answer.done else answer.failure or str(answer.refused))
     assert (manifest.read_text(), copy.exists()) == ("right", not answer.done)
     assert Path(f"{answer.backup}/files{copy}" if answer.done else copy).read_text() == "wrong"
@@ -67,6 +110,83 @@ def test_the_target_of_a_linked_manifest_is_no_copy(shell: list[str], tmp_path: 
     manifest, target = tmp_path / "a.yaml", tmp_path / "a.yaml.v2"
     target.write_text("right")
     manifest.symlink_to(target)
-    answer = Machine(tmp_path, shell).run(SCRIPTS, "kr_ready_at() { false; }", manifest=manifest, copies=target)
+    answer = Machine(tmp_path, shell).run(
+        SCRIPTS, "kr_ready_at() { false; }", manifest=manifest, copies=target, component="etcd"
+    )
     assert "are the same file" in str(answer.refused)
     assert manifest.read_text() == "right"
+
+
+@pytest.mark.parametrize(
+    ("is_missing", "allow", "planned"), [(False, True, []), (True, False, []), (True, True, ["upgrade_undo"])]
+)
+def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: bool, planned: list[str]) -> None:
+    cluster, image = captured("current", "healthy"), "registry.k8s.io/kube-scheduler:v1.36.10"
+    pods = tuple(
+        replace(p, image=image) if "scheduler" in p.path else p for p in facts_of(cluster.node("m2"), KubeletFacts).pods
+    )
+    needs = PodNeeds(errors=(f'Back-off pulling image "{image}": ImagePullBackOff',) * is_missing)
+    cluster = replace(
+        changed(cluster, "m2", "kubelet", pods=pods, needs=needs), allow=frozenset(["kubelet.upgrade_undo"] * allow)
+    )
+    findings, _ = judge(cluster)
+    (root,) = (f for f in findings if not f.cause)
+    assert (root.summary, root.severity == "critical") == (
+        "an upgrade of m2 from v1.36.3 to v1.36.10 is unfinished",
+        is_missing,
+    )
+    assert [step.kind for step in plan(cluster, findings)[0]] == planned
+
+
+@pytest.mark.parametrize(
+    ("saved", "runs", "result"), [("v1", "false", "2"), ("v0", "false", "no_backup"), ("v1", "true", "changed")]
+)
+def test_the_newest_backup_of_that_version_comes_back(
+    shell: list[str], tmp_path: Path, saved: str, runs: str, result: str
+) -> None:
+    manifest = tmp_path / "manifests" / "kube-scheduler.yaml"
+    for number, (folder, tag) in enumerate(
+        (("manifests", "v2"), *((f"tmp/kubeadm-backup-manifests-{n}", t) for n, t in enumerate((saved, saved, "v2"))))
+    ):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / manifest.name).write_text(f"  - image: 'r/s:{tag}'\n{number}")
+    asked = f"kr_since() {{ {runs}; }}\nkr_wait() {{ :; }}"
+    answer = Machine(tmp_path, shell).run("api.sh upgrade_undo.sh", asked, rows=f"r/s:v2|r/s:v1|{manifest}")
+    assert (answer.refused[0] if answer.refused else manifest.read_text()[-1]) == result
+    assert manifest.read_text().endswith("0") == bool(answer.refused)
+
+
+@pytest.mark.parametrize(
+    ("secret", "flags", "is_refused"),
+    [
+        (b"k8s\0", "", False),
+        (b"k8s:enc:aescbc:v1:a:", "", True),
+        (b"k8s:enc:aescbc:v1:a:", "--encryption-provider-config=/e", False),
+    ],
+)
+def test_kubeadm_gets_the_stored_configuration_and_must_keep_encryption(
+    secret: bytes, flags: str, is_refused: bool
+) -> None:
+    config = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "ClusterConfiguration", "clusterName": "x" * 200}
+    text = yaml.safe_dump(config).encode()
+    record = (
+        b"k8s\0\x0a\x14ClusterConfiguration\x12" + bytes((len(text) % 128 | 128, len(text) // 128)) + text + b"\x1a\0"
+    )
+    given: list[Any] = []
+
+    def node(script: str, args: dict[str, Any], host: str) -> str:
+        if script == "kubeadm_config_try":
+            given.extend(yaml.safe_load_all(base64.b64decode(args["config"])))
+            return f"@value kube-apiserver {coded(f'pod {flags}')}\n@done\n"
+        if script == "encryption_scan":
+            return f"r {coded('a')} {coded(secret + bytes(60))} -\n@value revision 1\n@value next \n@done\n"
+        return f"@value reply_0 {coded(json.dumps({'header': {}, 'kvs': [{'value': coded(record)}]}) + chr(10) + '@http=200')}\n@done\n"
+
+    etcd = dict.fromkeys(("peer", "peer_endpoint", "peer_ca", "peer_cert", "peer_key"), "m1")
+    of = {"component": "kube-apiserver", "address": "10.0.0.1", "port": 6443, "name": "m1", "etcd": etcd}
+    if is_refused:
+        with pytest.raises(StepRefused, match="Secrets are encrypted"):
+            generated(Work(node), of)
+    else:
+        assert generated(Work(node), of) == f"pod {flags}"
+    assert (given[0], given[1]["localAPIEndpoint"]["advertiseAddress"]) == (config, "10.0.0.1")

@@ -256,7 +256,7 @@ def test_check_names_the_condition_where_steps_before_it_were_only_recorded(fact
     )
     decided = tried(KINDS["controller_restart"].plan, given.node("m1"), given)
     assert isinstance(decided, Planned)
-    assert decided.title.endswith("with the renewed certificate, once 80% of the nodes send heartbeats")
+    assert decided.title.endswith("with the current certificates, once 80% of the nodes send heartbeats")
 
 
 def test_while_another_one_leads_heartbeats_are_not_counted() -> None:

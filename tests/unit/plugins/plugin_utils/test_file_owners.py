@@ -62,6 +62,7 @@ NAMING: dict[str, Node] = {
 # Of each kind what its plan would say of that file.
 ARGS: dict[str, dict[str, Any]] = {
     "kubelet_config": {"path": X},
+    "kubelet_flags_file": {"path": X},
     "kubelet_kubeconfig": {"path": X},
     "kubelet_credential": {"admin_paths": [X], "kubeconfig": "/k"},
     "kubelet_admin_credential": {"paths": [X]},

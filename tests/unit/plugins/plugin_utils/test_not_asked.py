@@ -35,6 +35,8 @@ YES_OR_NO = {
     "Candidate.union": _FILE,
     "EtcdFacts.db_damaged": "noted by the run that found it",
     "RuntimeFacts.imports_network": "words in a file that can be read",
+    "RuntimeFacts.lost_images": "an answer of containerd; otherwise the kubelet names the images that it cannot get",
+    "Token.stored": "the kind of its volume",
     "EtcdFacts.gateway_off": "an answer of its own (404)",
     "EtcdFacts.parses": _FILE,
     "EtcdFacts.rejoinable": _FILE,

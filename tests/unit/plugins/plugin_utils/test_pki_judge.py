@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import datetime as dt
+import re
 from dataclasses import replace
 
 import pytest
@@ -182,7 +183,10 @@ def test_an_expired_ca_is_refused(master: Master) -> None:
     found, steps, refused = decide(master.node())
     assert found == {"pki.ca_expired": "critical", "pki.cert_expired": "critical"}
     assert steps == ()
-    assert all("never" in r.reason for r in refused)
+    assert [r.kind for r in refused if re.search("(never replaced|not renewed) automatically", r.reason)] == [
+        "ca_renew",
+        "certs_renew",
+    ]
 
 
 def test_a_copy_of_another_clusters_admin_is_left_alone(master: Master) -> None:
@@ -201,9 +205,7 @@ def test_an_old_served_certificate_settles_first_and_then_restarts(master: Maste
 def test_a_section_that_was_cut_off_is_never_ok(master: Master) -> None:
     node = replace(master.node(), sections={"pki": "timeout"})
     _, outcomes = judge(Cluster((node,), NOW), ["pki"])
-    known = ("pki.renewal_asked", "pki.names_missing")  # nobody asked for it; there is nobody to compare with
-    asked = [o for o in outcomes if o.code not in known]
-    assert {o.state for o in asked} == {"could_not_tell"}
+    assert {o.state for o in outcomes} == {"could_not_tell"}
 
 
 def finding_of(node: Node, code: str) -> tuple[str, str]:

@@ -32,7 +32,7 @@ def steps(cluster: Cluster) -> tuple[list[Step], str]:
 
 
 def test_a_certificate_of_another_ca_of_the_same_name_is_renewed() -> None:
-    for name in ("apiserver", "etcd-server", "front-proxy-client", "apiserver-etcd-client"):
+    for name in ("apiserver", "etcd-server", "front-proxy-client", "apiserver-etcd-client", "admin.conf"):
         cluster = changed(name, signed_by="")
         assert [f.id for f in judge(cluster)[0] if not f.cause] == ["pki.cert_untrusted@m2"]
         ((step,), refused) = steps(cluster)
@@ -40,13 +40,6 @@ def test_a_certificate_of_another_ca_of_the_same_name_is_renewed() -> None:
         after = KINDS["certs_renew"].after(cluster.node("m2"), step.args)
         assert judge(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
     assert judge(changed("apiserver", signed_by="", issuer="CN=Company CA"))[0] == ()  # signed by a company
-
-
-def test_a_kubeconfig_may_trust_the_other_ca_as_well() -> None:
-    cluster = changed("controller-manager.conf", signed_by="")
-    (finding,) = [f for f in judge(cluster)[0] if not f.cause]
-    assert "certs renew controller-manager.conf'" in finding.summary
-    assert steps(cluster) == ([], "")
 
 
 @pytest.mark.parametrize("name", ["apiserver", "etcd-server"])
@@ -65,7 +58,7 @@ def test_nothing_is_signed_by_a_ca_that_others_do_not_trust(name: str) -> None:
     rotated = replace(cluster, nodes=(others[0], cluster.node("m2"), others[1], *cluster.workers))
     found, refused = steps(rotated)
     assert found == []
-    assert "m1, m3 trust a different CA than" in refused
+    assert "of m2 may not be the CA of the cluster" in refused
     if name == "apiserver":
         worker = replace(facts_of(cluster.node("w1"), KubeletFacts), ca_public=("x",))
         nodes = tuple(replace(n, kubelet=worker) if n.name == "w1" else n for n in cluster.nodes)

@@ -136,10 +136,26 @@ def answer(script: str, args: dict[str, Any], host: str) -> str:
 
 def test_copies_of_images_stay_nowhere() -> None:
     work = Work(answer, "m2")
-    args = {"images": ["a:1"], "peers": ["m1", "m3"], "runtime": "containerd", "socket": "/s", "healthz": ""}
+    args = {
+        "images": ["a:1"],
+        "peers": ["m1", "m3"],
+        "runtime": "containerd",
+        "socket": "/s",
+        "healthz": "",
+        "also": [],
+    }
     parts = list(image_copy.apply(work, planned("image_copy", args, "m2")))
     assert [(part.failed, part.changed) for part in parts] == [("", True), ("", False)]
-    assert [where for script, where in work.asked if script == "image"] == ["m2", "m1", "m3", "m2", "m3", "m2"]
+    assert [where for script, where in work.asked if script == "image"] == [
+        "m2",
+        "m1",
+        "m3",
+        "m2",
+        "m3",
+        "m2",
+        "m1",
+        "m3",
+    ]
     work = Work(lambda *_: "@done\n", "m2")
     with pytest.raises(StepRefused, match="no other node has a:1"):
         list(image_copy.apply(work, planned("image_copy", args, "m2")))
@@ -147,9 +163,37 @@ def test_copies_of_images_stay_nowhere() -> None:
 
 def test_an_image_that_is_there_is_not_copied_and_the_kubelet_goes_on() -> None:
     work = Work(lambda *_: "@value there yes\n@done\n", "m2")
-    args = {"images": ["a:1"], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "healthz": ""}
+    args = {"images": ["a:1"], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "healthz": "", "also": ["b:1"]}
     assert [part.changed for part in image_copy.apply(work, planned("image_copy", args, "m2"))] == [False]
-    assert work.asked == [("image", "m2")]
+    assert work.asked == [
+        ("image", "m2"),
+        ("image", "m1"),
+        ("image", "m2"),
+    ]  # is it there, what else is needed, is that there
+
+
+def test_the_images_of_kube_system_come_from_a_peer_that_still_has_its_pods() -> None:
+    """After a power loss of all nodes, the first peer may have lost its containers, too."""
+    known = {"m1": "r/pause:3", "m3": "r/etcd:3 r/kube-proxy:v1 r/pause:3"}
+    asked: list[str] = []
+
+    def stores(script: str, args: dict[str, Any], host: str) -> str:
+        asked.extend([args["image"]] if args["do"] == "there" else [])
+        return f"@value images {known.get(host)}\n@value there yes\n@done\n"
+
+    args = {"peers": ["m1", "m3"], "runtime": "containerd", "socket": "/s", "also": ["r/own:1"]}
+    assert list(image_copy.copy_needed(Work(stores, "w1"), planned("runtime_database", args, "w1"))) == []
+    assert asked == ["r/own:1", "r/kube-proxy:v1", "r/pause:3"]
+
+
+def test_a_store_without_images_is_found_before_the_kubelet_runs() -> None:
+    subject = captured("current", "healthy")
+    m2 = subject.node("m2")
+    m2 = replace(m2, runtime=m2.runtime and replace(m2.runtime, lost_images=True))
+    (step,), _ = decided(
+        replace(subject, nodes=tuple(m2 if n.name == "m2" else n for n in subject.nodes)), "runtime.image_missing"
+    )
+    assert (step.kind, step.args["images"], len(step.args["also"])) == ("image_copy", [], 4)
 
 
 def test_an_address_that_is_gone_is_named_with_all_that_use_it() -> None:

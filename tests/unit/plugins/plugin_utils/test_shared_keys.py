@@ -1,4 +1,4 @@
-"""CAs and service accounts' keys that differ between masters."""
+"""Files that are shared: with other static pods, and the service account keys as the probe reports them."""
 
 from __future__ import annotations
 
@@ -6,19 +6,17 @@ import subprocess
 import time
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 import pytest
 from builders.judged import judge
-from builders.parsed import parsed_apiserver, parsed_kubelet, parsed_pki
+from builders.parsed import parsed_kubelet
 from builders.pki_master import CAS, NOW, Authority, Master
-from builders.plans import tried
 from builders.probe_functions import probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import StaticPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import AccountKey, parse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse, load
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import parse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 load()
 # What loads a renewed file
@@ -63,83 +61,6 @@ def test_the_probe_finds_static_pods_by_their_uid(shell: list[str], tmp_path: Pa
     name, _, second = row.partition("|")
     assert name == names[0]
     assert abs(int(second) - time.time()) < 120
-
-
-CODES = ("pki.ca_differs", "pki.account_key_differs")
-
-
-def keys(signs: str, *takes: str) -> tuple[AccountKey, ...]:
-    return (AccountKey("signs", "/sa.key", signs), *(AccountKey("takes", "/sa.pub", t) for t in takes))
-
-
-def masters(*accounts: tuple[AccountKey, ...], **changes: Any) -> Cluster:
-    pki = parsed_pki()
-    nodes = [Node(f"m{i}", ("masters",), pki=replace(pki, accounts=a, **changes)) for i, a in enumerate(accounts, 1)]
-    return Cluster(tuple(nodes), NOW)
-
-
-def found(given: Cluster) -> dict[tuple[str, str], Finding]:
-    findings, _ = judge(given, ("pki",))
-    return {(f.code, f.host): f for f in findings if f.code in CODES}
-
-
-def test_another_pair_on_one_master_is_named_there() -> None:
-    twice = (
-        *keys("b", "b"),
-        AccountKey("signs", "/sa.key", "b"),
-    )  # the API server and the controller manager sign with it
-    given = masters(keys("a", "a"), keys("a", "a"), twice)
-    finding = found(given)["pki.account_key_differs", "m3"]
-    assert set(found(given)) == {("pki.account_key_differs", "m3")}
-    assert (finding.severity, finding.repair) == ("critical", "")
-    assert "m1, m2" in finding.summary
-    assert finding.evidence == ("/sa.key: the API servers of m1, m2 do not have its public key",)
-
-
-def test_halves_that_do_not_fit_and_two_masters_that_disagree() -> None:
-    assert set(found(masters(keys("a", "b")))) == {("pki.account_key_differs", "m1")}
-    assert set(found(masters(keys("a", "a"), keys("b", "b")))) == {
-        ("pki.account_key_differs", "m1"),
-        ("pki.account_key_differs", "m2"),
-    }
-
-
-def test_a_key_that_is_being_exchanged_is_no_finding() -> None:
-    assert found(masters(keys("a", "a", "b"), keys("b", "a", "b"), keys("a", "a", "b"))) == {}
-    assert found(masters(keys("a", "a"), keys("a", "a"), keys("a", "a"))) == {}
-
-
-@pytest.mark.parametrize(
-    "given", [masters(keys("", "a")), masters(keys("a", "")), masters(keys("a", "a"), openssl=False)]
-)
-def test_what_could_not_be_read_is_not_ok(given: Cluster) -> None:
-    _, outcomes = judge(given, ("pki",))
-    assert {o.state for o in outcomes if o.code == "pki.account_key_differs"} == {"could_not_tell"}
-
-
-@pytest.mark.parametrize("name", CAS)
-def test_a_ca_that_one_master_alone_has_is_named_and_not_repaired(name: str) -> None:
-    common = {each: Authority(each) for each in CAS}
-    nodes = [Master(common, host="m1").node(), Master(common, host="m2").node()]
-    nodes.append(Master({**common, name: Authority(name)}, host="m3").node())
-    finding = found(Cluster(tuple(nodes), NOW))["pki.ca_differs", "m3"]
-    assert set(found(Cluster(tuple(nodes), NOW))) == {("pki.ca_differs", "m3")}
-    assert (finding.severity, finding.repair) == ("critical", "")
-    assert name in finding.summary
-    assert found(Cluster(tuple(nodes[:2]), NOW)) == {}
-    with_api = [replace(n, apiserver=parsed_apiserver(address="10.0.0.1", listening=True)) for n in nodes]
-    reset = tried(KINDS["auth_config_reset"].plan, with_api[0], Cluster(tuple(with_api), NOW))
-    assert isinstance(reset, Refuse)
-    assert "pki.ca_differs" in reset.reason
-    # While one is exchanged, each file holds both.
-    ours = nodes[0].pki
-    theirs = nodes[2].pki
-    assert ours
-    assert theirs
-    old = ours.cert(name)
-    assert old
-    both = replace(nodes[2], pki=replace(theirs, bundled=(old,)))
-    assert found(Cluster((nodes[0], nodes[1], both), NOW)) == {}
 
 
 def test_the_probe_tells_public_halves_and_no_key(shell: list[str], tmp_path: Path) -> None:

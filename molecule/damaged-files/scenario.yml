@@ -1,0 +1,25 @@
+says: >-
+  After a power loss, keys that all control plane nodes share are empty or cut off on one of two, so that etcd has no quorum, and so are
+  its kubelet's flags, and the unit of the worker's kubelet. All come back from the other nodes.
+profile: current
+topology: 2+1
+breaks:
+  - {fault: pki.shared_keys_damaged}
+  - {fault: host.unit_damaged}
+  - {fault: kubelet.flags_cut}
+finds:
+  pki.shared_key_damaged: [m2]
+  pki.ca_missing: [m2]
+  host.unit_damaged: [w1]
+  kubelet.config_missing: [m2]
+follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", "kubelet.*", host.service_disabled, etcd.member_unreachable]
+steps:
+  keys_restore: [m2]
+  unit_restore: [w1]
+  kubelet_flags_file: [m2]
+  kubelet_start: [m2]
+also: [kubelet_backoff_reset, controller_backoff_reset, kubelet_start, service_start]
+prove:
+  - {at: m2, sh: "pgrep -af bin/kubelet | grep -q -e --node-ip=$(hostname -i)"}
+traceless: true
+everyday: false # only in make test-all: unit tests judge each file, and run the scripts in three shells

@@ -1,0 +1,4 @@
+like: manifests-generated
+says: The same with kubeadm 1.20 and Docker.
+profile: legacy
+everyday: false # only in make test-all, as manifests-generated
