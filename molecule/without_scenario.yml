@@ -55,14 +55,17 @@
     - kubelet.version_too_new
     - node.missing
     - pki.ca_expired
+    - pki.kubeconfig_server_silent
     - pki.loaded_before_renewal
     - pki.signer_untrusted
+    - runtime.image_damaged
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
   codes:
     - apiserver.encryption_config_missing
     - apiserver.encryption_config_not_loaded
     - etcd.members_disagree
     - kubelet.client_cert_near_expiry
+    - kubelet.client_cert_not_yet_valid
     - kubelet.client_cert_untrusted
     - kubelet.serving_cert_unusable
     - pki.ca_copy_differs

@@ -12,6 +12,5 @@ steps:
   kubelet_reload: [m1, w1]
   etcd_restart: [m1]
   component_restart: [m1]
-  controller_restart: [m1]
 served: false
 everyday: false # only in make test-all, as ca-renewed

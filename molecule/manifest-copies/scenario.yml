@@ -5,7 +5,7 @@ profile: current
 breaks:
   - {fault: kubelet.manifest_copies}
   - {fault: kubelet.upgrade_interrupted}
-allow: [kubelet.upgrade_undo]
+allow: [kubelet.manifest_shadowed, kubelet.upgrade_undo]
 finds:
   kubelet.manifest_shadowed: [m2]
   kubelet.upgrade_unfinished: [m3]

@@ -8,9 +8,9 @@ module: image_copy
 short_description: Copy missing images of the control plane from another node
 version_added: 0.1.0
 description:
-  - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports it under the same name.
-    Images are never renamed or removed. The other images of the static pods and of kube-system follow if they are missing, too:
-    the kubelet only names them once it has the pause image."
+  - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the
+    same name. Images are never renamed or removed. The other images of the static pods and of kube-system follow if missing: the
+    kubelet only names them once it has the pause image."
   - Restarts the kubelet, because it would wait up to five minutes before it tried again.
 options:
   allow:

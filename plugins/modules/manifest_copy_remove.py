@@ -13,6 +13,8 @@ description:
   - The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not
     work with its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data
     and image.
+  - "If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long ago
+    take effect."
 options:
   allow:
     description:

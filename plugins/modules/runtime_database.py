@@ -12,7 +12,8 @@ description:
     copies the images that the pods of kube-system use from another node. The kubelet creates all pods of the node again; what
     containers had written outside of volumes is lost.
   - Refused while containers of the node are running, because containerd would no longer know them. If no other node of the same
-    role has the images, this needs the consent C(runtime.database_corrupted).
+    role has the images, or if containerd has other namespaces than that of Kubernetes, this needs the consent
+    C(runtime.database_corrupted).
 options:
   allow:
     description:

@@ -91,7 +91,7 @@ def decided(*nodes: Node, allow: str = "") -> tuple[dict[str, Finding], dict[str
     """The root causes of layer pki, its steps and its refusals, by CODE@HOST and KIND@HOST."""
     cluster = Cluster(nodes, NOW, frozenset(allow.split()))
     findings, outcomes = judge(cluster, ("pki",))
-    assert not [o for o in outcomes if "check itself failed" in o.why]
+    assert not (failed := [o for o in outcomes if "check itself failed" in o.why]), failed
     steps, refusals = plan(cluster, findings)
     assert not [r for r in refusals if "could not be planned" in r.reason]
     return (

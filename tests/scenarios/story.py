@@ -47,6 +47,7 @@ class Story:
     ] = ()  # kinds that may come in addition: whether they are needed only living services could tell
     fails: frozenset[tuple[str, str]] = frozenset()  # steps that are begun, and end with all as it was before
     leaves: frozenset[tuple[str, str]] = frozenset()  # findings that are there at the end as well: a person's turn
+    changes: tuple[str, ...] = ()  # patterns of the objects in the API whose content the repair must change
     refuses: dict[str, str] = field(default_factory=dict)  # finding code -> words of the reason
     ends: str = "healthy"
     prove: tuple[tuple[str, str], ...] = ()  # (host, sh that must succeed at the end)
@@ -153,7 +154,7 @@ def read_story(path: Path) -> Story:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
     for pairs in ("finds", "steps", "fails", "leaves"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
-    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside"):
+    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes"):
         raw[parts] = tuple(raw.get(parts, ()))
     raw["prove"] = tuple((str(p["at"]), str(p["sh"])) for p in raw.get("prove", ()))
     raw["interrupt"] = tuple((str(p["at"]), str(p["when"])) for p in raw.get("interrupt", ()))

@@ -9,6 +9,7 @@ import base64
 import json
 import time
 from datetime import datetime
+from fnmatch import fnmatchcase
 
 import pytest
 
@@ -160,6 +161,9 @@ def test_every_object_is_still_there_and_the_same(story: Story) -> None:
     before = json.loads((story.out / "data.json").read_text(encoding="utf-8"))
     after = json.loads(lab("snapshot-data", "--name", story.lab))
     assert len(before) >= 8
+    for key in (key for key in before if any(fnmatchcase(key, pattern) for pattern in story.changes)):
+        assert after[key]["sha256"] != before[key]["sha256"], key
+        before[key]["sha256"] = after[key]["sha256"]
     assert {key: after.get(key) for key in before} == before
 
 

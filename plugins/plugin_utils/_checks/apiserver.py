@@ -104,6 +104,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "host.address_changed",
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
+        "runtime.image_damaged",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "kubelet.named_file_missing",

@@ -152,6 +152,7 @@ def _state(node: Node, name: str) -> str:
         "host.address_changed",
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
+        "runtime.image_damaged",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "kubelet.named_file_missing",

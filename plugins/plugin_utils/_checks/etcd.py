@@ -229,6 +229,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "runtime.down",
         "host.address_changed",
         "runtime.image_missing",
+        "runtime.image_damaged",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "host.disk_full",

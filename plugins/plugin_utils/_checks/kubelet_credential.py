@@ -13,6 +13,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
+    age,
+    future,
     renew_within,
     rotation_is_late,
     soon,
@@ -55,6 +57,21 @@ def client_cert_expired(node: Node, cluster: Cluster) -> Verdict:
         (f"{cert.path}: subject {cert.subject}, not after {cert.not_after:%Y-%m-%dT%H:%M:%SZ}",),
         refs=("K05",),
     )
+
+
+@check("kubelet.client_cert_not_yet_valid", needs=("kubelet",), explained_by=("host.clock_wrong@any",))
+def client_cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet's client certificate is not valid yet, because it was signed while a clock was ahead.
+
+    Repair: `kubelet_credential`.
+    """
+    cert = _client(facts_of(node, KubeletFacts))
+    if not isinstance(cert, Cert):
+        return cert
+    if not future(cert, cluster.now):
+        return Ok()
+    evidence = (f"{cert.path} becomes valid {age(cert.not_before, cluster.now)}",)
+    return Found("critical", "the kubelet's client certificate is not valid yet", evidence, refs=("P12",))
 
 
 @check(

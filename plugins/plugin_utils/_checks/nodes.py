@@ -48,6 +48,7 @@ __all__ = ["node_not_ready"]
         "kubelet.node_reset",
         "pki.ca_differs",
         "pki.ca_copy_differs",
+        "kubelet.client_cert_not_yet_valid",
         "kubelet.node_name_taken",
         "kubelet.drop_in_missing",
         "kubelet.down",

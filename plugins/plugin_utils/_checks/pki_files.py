@@ -1,10 +1,14 @@
-"""Checks of layer pki: who may read the private keys."""
+"""Checks of layer pki: who may read the private keys, and kubeconfigs that are missing or lead nowhere."""
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found, Verdict, check
+from urllib.parse import urlsplit
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found, Ok, Verdict, check
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pki import unless_seen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import lost_admin_conf
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -27,3 +31,41 @@ def key_readable(node: Node, cluster: Cluster) -> Verdict:
         tuple(f"{key.path}: mode {key.mode}" for key in facts.open_keys),
         refs=("P13",),
     )
+
+
+@check("pki.admin_conf_missing", on="masters", needs=("pki",), explained_by=("kubelet.node_reset",))
+def admin_conf_missing(node: Node, cluster: Cluster) -> Verdict:
+    """A control plane node that kubeadm has set up has no admin.conf, which `kubeadm upgrade` needs.
+
+    Repair: `certs_renew`, with consent, because it may have been removed on purpose.
+    """
+    missing = lost_admin_conf(node)
+    if missing is None:
+        return Ok()
+    evidence = (f"{missing.path}: missing", "created again only if kuberevive_allow contains pki.admin_conf_missing")
+    return Found("warning", f"{node.name} has no admin.conf", evidence, refs=("P02",))
+
+
+@check("pki.kubeconfig_server_silent", on="masters", needs=("pki",))
+def kubeconfig_server_silent(node: Node, cluster: Cluster) -> Verdict:
+    """admin.conf or the kubeconfig of a controller names an IPv4 address that does not answer, and that is neither a node's nor the one
+    that the kubelets use: usually a control plane node or load balancer that was removed.
+
+    Repair: reported only, with the command that changes it.
+    """
+    facts = facts_of(node, PkiFacts)
+    confs = [cert for cert in facts.certs if cert.name in facts.silent]
+    used = {n.kubelet.kubeconfig_server for n in cluster.nodes if confs and n.kubelet is not None}
+    dead = [
+        c
+        for c in confs
+        if c.server not in used and not any(holds(m, urlsplit(c.server).hostname or "") for m in cluster.masters)
+    ]
+    if not dead:
+        return Ok()
+    commands = (
+        f"kubectl --kubeconfig {c.path} config set-cluster {c.cluster_name} --server https://{facts.apiserver}"
+        for c in dead
+    )
+    summary = f"the server in {', '.join(c.name for c in dead)} does not answer: {dead[0].server}"
+    return Found("warning", summary, (*commands, "then restart the components that use these files"), refs=("P02",))

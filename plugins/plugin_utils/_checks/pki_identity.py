@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import foreign_copies, outdated_copies
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import signers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import (
     ACCOUNTS,
     CAS,
@@ -120,12 +121,8 @@ def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: reported only.
     """
-    facts, trusted = facts_of(node, PkiFacts), ca_keys(node, "ca")
-    flags = ("--cluster-signing-cert-file", "--cluster-signing-kubelet-client-cert-file")
-    signers = [c for c in facts.others if c.name.endswith(flags) and c.state == "ok"][
-        -1:
-    ]  # the second overrides the first
-    wrong = [c for c in signers if trusted and c.public_sha256 not in trusted and c.signed_by != "ca"]
+    trusted, last = ca_keys(node, "ca"), (c for c in signers(node)[-1:] if c.state == "ok")
+    wrong = [c for c in last if trusted and c.public_sha256 not in trusted and c.signed_by != "ca"]
     if not wrong:
         return Ok()
     summary = f"kube-apiserver will reject the certificates of kubelets that are signed with {wrong[0].path}"

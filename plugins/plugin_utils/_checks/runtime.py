@@ -23,12 +23,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime 
     config_problem,
     is_off,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 # bbolt's errors, and that of the CRI plugin for records that contradict each other.
 _BOLT = re.compile(
     r"invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt"
-    r"|invalid database|file size too small|checksum error|boltdb|failed to recover state"
+    r"|invalid database|file size too small|checksum error|boltdb"
+    r"|failed to recover state.*(not found|failed to reserve)"
+)
+_NOT_ITS_CONTENT = re.compile(
+    r"out of memory|cannot allocate|no space left|permission denied|input/output error|timeout"
 )
 _DATABASES = {"snapshot": "snapshotter's metadata.db", "metadata": "meta.db"}  # by a word in the caller or plugin
 
@@ -93,11 +98,40 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     """
     facts = facts_of(node, RuntimeFacts)
     said = next((line for line in (facts.panic, facts.cri_error) if _BOLT.search(line)), "")
-    if facts.kind != "containerd" or not said:
+    if facts.kind != "containerd" or not said or _NOT_ITS_CONTENT.search(said):
         return Ok()
     does = "does not run" if said == facts.panic else "is running without its interface for the kubelet (CRI)"
     which = next((f"its {name}" for word, name in _DATABASES.items() if word in said), "one of its databases")
     return Found("critical", f"containerd {does}, because {which} is corrupted", (said,), refs=("R01", "R02"))
+
+
+@check("runtime.image_damaged", on="masters", needs=("runtime",))
+def _image(node: Node, cluster: Cluster) -> Verdict:
+    """A component of the control plane does not start, because its program in the image is empty or damaged (`exec format error`),
+    usually by a power loss right after the image was pulled.
+
+    Repair: reported only: remove the image; the next run copies it from another node.
+    """
+    logs = {c.name: c.log_tail for c in (node.controllers.controllers if node.controllers else ()) if not c.started}
+    logs |= {"etcd": node.etcd.log_tail} if node.etcd is not None and not node.etcd.listening else {}
+    logs |= (
+        {"kube-apiserver": node.apiserver.log_tail} if node.apiserver is not None and not node.apiserver.started else {}
+    )
+    images = {name: pod.image for name, pod in own_manifests(node).items()}
+    damaged = [name for name, log in logs.items() if name in images and log and "exec format error" in log[-1]]
+    if not damaged:
+        return Ok()
+    remove = "docker rmi -f" if facts_of(node, RuntimeFacts).kind == "docker" else "crictl rmi"
+    evidence = (
+        *(f"{name}: {logs[name][-1][:200]}" for name in damaged),
+        *(f"{remove} {images[name]}" for name in damaged),
+    )
+    return Found(
+        "critical",
+        f"the image of {' and '.join(damaged)} is damaged, or for another processor",
+        evidence,
+        refs=("R04",),
+    )
 
 
 def _unknown(facts: RuntimeFacts) -> str:

@@ -32,6 +32,7 @@ __all__ = [
     "fingerprints",
     "is_signed_by",
     "load_pems",
+    "names_issuers_serial",
     "public_sha256",
     "rest_of_bundle",
     "signer",
@@ -127,6 +128,14 @@ def signer(certificate: x509.Certificate, authorities: Iterable[tuple[str, x509.
 def is_signed_by(cert: Cert, authority: Cert) -> bool:
     """Whether the key of that CA verifies its signature. They may come from different nodes."""
     return any(signer(each, (("ca", ca) for ca in load_pems(authority.pem))) for each in load_pems(cert.pem))
+
+
+def names_issuers_serial(cert: Cert) -> bool:
+    """Whether it is tied to one certificate of its CA, and not only to the key and name."""
+    values = (extension.value for each in load_pems(cert.pem) for extension in each.extensions)
+    return any(
+        isinstance(v, x509.AuthorityKeyIdentifier) and v.authority_cert_serial_number is not None for v in values
+    )
 
 
 @lru_cache(maxsize=16)

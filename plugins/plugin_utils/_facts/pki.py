@@ -67,6 +67,9 @@ class PkiFacts:
     others: tuple[Cert, ...] = ()  # what else the components' flags name, by "<component> <flag>"; never renewed by us
     accounts: tuple[AccountKey, ...] = ()  # service accounts' keys
     tokens: tuple[Token, ...] = ()
+    silent: tuple[
+        str, ...
+    ] = ()  # names of the kubeconfigs to whose server, at an IPv4 address, no connection can be made
     signing_key: str = ""  # with which kube-controller-manager signs certificates; empty: it is not configured to
     # Components that have been running since before a repair replaced their keys or CAs, and what it replaced: of a
     # service account key public_sha256, of a CA sha256. Both are forgotten at the next boot.
@@ -117,6 +120,7 @@ def parse(section: Section) -> PkiFacts:
         others=others,
         accounts=account_keys(section),
         tokens=tokens(section),
+        silent=section.all("silent"),
         signing_key=section.value("signing_key"),
         not_loaded=tuple(dict.fromkeys(section.all("not_loaded"))),
         retired=section.all("retired"),

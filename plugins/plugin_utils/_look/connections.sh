@@ -12,6 +12,15 @@ kr_talks() {
   case $KR_FAR in *" $(printf '%02X%02X%02X%02X:%04X' "$4" "$3" "$2" "$1" "$5") "*) ;; *) return 1 ;; esac
 }
 
+# kr_server: into kr_name and kr_port the server of the kubeconfig that was just read; false: none, or an IPv6 address.
+kr_server() {
+  case $kr_said in *'"server": "'*) ;; *) return 1 ;; esac
+  kr_name=${kr_said#*'"server": "'}
+  kr_name=${kr_name%%'"'*} kr_name=${kr_name#*://} kr_name=${kr_name%%/*}
+  case $kr_name in '['*) return 1 ;; *:*) kr_port=${kr_name##*:} ;; *) kr_port=443 ;; esac
+  kr_name=${kr_name%:*}
+}
+
 # kr_resolved: who knows kr_name (hosts, dns, timeout) and its address, into kr_at.
 kr_resolved() {
   while read -r kr_at kr_names || [ -n "$kr_at" ]; do

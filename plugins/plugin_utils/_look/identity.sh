@@ -2,8 +2,8 @@
 # Part of section pki: the keys of service accounts, which of them signed the tokens of pods, and keys that a repair has
 # replaced under running processes.
 
-# kr_pki_accounts TEXT: the public half, in one word, of each key that service accounts' tokens are signed with (signs)
-# or taken by kube-apiserver (takes); "several" if the file has more than one, nothing if it has none.
+# kr_pki_accounts TEXT MANIFEST: the public half, in one word, of each key that tokens are signed with (signs) or taken
+# by kube-apiserver (takes); "several" if the file has more than one, nothing if it has none.
 kr_pki_accounts() {
   [ -n "$KR_OPENSSL" ] || return 0
   kr_next=''
@@ -15,15 +15,20 @@ kr_pki_accounts() {
     esac
     case $kr_next in
       *service-account-signing-key-file | *service-account-private-key-file)
-        kr_pki_half "$kr_w"
-        kr_val account "signs|$kr_w|$KR_HALF" ;;
-      *service-account-key-file)
-        kr_pki_half "$kr_w"
-        kr_val account "takes|$kr_w|$KR_HALF" ;;
+        kr_pki_account signs "$kr_w" "${2:-}" ;;
+      *service-account-key-file) kr_pki_account takes "$kr_w" "${2:-}" ;;
     esac
     kr_next=''
   done
   set +f
+}
+
+# kr_pki_account ROLE PATH MANIFEST: a static pod may see a file under another path than the node.
+kr_pki_account() {
+  kr_f=$2
+  [ -f "$2" ] || [ ! -f "$3" ] || kr_f=$(kr_mounted "$3" "$2")
+  kr_pki_half "${kr_f:-$2}"
+  kr_val account "$1|${kr_f:-$2}|$KR_HALF"
 }
 
 # kr_pki_half FILE: into KR_HALF. Components share files; of a public key nothing has to be made.

@@ -91,11 +91,7 @@ kr_kubelet_serving() {
 # kr_kubelet_endpoint: where the API server's name in the kubeconfig that was just read leads, and who says so; and
 # whether a kubelet that runs can connect there. A resolver is only asked for a name that is not in the file.
 kr_kubelet_endpoint() {
-  case $kr_said in *'"server": "'*) ;; *) return 0 ;; esac
-  kr_name=${kr_said#*'"server": "'}
-  kr_name=${kr_name%%'"'*} kr_name=${kr_name#*://} kr_name=${kr_name%%/*}
-  case $kr_name in '['*) return 0 ;; *:*) kr_port=${kr_name##*:} ;; *) kr_port=443 ;; esac
-  kr_name=${kr_name%:*}
+  kr_server || return 0
   case $kr_name in
     *[!0-9.]*)
       kr_resolved

@@ -118,6 +118,18 @@ kr_pki_conf() {
   kr_val conf "$1|$2|$3"
   kr_pki_login "$3"
   [ "$2$KR_CRT" != kubeconfig ] || KR_PAIRS="$KR_PAIRS${NL}mode|-|$3" # the key is in it
+  [ "$2" != kubeconfig ] || kr_pki_server "$1"
+}
+
+# kr_pki_server NAME: of the kubeconfig that was just read, if it has one cluster, whose server is at an IPv4 address to
+# which no connection can be made although the node's own API server runs.
+kr_pki_server() {
+  case $kr_said in *'"server": '*'"server": '*) return 0 ;; esac
+  kr_server && kr_listens "$kr_port" || return 0
+  case $kr_name in *[!0-9.]* | 127.*) return 0 ;; esac
+  case $APISERVER_TEXT$NL in *"=$kr_name$NL"*) return 0 ;; esac
+  kr_talks "$kr_name" "$kr_port" && return 0
+  case $(kr_unreached "$kr_name" "$kr_port") in '' | *untried) ;; *) kr_val silent "$1" ;; esac
 }
 
 # kr_pki_login KUBECONFIG: with the certificate and key that it names. An embedded key comes with its
@@ -330,7 +342,8 @@ kr_pki_control_plane() {
   [ -z "$KR_PICK" ] || KR_PAIRS="$KR_PAIRS${NL}mode|-|$KR_PICK"
   kr_pki_keys
   kr_pki_kubeadm
-  kr_pki_accounts "$APISERVER_TEXT $KCM_TEXT"
+  kr_pki_accounts "$APISERVER_TEXT" "$APISERVER_MANIFEST"
+  kr_pki_accounts "$KCM_TEXT" "$KCM_MANIFEST"
   kr_pki_handshakes
 }
 

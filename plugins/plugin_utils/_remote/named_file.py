@@ -16,6 +16,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """All sources are known before the first is copied. The kubelet would wait for minutes before it tried again."""
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
     for source in sources:
-        yield copied(work, source, source.path, step.title, source.path in step.args["secret"])
+        how = {name: source.path in step.args[name] for name in ("secret", "cut")}
+        yield copied(work, source, source.path, step.title, **how)
     if step.args["restart"]:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)

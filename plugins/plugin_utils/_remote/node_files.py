@@ -84,10 +84,12 @@ def completed(work: StepBase, answer: Answer) -> Part:
     return part
 
 
-def copied(work: StepBase, source: Source, path: str, title: str, secret: bool = False) -> Part:
-    """Copy it to its place on the task's own host, with mode and owner; an old file is backed up."""
+def copied(work: StepBase, source: Source, path: str, title: str, *, secret: bool = False, cut: bool = False) -> Part:
+    """Copy it to its place on the task's own host, with mode and owner; an old file is backed up. cut: only if that is its beginning."""
     staged = f"{path}.kuberevive"
     transfer(work, source, staged, secret=secret)
+    if cut:
+        completed(work, work.pipe(_SCRIPT, {"do": "begins", "path": path, "staged": staged}, 60))
     return _placed(work, source, staged, path, title)
 
 

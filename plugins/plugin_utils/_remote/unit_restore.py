@@ -15,5 +15,5 @@ __all__ = ["apply"]
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """They are encrypted on the way, because a drop-in may have the password of a proxy."""
     for source in [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]:
-        yield copied(work, source, source.path, step.title, secret=True)
+        yield copied(work, source, source.path, step.title, secret=True, cut=source.path in step.args["cut"])
     yield work.outcome(work.pipe("kubelet_lib.sh unit_reload.sh", {"useless": step.args["useless"]}), step.title)

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert, names_issuers_serial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import READERS, with_unloaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copie
     outdated_copies,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys, ca_unproven
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, ca_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
@@ -74,6 +75,11 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             raise Refuse(f"{ca.path} was issued by another CA, or has several: only its issuer can renew it")
         if ca.key_state != "ok":
             raise Refuse(f"no control plane node has the key of {ca.path}: renew it where the key is stored")
+        issued = (c for m in cluster.masters if m.pki is not None for c in managed(m) if c.signed_by == ca.name)
+        if tied := next((cert for cert in issued if names_issuers_serial(cert)), None):
+            raise Refuse(
+                f"{tied.path} names the serial number of its CA, so OpenSSL would reject it afterwards: renew it first"
+            )
         if why := ca_unproven(node, cluster, ca.name):
             raise Refuse(why)
     names = ", ".join(ca.name for ca in cas)

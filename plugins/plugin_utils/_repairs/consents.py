@@ -65,12 +65,15 @@ CONSENTS: dict[str, str] = {
         "recreate missing static pod manifests, and so start components that somebody may have stopped on purpose"
     ),
     "kubelet.copy_secret_file": (
-        "copy a lost file that may contain a password or a token, such as the kubeconfig of an audit webhook, from the other control plane "
-        "nodes"
+        "copy a lost file that may contain a password or a token, such as the kubeconfig of an audit webhook or a drop-in in /etc, from "
+        "other nodes of the same role"
     ),
     "kubelet.manifest_generated": (
         "let kubeadm generate a lost manifest of the only control plane node from `kubeadm-config`. Whatever was changed in the manifest "
         "by hand, such as a flag for encryption at rest, is not in it"
+    ),
+    "kubelet.manifest_shadowed": (
+        "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take effect for the first time"
     ),
     "kubelet.upgrade_undo": "restore the manifests from before a `kubeadm upgrade` whose new images are not on the node",
     "kubelet.cgroup_outdated": (
@@ -79,6 +82,7 @@ CONSENTS: dict[str, str] = {
     "kubelet.checkpoint_broken": (
         "move a damaged state file away in which the kubelet may have stored the devices, CPUs or memory of running pods"
     ),
+    "pki.admin_conf_missing": "create admin.conf again on a control plane node, although somebody may have removed it on purpose",
     "pki.ca_renew_same_key": (
         "renew a CA that expires soon with the same key, give its certificate to all nodes, and restart etcd, the control plane and the "
         "kubelets one after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs elsewhere and running "
@@ -93,7 +97,8 @@ CONSENTS: dict[str, str] = {
         "first whether these users should still have them"
     ),
     "runtime.database_corrupted": (
-        "start containerd without its images although no other node of the same role has them: they must come from a registry"
+        "start containerd without its images although no other node of the same role has them, so that they must come from a registry, "
+        "or although other programs, such as Docker, have containers in it"
     ),
     "rbac.autoupdate_off": 'remove the annotation `autoupdate: "false"` from incomplete roles, so that kube-apiserver repairs them',
     "rbac.join_access": (

@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_k
     rejected_tokens,
     with_loaded,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["READERS", "quorum_args", "with_unloaded"]
@@ -43,14 +44,8 @@ READERS = {
 
 def with_unloaded(node: Node, components: list[str]) -> Node:
     """The effect of replacing what these components have read, if they run."""
-    facts, controllers = facts_of(node, PkiFacts), node.controllers.controllers if node.controllers is not None else ()
-    running = {
-        "kubelet": node.kubelet is not None and node.kubelet.running,
-        "etcd": bool(member_of(node).listening),
-        "kube-apiserver": node.apiserver is not None and bool(node.apiserver.started),
-        **{each.name: bool(each.started) for each in controllers},
-    }
-    names = dict.fromkeys((*facts.not_loaded, *(name for name in components if running.get(name))))
+    facts = facts_of(node, PkiFacts)
+    names = dict.fromkeys((*facts.not_loaded, *(name for name in components if name in running(node))))
     return replace(node, pki=replace(facts, not_loaded=tuple(names)))
 
 

@@ -23,11 +23,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import ends_soon
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, unusable_cas
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
+    authority_of,
+    managed,
+    unusable_cas,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import (
     ACCOUNTS,
     CAS,
     KEYS_FROM,
+    account_files,
     ca_of,
     dispute,
     has_other,
@@ -115,18 +120,35 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     own = next(
         (each for each in files_of(node, file.name) if each.role == "key" and each.key and key in ("", each.key)), None
     )
-    if not found and file.role == "public" and own is not None and len(files_of(node, ACCOUNTS)) == 2:
+    # A peer's file with several keys is not in found, and the public half of this node's key cannot stand in for it.
+    has_several = any(
+        k.state == "ok" and not k.public_sha256 for m in cluster.masters for k in account_files(m, "takes")
+    )
+    if not found and file.role == "public" and own and len(files_of(node, ACCOUNTS)) == 2 and not has_several:
         found = [(node, own)]  # it is the public half of that
     if found:
         peer, source = found[0]
         ca = ca_of(peer, file.name) if file.role == "certificate" else None
+        if ca is not None and not key and not _belongs(ca, node, own):
+            raise Refuse(
+                f"{source.path} of {peer.name} does not match the key and the certificates of this node: restore it manually"
+            )
         return {"host": peer.name, "source": source.path, "key": source.key, "ca": to_plain(ca)}
     embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
     if file.role == "certificate" and own and (ca := next((c for c in embedded if c.public_sha256 == own.key), None)):
         return {"host": node.name, "source": "", "key": own.key, "ca": to_plain(ca)}
     raise Refuse(
-        f"no control plane node has the right {file.path}: restore it from a backup, and do not restart the control plane before"
+        f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
+        " restart the control plane before"
     )
+
+
+def _belongs(ca: Cert, node: Node, key: SharedFile | None) -> bool:
+    """A damaged CA is in no dispute, so only the rest of the node can say that a peer has another one."""
+    if key is not None:
+        return key.key == ca.public_sha256
+    certs = [c for c in managed(node) if c.state == "ok" and authority_of(c) == ca.name]
+    return not certs or any(is_signed_by(cert, ca) for cert in certs)
 
 
 def _alike(peer: Node, file: SharedFile) -> list[SharedFile]:

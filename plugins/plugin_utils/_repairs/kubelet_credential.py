@@ -10,6 +10,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import future
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked, named_below
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem
@@ -65,6 +66,7 @@ def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:
         and cert.common_name == f"system:node:{name}"
         and cert.organizations == ("system:nodes",)
         and not cert.expired(soon)
+        and not future(cert, cluster.now)
     ]
     return max(good, key=lambda c: str(c.not_after), default=None)
 

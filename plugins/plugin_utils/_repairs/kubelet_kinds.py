@@ -202,6 +202,7 @@ register(
         effect_credential,
         answers=(
             "kubelet.client_cert_expired",
+            "kubelet.client_cert_not_yet_valid",
             "kubelet.client_cert_empty",
             "kubelet.client_cert_untrusted",
             "kubelet.client_cert_near_expiry",

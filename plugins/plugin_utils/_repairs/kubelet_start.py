@@ -44,7 +44,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import damaged_units
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import damaged_units, is_local_unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["NO_RESTART", "by_credential", "moved", "plan_own_start", "plan_start", "together"]
@@ -55,7 +55,8 @@ NO_RESTART = "the kubelet is running, but could not start again after this repai
 def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Last in the phase; refused if a repair that the start needs is refused."""
     kubelet = facts_of(node, KubeletFacts)
-    if units := [file.path for file in damaged_units(node, cluster) if "/kubelet.service" in file.path]:
+    damaged = (f for f in damaged_units(node, cluster) if f.state != "empty" or not is_local_unit(f.path))
+    if units := [file.path for file in damaged if "/kubelet.service" in file.path]:
         raise Refuse(f"{units[0]} is damaged, so the kubelet would start with the wrong flags; {LATER}")
     if kubelet.load == "masked":
         raise Refuse("kubelet.service is masked, so it is not started: run systemctl unmask kubelet to allow it")

@@ -24,12 +24,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_p
     Shadow,
     not_started,
     own_manifests,
+    running,
     shadows,
     versions,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
+
+_SHADOWED = "kubelet.manifest_shadowed"  # the finding, and its consent
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -42,6 +45,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     names = {each.component for each in found}
     if "etcd" not in names and (node.etcd is None or (node.etcd.here and not node.etcd.linearizable)):
         raise Refuse(f"etcd on {node.name} is not known to answer, so a component may exit with any manifest; {LATER}")
+    if (working := sorted(names & running(node))) and _SHADOWED not in cluster.allow:
+        why = f"{' and '.join(working)} would be restarted with a manifest that has never been in effect: compare the files first"
+        raise Refuse(why, _SHADOWED)
     if "kube-apiserver" in names:
         keep_keys(node, cluster)
     title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
@@ -58,6 +64,8 @@ def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
             f"etcd would get other data or another version than with {running.path}: move the wrong file away yourself"
         )
     facts = member_of(node)
+    if facts.manifest is not None and "force-new-cluster" in facts.manifest.content:
+        raise Refuse(f"with --force-new-cluster in {own.path}, etcd would start a cluster of its own: remove that flag")
     voter = {
         "voter": facts.endpoint,
         "voter_ca": facts.ca_file,
@@ -89,6 +97,8 @@ alphabetical order, which is usually the backup.
 
 The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not work with
 its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data and image.
+
+If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long ago take effect.
 """,
     )
 )

@@ -36,6 +36,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     authority_problem,
     broken,
     future,
+    lost_admin_conf,
     managed,
     needs_renewal,
     refreshable,
@@ -51,6 +52,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 _LIFE = timedelta(days=365)
 _USERS = "pki.user_kubeconfig"
+_ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
 _FEW = 3  # up to this number, only these certificates are renewed; otherwise all
 _STANDARD = {
     "apiserver": "apiserver.crt",
@@ -64,6 +66,7 @@ _STANDARD = {
 
 
 def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    node = _with_admin_conf(node) if any(f.code == _ADMIN for f in findings) else node
     facts, now = facts_of(node, PkiFacts), cluster.now
     within = renew_within_on(node, cluster)
     lacking = missing_names(node, cluster)
@@ -102,6 +105,12 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
     }
     return Planned(title, {**args, **_health_args(node, cluster, chosen)})
+
+
+def _with_admin_conf(node: Node) -> Node:
+    """So that a missing one is made like a damaged one."""
+    facts, lost = facts_of(node, PkiFacts), lost_admin_conf(node)
+    return replace(node, pki=replace(facts, certs=(*facts.certs, lost))) if lost is not None else node
 
 
 def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> dict[str, Any]:
@@ -204,7 +213,7 @@ def _authority_ends(facts: PkiFacts, wanted: list[Cert]) -> list[datetime]:
 
 
 def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
-    facts = facts_of(node, PkiFacts)
+    facts = facts_of(_with_admin_conf(node) if "admin.conf" in args["all"] else node, PkiFacts)
     ends = datetime.fromisoformat(str(args["not_after"]))
     names = set(args["all"])
 
@@ -302,6 +311,7 @@ register(
             "pki.cert_unreadable",
             "pki.names_missing",
             "pki.cert_untrusted",
+            Case(_ADMIN, when=lambda finding, node, cluster: _ADMIN in cluster.allow),
         ),
         limit=1200,
         alone=_is_working,

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
     damaged_units,
+    is_local_unit,
     missing_files,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import not_started
@@ -100,8 +101,8 @@ register(
         undo=Undoing("never", "images are left in place"),
         doc="""Copy missing images of the control plane from another node.
 
-Exports an image that the kubelet cannot pull from the container runtime of another node, and imports it under the same name. Images
-are never renamed or removed. The other images of the static pods and of kube-system follow if they are missing, too: the kubelet only
+Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the same name.
+Images are never renamed or removed. The other images of the static pods and of kube-system follow if missing: the kubelet only
 names them once it has the pause image.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
@@ -202,6 +203,7 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         plan_own_start(node, cluster, ())
     args = {"paths": paths, "peers": _others(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
     args |= {"unheld": unheld(node, cluster), "secret": [each.file.path for each in secret]}
+    args["cut"] = [each.file.path for each in lost if each.file.state == "torn"]
     return Planned(f"copy {briefly(paths)} from the other control plane nodes", args)
 
 
@@ -233,10 +235,16 @@ Restarts the kubelet if the component does not run, because the kubelet would wa
 
 
 def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    paths = [file.path for file in damaged_units(node, cluster)]
+    files = damaged_units(node, cluster)
+    paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
+    if local and _COPY_SECRET not in cluster.allow:
+        raise Refuse(
+            f"{briefly(local)} of another node may have a password, or settings for that node only", _COPY_SECRET
+        )
     args = {
         "paths": paths,
-        "peers": _others(node, cluster.nodes),
+        "cut": [file.path for file in files if file.state == "torn"],
+        "peers": _others(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master)),
         "useless": facts_of(node, KubeletFacts).standalone == "now",
     }
     # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
@@ -266,7 +274,10 @@ register(
         undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
         doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 
-Refused unless all nodes that are asked have the same file. A kubelet that was started without its flags is stopped;
+Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, and needs the consent
+C(kubelet.copy_secret_file).
+
+A kubelet that was started without its flags is stopped;
 M(kuberevive.cluster.kubelet_start) starts it again.
 """,
     )

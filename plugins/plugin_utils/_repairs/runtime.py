@@ -134,6 +134,7 @@ def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
         "unit": facts.unit,
         "socket": facts.socket,
         "runtime": facts.kind,
+        "shared": _DATABASE in cluster.allow,
         "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
         "peers": [n.name for n in sorted(same, key=lambda n: n.is_master != node.is_master)][:5],
     }
@@ -162,7 +163,7 @@ images that the pods of kube-system use from another node. The kubelet creates a
 outside of volumes is lost.
 
 Refused while containers of the node are running, because containerd would no longer know them. If no other node of the same role has
-the images, this needs the consent C(runtime.database_corrupted).
+the images, or if containerd has other namespaces than that of Kubernetes, this needs the consent C(runtime.database_corrupted).
 """,
     )
 )

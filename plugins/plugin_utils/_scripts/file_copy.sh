@@ -3,9 +3,10 @@
 # seen    what KR_ARG_PATH is; nothing if it is no file, or empty
 # piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it
 # take    KR_ARG_DATA behind what is in KR_ARG_STAGED; number 0 begins it again
+# begins  refuses unless what is there begins with all of KR_ARG_PATH
 # place   what is there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
 # With KR_ARG_PASSWORD, the pieces are encrypted.
-# Writes only: what is missing or empty, and named for a component of the same node.
+# Writes only: what is missing or damaged, and named for a component of the same node.
 
 kr_file_seen() {
   [ -s "$KR_ARG_PATH" ] && [ -f "$KR_ARG_PATH" ] || return 0
@@ -34,6 +35,13 @@ kr_file_take() {
     rm -f "$KR_ARG_STAGED"
     kr_fail "could not write $KR_ARG_STAGED: no space, or the file system is read-only"
   }
+}
+
+kr_file_begins() {
+  kr_sum=$(head -c "$(stat -L -c %s "$KR_ARG_PATH")" "$KR_ARG_STAGED" | sha256sum)
+  [ "$kr_sum" != "$(sha256sum <"$KR_ARG_PATH")" ] || return 0
+  rm -f "$KR_ARG_STAGED"
+  kr_refuse differs "$KR_ARG_PATH is not the beginning of the other nodes' file: if it is whole, end it with a newline"
 }
 
 kr_file_place() {

@@ -55,6 +55,9 @@ kr_load() {
     *) kr_ctr 240 import "$KR_ARG_FILE" ;;
   esac >/dev/null 2>&1 || kr_fail "the copy of $KR_ARG_IMAGE could not be imported"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
+  # The kubelet's garbage collection leaves it then: no registry could give it back.
+  [ "$KR_ARG_RUNTIME" = docker ] || kr_ctr 20 label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
+    kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
 }

@@ -44,6 +44,8 @@ kr_key_put() {
   [ "$(kr_key_content | sha256sum | cut -c1-64)" != "$(kr_print "$KR_PATH")" ] || return 0
   kr_key_note >>"$KR_REPLACED" || kr_fail "could not write $KR_REPLACED"
   kr_how=$(stat -L -c '%a %u:%g' "$KR_PATH" 2>/dev/null) || kr_how="$KR_MODE 0:0"
+  # The kubelet makes an empty file that everybody can read where one that a pod mounts is missing.
+  [ -s "$KR_PATH" ] || [ "$KR_MODE" != 600 ] || kr_how="${kr_how%? *}0 ${kr_how#* }"
   mkdir -p "${KR_PATH%/*}"
   kr_key_content | kr_put "$KR_PATH" "${kr_how% *}" "${kr_how#* }" || exit 4
   kr_did "$KR_ARG_WHAT $KR_PATH"

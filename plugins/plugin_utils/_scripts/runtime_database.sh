@@ -8,6 +8,11 @@ if kr_shims; then
   kr_refuse containers_run \
     "containers of this node are still running, and containerd would no longer know them: reboot the node first"
 fi
+# KR_ARG_SHARED: the operator accepts that others, such as Docker or nerdctl, lose their containers and images, too.
+for kr_d in "$KR_ARG_ROOT"/io.containerd.runtime.v2.task/*; do
+  [ ! -d "$kr_d" ] || [ "${kr_d##*/}" = k8s.io ] || [ -n "${KR_ARG_SHARED:-}" ] || kr_refuse other_owner \
+    "containerd also has the namespace ${kr_d##*/}, which would lose its containers: allow runtime.database_corrupted"
+done
 # The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
 kr_all=$(kr_df "$KR_ARG_ROOT" 2)
 kr_room "$KR_ARG_ROOT" 1048576 "$((${kr_all:-0} * 15 / 100))" "a second copy of the images"

@@ -20,6 +20,8 @@ __all__ = [
     "broken",
     "expires_with_its_ca",
     "future",
+    "is_key_of_signer",
+    "lost_admin_conf",
     "managed",
     "near_expiry",
     "needs_renewal",
@@ -27,6 +29,7 @@ __all__ = [
     "renew_within",
     "renew_within_on",
     "rotation_is_late",
+    "signers",
     "soon",
     "stale_copies",
     "unproven_copies",
@@ -197,6 +200,26 @@ def rotation_is_late(cert: Cert, now: datetime) -> bool:
 
 def unusable_cas(node: Node) -> list[Cert]:
     """CAs whose certificate cannot be read or has another's key."""
-    return [
-        c for c in facts_of(node, PkiFacts).certs if c.kind == "ca" and (c.state != "ok" or c.key_state == "mismatch")
-    ]
+    cas = (c for c in facts_of(node, PkiFacts).certs if c.kind == "ca")
+    return [c for c in cas if c.state != "ok" or (c.key_state == "mismatch" and not is_key_of_signer(c, node))]
+
+
+def signers(node: Node) -> list[Cert]:
+    """The CAs with which kube-controller-manager signs for kubelets, if they have files of their own. The last one counts."""
+    flags = ("--cluster-signing-cert-file", "--cluster-signing-kubelet-client-cert-file")
+    return [c for flag in flags for c in facts_of(node, PkiFacts).others if c.name.endswith(flag)]
+
+
+def is_key_of_signer(ca: Cert, node: Node) -> bool:
+    """Whether its key_path, which is --cluster-signing-key-file, belongs to another CA."""
+    return ca.name == "ca" and any(c.public_sha256 != ca.public_sha256 for c in signers(node)[:1])
+
+
+def lost_admin_conf(node: Node) -> Cert | None:
+    """What should be there, if kubeadm is installed and its other kubeconfigs are."""
+    facts = facts_of(node, PkiFacts)
+    path, scheduler = f"{facts.conf_dir}/admin.conf", facts.cert("scheduler.conf")
+    is_kubeadm = facts.kubeadm and scheduler is not None and scheduler.path == f"{facts.conf_dir}/scheduler.conf"
+    return (
+        Cert("admin.conf", path, "kubeconfig", "missing", path) if is_kubeadm and not facts.cert("admin.conf") else None
+    )

@@ -9,7 +9,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import AccountKey
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert, is_signed_by
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
+    Cert,
+    embedded_cas,
+    is_signed_by,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
@@ -83,8 +87,9 @@ def dispute(cluster: Cluster, name: str) -> Proof | None:
             proof = Proof("", f"each of them has evidence: {what}")
             break
     chosen = [m for m in cluster.masters if KEYS_FROM.replace("HOST", m.name) in cluster.allow]
-    named = {key for m in chosen for key in keys_of(m, name) & candidates}
-    return Proof(named.pop(), f"kuberevive_allow names {chosen[0].name}") if len(named) == 1 else proof
+    signing = {k.public_sha256 for m in chosen for k in account_files(m, "signs")}
+    named = candidates & (signing if name == ACCOUNTS else {key for m in chosen for key in ca_keys(m, name)})
+    return Proof(min(named), f"kuberevive_allow names {chosen[0].name}") if len(named) == 1 else proof
 
 
 def _accepted(node: Node, name: str) -> tuple[frozenset[str], ...]:
@@ -111,13 +116,21 @@ def _ca_candidates(cluster: Cluster, name: str) -> frozenset[str]:
 
 @once
 def _lost_ca(cluster: Cluster) -> Cert | None:
-    """A CA of the same name that no control plane node has any more, although it signed for their kubelets, and a worker trusts it."""
-    ours = [ca for m in cluster.masters if (ca := ca_of(m, "ca"))]
+    """A CA of the same name that no control plane node has any more, although it signed for their kubelets, and a worker trusts it.
+
+    If no worker was inspected, the kubeconfigs of these kubelets stand in for it.
+    """
+    ours = {ca.subject for m in cluster.masters if (ca := ca_of(m, "ca"))}
     known = frozenset().union(*(ca_keys(m, "ca") for m in cluster.masters))
-    clients = [m.kubelet.client for m in cluster.masters if m.kubelet and m.kubelet.client]
-    trusted = (w.kubelet.ca for w in cluster.workers if w.kubelet and not known & set(w.kubelet.ca_public))
-    alike = (ca for ca in trusted if ca and any(ca.subject == each.subject for each in ours))
-    return next((ca for ca in alike if any(is_signed_by(client, ca) for client in clients)), None)
+    kubelets = [m.kubelet for m in cluster.masters if m.kubelet is not None]
+    workers = [w.kubelet for w in cluster.workers if w.kubelet is not None]
+    trusted = [each.ca for each in workers if each.ca is not None and not known & set(each.ca_public)]
+    trusted += [] if workers else [ca for each in kubelets for ca in embedded_cas(each.kubeconfig_authority)]
+    for ca in (ca for ca in trusted if ca.subject in ours and ca.public_sha256 not in known):
+        signed = [each.client is not None and is_signed_by(each.client, ca) for each in kubelets]
+        if any(signed) and (workers or all(signed)):
+            return ca
+    return None
 
 
 def _authorities(cluster: Cluster, name: str) -> dict[str, Cert]:
@@ -134,7 +147,9 @@ def _evidence(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses]]:
         return
     else:
         yield from _certificates(cluster, name)
-    yield "it is as old as the CA of the cluster", _installed(cluster, name)
+    # After a rotation, an old backup has such a key, too. So it does not count if only one node has it.
+    if any(len(hosts) > 1 for hosts in _installed(cluster, name).values()):
+        yield "it is as old as the CA of the cluster", _installed(cluster, name)
 
 
 def _signed(cluster: Cluster, name: str, certs: Iterable[tuple[Node, Cert | None]]) -> _Witnesses:
@@ -173,21 +188,30 @@ def _certificates(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses
 
 
 def _tokens(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
-    """Every API server issues tokens with its own key, and they are renewed within an hour: a recent one proves nothing."""
-    files = [k for m in cluster.masters for k in account_files(m) if k.public_sha256]
+    """Every API server issues tokens with its own key, and they are renewed within an hour: a recent one proves nothing.
+
+    The time of a file changes when it is copied, and anybody can put a token into a Secret. So neither counts against a key that
+    was installed with the CA, and a Secret only counts for such a key.
+    """
+    candidates, installed = (
+        _account_candidates(cluster),
+        {key for key, hosts in _installed(cluster, ACCOUNTS).items() if hosts},
+    )
     tokens = [(n.name, token) for n in cluster.nodes if n.pki is not None for token in n.pki.tokens]
+    seen = [(k.public_sha256, k.mtime) for m in cluster.masters for k in account_files(m)]
+    seen += [(token.key, token.written) for _, token in tokens]
     earlier: _Witnesses = {}
-    stored: _Witnesses = {}
-    for key in _account_candidates(cluster):
-        others_since = min(k.mtime for k in files if k.public_sha256 != key)
+    for key in candidates & (installed or candidates):
+        others_since = min(since for other, since in seen if other in candidates - {key})
         earlier[key] = [host for host, token in tokens if token.key == key and token.written < others_since]
-        stored[key] = [host for host, token in tokens if token.key == key and token.stored]
     yield "it signed tokens of pods before the other key was there", earlier
-    yield "it signed the tokens that pods have from Secrets", stored
+    stored = {key: [host for host, token in tokens if token.key == key and token.stored] for key in candidates}
+    if any(stored[key] for key in installed & candidates):
+        yield "it signed the tokens that pods have from Secrets", stored
 
 
 def _installed(cluster: Cluster, name: str) -> _Witnesses:
-    """An old backup has such a key, too, after a rotation. So it does not count if only one node has it."""
+    """The keys that were created or copied together with the CA of the cluster."""
     proof = dispute(cluster, "ca")
     found: _Witnesses = {}
     for master in cluster.masters:
@@ -202,4 +226,4 @@ def _installed(cluster: Cluster, name: str) -> _Witnesses:
             continue
         for key, seconds in apart.items():
             found.setdefault(key, []).extend([master.name] if abs(seconds) <= _TOGETHER else [])
-    return found if any(len(hosts) > 1 for hosts in found.values()) else {}
+    return found

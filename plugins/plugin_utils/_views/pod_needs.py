@@ -16,6 +16,7 @@ __all__ = [
     "RESOLVER_UNIT",
     "damaged_units",
     "has_network_pods",
+    "is_local_unit",
     "kubelet_says",
     "missing_files",
     "resolver_stopped",
@@ -76,17 +77,27 @@ def damaged_units(node: Node, cluster: Cluster) -> tuple[FileFact, ...]:
 
 
 def _is_turned_off(path: str, cluster: Cluster) -> bool:
-    return path.startswith(("/etc/", "/run/")) and path not in _whole_files(cluster)
+    return is_local_unit(path) and path not in _whole_files(cluster)
+
+
+def is_local_unit(path: str) -> bool:
+    """Whether an administrator has written it, perhaps for this node only, and not a package."""
+    return path.startswith(("/etc/", "/run/")) and not path.endswith("/10-kubeadm.conf")
 
 
 def _judged(file: FileFact, node: Node, cluster: Cluster) -> FileFact:
-    """With the state that its content shows. It is cut off if it ends in the middle of a line that all other nodes have."""
+    """With the state that its content shows. It is cut off if it ends in the middle of a line after which those of all others go on.
+
+    A last line that is only shorter may have the node's own name or address.
+    """
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.ca is not None and (kubelet.ca.path, kubelet.ca.state) == (file.path, "unparsable"):
         return replace(file, state="unparsable")
     *whole, last = kubelet.needs.lines.get(file.path, (0,))
     others = _whole_files(cluster).get(file.path, ()) if whole and last and file.state == "ok" else ()
-    is_cut = all(list(each[: len(whole)]) == whole and each[len(whole)] > last for each in others)
+    is_cut = all(
+        len(each) > len(whole) + 2 and list(each[: len(whole)]) == whole and each[len(whole)] > last for each in others
+    )
     return replace(file, state="torn") if others and is_cut else file
 
 

@@ -35,7 +35,7 @@ def config_problem(node: Node, cluster: Cluster) -> str:
     own = mine.config.content if mine.config is not None else ""
     if mine.config_problem or not own or own.endswith("\n"):
         return mine.config_problem
-    others = (n.runtime.config.content for n in config_donors(node, cluster) if n.runtime and n.runtime.config)
+    others = _texts(cluster, mine.kind, mine.config.path) if mine.config is not None else ()
     is_cut = any(text.startswith(own) and text[len(own) :].partition("\n")[0].strip() for text in others)
     return "it is cut off in the middle of a line" if is_cut else ""
 
@@ -55,3 +55,11 @@ def _configured(cluster: Cluster) -> dict[tuple[str, str], list[Node]]:
         if facts is not None and facts.config is not None and facts.config.usable and not facts.config_problem:
             found.setdefault((facts.kind, facts.config.path), []).append(node)
     return found
+
+
+@once
+def _texts(cluster: Cluster, kind: str, path: str) -> frozenset[str]:
+    """The different sound configurations."""
+    return frozenset(
+        n.runtime.config.content for n in _configured(cluster).get((kind, path), ()) if n.runtime and n.runtime.config
+    )

@@ -6,6 +6,7 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass, replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import Token
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import is_key_of_signer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import (
     ACCOUNTS,
@@ -50,7 +51,7 @@ def files_of(node: Node, name: str) -> tuple[SharedFile, ...]:
         return ()
     certificate = SharedFile(name, "certificate", ca.path, ca.state, ca.public_sha256)
     state = ca.key_state if ca.state == "ok" or not ca.key_sha256 else "ok"
-    if state == "missing" and ca.key_path != node.pki.signing_key:
+    if (state == "missing" and ca.key_path != node.pki.signing_key) or is_key_of_signer(ca, node):
         return (certificate,)
     return certificate, SharedFile(name, "key", ca.key_path, state, ca.key_sha256)
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "shadows", "versions"]
+__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "versions"]
 
 # What editors, package managers and Ansible call their backups.
 STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
@@ -58,3 +58,14 @@ def not_started(node: Node) -> tuple[str, ...]:
     newer = tuple(name for name, version in found.items() if version > min(found.values()))
     missing = node.kubelet.needs.missing_images if node.kubelet is not None else ()
     return newer if all(own[name].image in missing for name in newer) else ()
+
+
+def running(node: Node) -> frozenset[str]:
+    """The components of the node that have a process."""
+    found = {
+        "kubelet": node.kubelet is not None and node.kubelet.running,
+        "etcd": node.etcd is not None and node.etcd.listening,
+        "kube-apiserver": node.apiserver is not None and node.apiserver.started,
+        **{each.name: each.started for each in (node.controllers.controllers if node.controllers is not None else ())},
+    }
+    return frozenset(name for name, runs in found.items() if runs)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -53,6 +54,8 @@ def with_file(path: str, state: str, own: tuple[int, ...], others: tuple[int, ..
         ("ok", (13, 21), False),  # another file
         ("ok", (12, 40, 7, 9), False),
         ("ok", (5,), False),
+        ("ok", (12, 40, 6), False),  # the last line has a shorter address
+        ("ok", (12, 40, 7, 0, 3), False),
     ],
 )
 def test_a_file_is_cut_off_if_the_others_go_on_in_the_same_line(
@@ -73,10 +76,23 @@ def test_nothing_is_written_to_a_path_that_a_cut_off_unit_names() -> None:
 
 def test_an_empty_drop_in_that_no_other_node_has_turns_something_off() -> None:
     path = "/etc/systemd/system/kubelet.service.d/20-proxy.conf"
-    assert (steps(with_file(path, "empty", (0,), ())), steps(with_file(path, "empty", (0,)))) == (
+    assert judge(with_file(path, "empty", (0,), ()))[0] == ()
+    alike = with_file(path, "empty", (0,))
+    assert (steps(alike), steps(replace(alike, allow=frozenset({"kubelet.copy_secret_file"})))) == (
         [],
         ["unit_restore@m2"],
     )
+
+
+@pytest.mark.parametrize(("own", "is_refused"), [("ip=10.0.", False), ("ip=10.1.", True)])
+def test_a_file_is_only_completed_if_it_is_the_beginning(
+    shell: list[str], tmp_path: Path, own: str, is_refused: bool
+) -> None:
+    file, staged = tmp_path / "own", tmp_path / "staged"
+    file.write_text(own)
+    staged.write_text("ip=10.0.0.1\nmore\n")
+    answer = Machine(tmp_path, shell).run("file_copy.sh", do="begins", path=file, staged=staged)
+    assert (bool(answer.refused), staged.exists()) == (is_refused, not is_refused)
 
 
 def test_the_probe_reports_the_lengths_of_lines(shell: list[str], tmp_path: Path) -> None:
@@ -185,7 +201,13 @@ _ELSEWHERE = (
 
 
 @pytest.mark.parametrize(
-    ("log", "which"), [(_ELSEWHERE + _FAULT, "snapshotter's metadata.db"), (_FAULT + _ELSEWHERE, "")]
+    ("log", "which"),
+    [
+        (_ELSEWHERE + _FAULT, "snapshotter's metadata.db"),
+        (_FAULT + _ELSEWHERE, ""),
+        (_FAULT.replace("fault", "out of memory"), ""),
+        ("level=fatal failed to recover state: EOF", ""),
+    ],
 )
 def test_any_crash_within_the_database_of_containerd_is_named(
     shell: list[str], tmp_path: Path, log: str, which: str
@@ -196,3 +218,27 @@ def test_any_crash_within_the_database_of_containerd_is_named(
     )
     findings, _ = judge(changed(HEALTHY, "w1", "runtime", panic=", ".join(said.splitlines())))
     assert [f.summary for f in findings] == [f"containerd does not run, because its {which} is corrupted"] * bool(which)
+
+
+def test_a_damaged_image_is_named_with_the_command_that_removes_it() -> None:
+    log = ("exec /usr/local/bin/kube-apiserver: exec format error",)
+    findings, _ = judge(changed(HEALTHY, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=log))
+    assert [f.evidence[-1] for f in findings if not f.cause] == ["crictl rmi registry.k8s.io/kube-apiserver:v1.36.3"]
+
+
+def test_a_kubelet_certificate_from_the_future_is_replaced() -> None:
+    client = facts_of(HEALTHY.node("w1"), KubeletFacts).client
+    assert client
+    early = replace(client, not_before=HEALTHY.now + timedelta(days=2))
+    assert steps(changed(HEALTHY, "w1", "kubelet", client=early)) == ["kubelet_credential@w1", "kubelet_start@w1"]
+
+
+@pytest.mark.parametrize(
+    ("server", "silent"), [("10.0.0.9", ("a",)), ("10.0.0.1", ()), ("lb.example", ()), ("127.0.0.1", ())]
+)
+def test_the_probe_only_tries_a_server_that_may_be_gone(shell: list[str], server: str, silent: tuple[str, ...]) -> None:
+    node = "APISERVER_TEXT=--advertise-address=10.0.0.1; kr_listens() { :; }; kr_unreached() { echo refused; }"
+    assert (
+        probe_section(shell, f"""{node}\nkr_said='"server": "https://{server}:6443"'; kr_pki_server a""").all("silent")
+        == silent
+    )

@@ -61,6 +61,7 @@ def with_copy(component: str, name: str, **differs: Any) -> Cluster:
     cluster = captured("current", "healthy")
     pods = facts_of(cluster.node("m2"), KubeletFacts).pods
     own = next(pod for pod in pods if pod.path.endswith(f"/{component}.yaml"))
+    cluster = replace(cluster, allow=frozenset({"kubelet.manifest_shadowed"}))
     return changed(
         cluster, "m2", "kubelet", pods=(*pods, replace(own, path=f"{FOLDER}/{name}", digest="other", **differs))
     )
@@ -72,8 +73,18 @@ def test_a_backup_that_differs_is_moved_although_the_component_works(component: 
     findings, _ = judge(cluster)
     assert [(f.id, f.severity) for f in findings] == [("kubelet.manifest_shadowed@m2", "critical")]
     assert [each["component"] for step in plan(cluster, findings)[0] for each in step.args["pods"]] == [component]
+    assert [r.consent for r in plan(replace(cluster, allow=frozenset()), findings)[1]] == ["kubelet.manifest_shadowed"]
     for name in ("a.bak", "own.yaml"):  # it does not run, or it may be meant to
         assert [(f.severity, f.repair) for f in judge(with_copy(component, name))[0]] == [("warning", "")]
+
+
+def test_etcd_is_never_forced_into_a_new_cluster_that_way() -> None:
+    cluster = with_copy("etcd", "etcd.yaml.bak")
+    own = facts_of(cluster.node("m2"), EtcdFacts).manifest
+    assert own
+    cluster = changed(cluster, "m2", "etcd", manifest=replace(own, content=f"{own.content}    - --force-new-cluster"))
+    steps, (refusal,) = plan(cluster, judge(cluster)[0])
+    assert (steps, "a cluster of its own" in refusal.reason) == ((), True)
 
 
 @pytest.mark.parametrize("differs", [{"mounts": ("/var/lib/etcd-old",)}, {"image": "etcd:3.4"}])

@@ -193,9 +193,11 @@ def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list
     assert (machine.run(scripts, none, **args).refused or ("",))[0] == "no_room"
     assert not (tmp_path / "asked").exists()
     machine.program("df", "echo; echo 'disk 100000000 9 90000000 9% /'")
-    done = machine.run(scripts, none, **args)
+    (root / "io.containerd.runtime.v2.task/moby").mkdir(parents=True)
+    assert (machine.run(scripts, none, **args).refused or ("",))[0] == "other_owner"
+    done = machine.run(scripts, none, **args, shared="true")
     assert (done.changed, done.failure) == (True, ""), done
     assert sorted(p.name for p in root.iterdir()) == ["kuberevive-earlier", "kuberevive-run1"]
-    assert sorted(p.name for p in (root / "kuberevive-run1").iterdir()) == names[:2]
+    assert sorted(p.name for p in (root / "kuberevive-run1").iterdir()) == [*names[:2], "io.containerd.runtime.v2.task"]
     asked = [line for line in (tmp_path / "asked").read_text().splitlines() if line.startswith(("stop", "start"))]
     assert asked == ["stop kubelet.service", "stop containerd.service", "start containerd.service"]

@@ -65,6 +65,9 @@ def test_a_key_is_copied_without_being_shown(shell: list[str], tmp_path: Path) -
     assert [
         word for word in (key_of(OURS).split()[5].decode(), coded(key_of(OURS))[60:120]) if word in nodes.printed
     ] == []
+    target.write_text("")
+    target.chmod(0o644)
+    assert (restore(nodes, "key", source, target), target.stat().st_mode & 0o777) == ([True], 0o640)
     source.write_bytes(key_of(OTHER))
     with pytest.raises(StepRefused, match="changed after it was inspected"):
         restore(nodes, "key", source, target)
@@ -207,3 +210,15 @@ def test_etcd_is_only_restarted_if_no_quorum_depends_on_it(serving: str, result:
         work.asked.append(("refused", ""))
     assert {"etcd_call": "awaited", "component_restart": "restarted", "refused": "refused"}[work.asked[-1][0]] == result
     assert (("component_restart", "m3") in work.asked) == (result != "refused")
+
+
+def test_the_probe_finds_a_key_that_the_pod_has_from_another_path(shell: list[str], tmp_path: Path) -> None:
+    (tmp_path / "sa.key").write_bytes(key_of(OURS))
+    mount = "    volumeMounts:\n    - mountPath: /pki/sa.key\n      name: k\n"
+    (tmp_path / "pod").write_text(
+        f"spec:\n  containers:\n  - name: a\n{mount}  volumes:\n  - hostPath:\n      path: {tmp_path}/sa.key\n    name: k\n"
+    )
+    (key,) = account_keys(
+        probe_section(shell, f"kr_pki_accounts --service-account-key-file=/pki/sa.key {tmp_path}/pod")
+    )
+    assert (key.path, key.public_sha256) == (f"{tmp_path}/sa.key", OURS.ca().public_sha256)

@@ -9,6 +9,9 @@ from builders.identities import CREATED, Origin, decided, repaired, with_cert, w
 from builders.parsed import parsed_apiserver
 from builders.pki_master import CAS, NOW, PKI, Authority
 from builders.plans import tried
+from cryptography import x509
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import AccountKey
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
@@ -228,3 +231,71 @@ def test_each_component_with_old_keys_has_its_repair() -> None:
     names = ("kubelet", "etcd", "kube-apiserver", "kube-scheduler")
     repairs = [decided(with_pki(M1, not_loaded=(name,)))[0]["pki.keys_not_loaded@m1"].repair for name in names]
     assert repairs == ["kubelet_reload", "etcd_restart", "component_restart", "controller_restart"]
+
+
+def test_admin_conf_is_only_created_with_consent() -> None:
+    m2 = with_pki(M2, certs=tuple(c for c in facts_of(M2, PkiFacts).certs if c.name != "admin.conf"))
+    assert repaired(M1, m2) == ([], ["pki.admin_conf_missing@m2"])
+    assert repaired(M1, m2, allow="pki.admin_conf_missing") == (["certs_renew@m2"], [])
+    assert decided(M1, with_pki(m2, kubeadm="", renew_command=""))[0] == {}
+
+
+@pytest.mark.parametrize(("server", "is_found"), [("https://10.0.0.9:6443", True), ("https://lb.example:6443", False)])
+def test_a_silent_server_is_named_unless_the_kubelets_use_it_too(server: str, is_found: bool) -> None:
+    found, _, _ = decided(with_cert(with_pki(M1, silent=("scheduler.conf",)), "scheduler.conf", server=server))
+    command = "kubectl --kubeconfig /etc/kubernetes/scheduler.conf config set-cluster kubernetes --server https://10.0.0.1:6443"
+    assert [f.evidence[0] for f in found.values()] == [command] * is_found
+
+
+def test_without_a_worker_the_kubelet_of_the_only_node_still_knows_the_ca() -> None:
+    """pki/ comes from the wrong backup. The kubeconfigs, which are right, must not get its CA."""
+    right, m1 = facts_of(M1, PkiFacts).cert("admin.conf"), OTHER.master("m1", OURS)
+    assert right
+    assert m1.kubelet
+    m1 = replace(
+        with_cert(m1, "admin.conf", authority=right.authority),
+        kubelet=replace(m1.kubelet, kubeconfig_authority=right.authority),
+    )
+    found, steps, _ = decided(m1)
+    assert (list(found), steps) == (["pki.ca_differs@m1"], {})
+
+
+@pytest.mark.parametrize("key", [{}, {"key_state": "missing", "key_sha256": ""}])
+def test_a_damaged_ca_is_not_replaced_with_another_one(key: dict[str, str]) -> None:
+    m1 = with_cert(M1, "etcd-ca", state="empty", public_sha256="", pem="", sha256="", **key)
+    _, steps, refused = decided(m1, replace(OURS, cas={**OURS.cas, "etcd-ca": OTHER.cas["etcd-ca"]}).master("m2"))
+    assert (steps, "does not match the key and the certificates" in refused["keys_restore@m1"].reason) == ({}, True)
+    assert list(decided(m1, M2)[1]) == ["keys_restore@m1"]
+
+
+@pytest.mark.parametrize("state", ["mismatch", "empty"])
+def test_the_key_of_a_separate_signer_is_left_alone(state: str) -> None:
+    signer = replace(OTHER.ca(), name="kube-controller-manager --cluster-signing-cert-file")
+    assert decided(M1, with_cert(with_pki(M2, others=(signer,)), "ca", key_state=state))[1] == {}
+
+
+def test_a_token_does_not_outweigh_the_key_that_was_installed_with_the_ca() -> None:
+    assert decided(M1, NEW_KEY.master("m2"), with_pki(W1, tokens=(NEW_KEY.token(LATER + 5, stored=True),)))[1] == {}
+    copied_back = replace(OURS, written=LATER + 100).master("m1")
+    tokens = (NEW_KEY.token(LATER + 50), OURS.token(LATER + 20))
+    assert decided(copied_back, NEW_KEY.master("m2"), with_pki(W1, tokens=tokens))[1] == {}
+
+
+def test_one_public_key_does_not_stand_in_for_several() -> None:
+    assert decided(accounts(M1, "a", ""), accounts(M2, "a", "", state="empty"))[1] == {}
+
+
+def test_the_operator_can_choose_the_signing_key_of_the_only_node() -> None:
+    m1 = with_pki(
+        M1, accounts=tuple(replace(k, mtime=LATER) for k in facts_of(accounts(M1, "a", "b"), PkiFacts).accounts)
+    )
+    assert (decided(m1)[1], paths(decided(m1, allow="pki.keys_from=m1")[1]["keys_restore@m1"])) == ({}, ["sa.pub"])
+
+
+def test_a_ca_is_not_renewed_if_a_certificate_names_its_serial_number() -> None:
+    key, name = OURS.cas["ca"].key, x509.Name.from_rfc4514_string("CN=ca")
+    tied = x509.CertificateBuilder(name, name, key.public_key(), 2, NOW, NOW).add_extension(
+        x509.AuthorityKeyIdentifier(None, [x509.DirectoryName(name)], 1), critical=False
+    )
+    m1 = with_cert(ending("m1")[0], "apiserver", pem=tied.sign(key, SHA256()).public_bytes(Encoding.PEM).decode())
+    assert "names the serial number" in decided(m1, allow="pki.ca_renew_same_key")[2]["ca_renew@m1"].reason
