@@ -27,6 +27,7 @@ nav:
       - scheduled.md
       - safety.md
       - catalogue.md
+      - damage.md
       - comparison.md
       - faq.md
   - Playbooks: playbooks/

@@ -12,7 +12,7 @@ steps:
       systemctl restart kubelet
       sleep 25 # it reads the directory every twenty seconds
       for _ in $(seq 120); do
-        pgrep -x etcd && pgrep -x kube-scheduler && ! pgrep -f -- '--(heartbeat-interval|profiling)=' && exit 0
+        pgrep -x etcd && pgrep -x kube-scheduler && ! pgrep -ax 'etcd|kube-scheduler' | grep -E 'heartbeat|profiling' && exit 0
         sleep 1
       done
       exit 1

@@ -1,0 +1,30 @@
+"""What nobody has chosen: each file of a control plane node damaged in turn, and power cuts on disks that lie (docs/damage.md).
+
+Only in make test-all, where they run after the scenarios, each on a lab of its own.
+"""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from scenarios import files, torn_cuts
+
+_SEEDS = (("current", 1), ("current", 2), ("current", 3), ("legacy", 1), ("legacy", 2))
+
+__test__ = os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and (os.environ.get("KUBEREVIVE_SHARD") or "1/").startswith(
+    "1/"
+)
+
+
+def test_no_damaged_file_is_missed() -> None:
+    cells = list(files.played("current"))
+    assert len(cells) > 120
+    assert [cell for cell in cells if cell.result in ("missed", "failed")] == []
+
+
+@pytest.mark.parametrize(("profile", "seed"), _SEEDS)
+def test_a_torn_power_cut_is_repaired_or_refused_by_name(profile: str, seed: int) -> None:
+    cut = torn_cuts.played(profile, seed)
+    assert (cut.result, cut.is_data_kept) in (("healthy", True), ("refused", None)), cut.row()
