@@ -46,8 +46,8 @@ class Origin:
     def ca(self, name: str = "ca") -> Cert:
         """With its key."""
         cert = _cert(self.cas[name].sign("", ca=True, days=self.days, age=3650 - self.days), f"{CAS[name]}.crt", "ca")
-        key = {"key_path": f"{CAS[name]}.key", "key_sha256": cert.public_sha256}
-        return replace(cert, name=name, signed_by=name, mtime=CREATED, **key)
+        cert = replace(cert, key_path=f"{CAS[name]}.key", key_sha256=cert.public_sha256)
+        return replace(cert, name=name, signed_by=name, mtime=CREATED)
 
     def token(self, written: int, stored: bool = False) -> Token:
         """Of a pod."""

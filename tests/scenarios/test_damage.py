@@ -1,6 +1,6 @@
 """What nobody has chosen: each file of a control plane node damaged in turn, and power cuts on disks that lie (docs/damage.md).
 
-Only in make test-all, where they run after the scenarios, each on a lab of its own.
+Only in make test-all, in its first shard, each on a lab of its own.
 """
 
 from __future__ import annotations

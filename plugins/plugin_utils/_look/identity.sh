@@ -76,7 +76,8 @@ kr_pki_tokens() {
   [ $# -eq 0 ] || kr_token_headers "$kr_names" "$@"
 }
 
-# kr_token_headers PODS FILE…: of a token only the header leaves the node, which names the key. PODS: NAMESPACE_NAME_UID.
+# kr_token_headers PODS FILE…: of a token only the header leaves the node, which names the key. PODS: their logs'
+# directories, NAMESPACE_NAME_UID.
 # guard:            kr_token_headers '' FILE
 # leaves the node:  eyJhbGciOiJSUzI1NiIsImtpZCI6IiJ9.e30.c2ln
 # stays:            eyJhbGciOiJSUzI1NiIsImtpZCI6IiJ9.hunter2.hunter2

@@ -1,5 +1,5 @@
-# shellcheck shell=sh
-# Replaces certificates and keys that all control plane nodes share, and notes for the probe who has loaded the old ones.
+# shellcheck shell=sh disable=SC2030,SC2031 # the fields of a row are only used within its loop
+# Replaces certificates and keys that nodes share, and notes for the probe who has loaded the old ones.
 # KR_ARG_ROWS: path|mode, if there is no file|old|new|components,…|what is retired. new is the content in base64, only
 # ever in this shell's memory and its pipes. With old, the file is a kubeconfig, in which new replaces that word.
 # KR_ARG_WHAT: for the operator. KR_ARG_ALWAYS: components that started before the old file was written are noted, too.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2030,SC2031 # the fields of a row are only used within its loop
 # Puts the manifests back that kubeadm saved before an upgrade. KR_ARG_ROWS: new image|old image|manifest. Needs api.sh.
 # Writes only: a manifest whose pod cannot start.
 
