@@ -75,12 +75,11 @@ class ActionModule(StepBase):
         """The parsed admin.conf of that node. Raises KeyringError or AnsibleError."""
         path = f"{node.pki.conf_dir if node.pki else '/etc/kubernetes'}/admin.conf"
         keyring = Keyring()
-        answer = self.pipe(
-            "seal.sh admin_conf.sh", {"file": path, "cert": keyring.certificate()}, _TRANSFER, at=node.name
+        keyring.fetch(
+            node.name,
+            lambda cert: self.pipe("seal.sh admin_conf.sh", {"file": path, "cert": cert}, _TRANSFER, at=node.name),
+            path,
         )
-        if "sealed" not in answer.values:
-            raise KeyringError(answer.why)
-        keyring.add(node.name, path, answer.values["sealed"])
         try:
             config = yaml.safe_load(keyring.content(node.name, path))
         except yaml.YAMLError:  # its message would quote the file

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
@@ -26,7 +26,7 @@ class StaticPod:
     mounts: tuple[str, ...] = ()  # files and directories of the node that it mounts
     paths: tuple[str, ...] = ()  # files of the node that its commands name
     image: str = ""  # of its first container
-    digest: str = ""  # of all that it says, except what may be a secret
+    digest: str = field(default="", compare=False)  # of what has left the node, which is less for other pods
     began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
 
 

@@ -228,11 +228,13 @@ kr_guarded() {
   KR_GUARDED=$KR_GUARDED${NL}mode=$2$NL$1
 }
 
-# kr_pod PATH: a static pod's manifest.
+# kr_pod PATH: a static pod's manifest. Of a backup as much leaves the node as of its original, to compare them.
 kr_pod() {
   case $KR_SECRET in *"$NL$1$NL"*) kr_file "$1"; return ;; esac
+  kr_original=$1
+  case $1 in *.yaml | *.yml | *.json) ;; *.yaml*) kr_original=${1%.yaml*}.yaml ;; esac
   case $NL$APISERVER_MANIFEST$NL$ETCD_MANIFEST$NL$KCM_MANIFEST$NL$SCHEDULER_MANIFEST$NL in
-    *"$NL$1$NL"*) kr_guarded "$1" component ;;
+    *"$NL$kr_original$NL"*) kr_guarded "$1" component ;;
     *) kr_guarded "$1" foreign ;;
   esac
 }

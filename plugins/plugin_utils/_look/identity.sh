@@ -67,20 +67,21 @@ kr_pki_replaced() {
 kr_pki_tokens() {
   kr_pods=$1/pods
   set -- "$2"/*
-  kr_names=$*
+  kr_logs=$*
   set --
-  for kr_f in "$kr_pods"/*/volumes/kubernetes.io~projected/*/..2*/token \
-    "$kr_pods"/*/volumes/kubernetes.io~secret/*-token-?????/..2*/token; do
-    [ ! -f "$kr_f" ] || [ ! -f "${kr_f%/*}/namespace" ] || set -- "$@" "$kr_f"
+  for kr_d in "$kr_pods"/*/volumes/kubernetes.io~projected/*/..2* "$kr_pods"/*/volumes/kubernetes.io~secret/*/..2*; do
+    case $kr_d in *~projected/* | *-token-?????/..2*) ;; *) continue ;; esac
+    [ ! -f "$kr_d/token" ] || [ ! -f "$kr_d/namespace" ] ||
+      set -- "$@" "$kr_d/token"
   done
-  [ $# -eq 0 ] || kr_token_headers "$kr_names" "$@"
+  [ $# -eq 0 ] || kr_token_headers "$kr_logs" "$@"
 }
 
-# kr_token_headers PODS FILE…: of a token only the header leaves the node, which names the key. PODS: their logs'
-# directories, NAMESPACE_NAME_UID.
+# kr_token_headers PODS FILE…: only the header leaves the node, which names the key. PODS: the directories of their
+# logs, NAMESPACE_NAME_UID.
 # guard:            kr_token_headers '' FILE
-# leaves the node:  eyJhbGciOiJSUzI1NiIsImtpZCI6IiJ9.e30.c2ln
-# stays:            eyJhbGciOiJSUzI1NiIsImtpZCI6IiJ9.hunter2.hunter2
+# leaves the node:  eyJhbGciOiJSUzI1NiJ9.e30.c2ln\nthat header says RS256
+# stays:            eyJhbGciOiJSUzI1NiJ9.hunter2.hunter2
 # stays:            eyJhbGciOihunter2
 # stays:            hunter2.e30.c2ln
 kr_token_headers() {

@@ -123,7 +123,7 @@ kr_runtime_crash() {
 # kr_crash_words <LOG: its last crash. If the goroutine that crashed was in the database, a second line has the function
 # there, and the first one of containerd that called it: a torn page can cause any error.
 # guard:            kr_crash_words <FILE
-# leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Tx).page(0x1)
+# leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
 # stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"

@@ -31,7 +31,9 @@ class EncryptionClient:
 
     def fetch(self, host: str, path: str) -> None:
         """Adds all configurations of that master to the keyring. Raises KeyringError."""
-        answer = self.keyring.fetch(self.work, host, "encryption_keys.sh", {"file": path}, path)
+        answer = self.keyring.fetch(
+            host, lambda cert: self.work.pipe("seal.sh encryption_keys.sh", {"file": path, "cert": cert}, at=host), path
+        )
         if "cut" in answer.values:
             self.keyring.unread[host] = f"only 40 of its {answer.values['cut']} configurations were read"
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import binascii
 import hashlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any
@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     read_document,
     rules_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 
 __all__ = ["MARK", "Keyring", "KeyringError", "printed_rules"]
 
@@ -65,14 +65,14 @@ class Keyring:
         """Use another certificate for the next answer; the received configurations are kept."""
         self._certificate = self._key = None
 
-    def fetch(self, work: StepBase, host: str, script: str, args: dict[str, Any], current: str = "") -> Answer:
-        """Adds the files that a script seals on that host. current: its encryption configuration. Raises KeyringError.
+    def fetch(self, host: str, send: Callable[[str], Answer], current: str = "") -> Answer:
+        """Adds the files that send seals on that host, for the certificate that it gets. current: the main one. Raises KeyringError.
 
         An incomplete answer is requested again, with another certificate: on a busy machine, about one in a hundred
         answers was incomplete, and a possible repair was refused.
         """
         for last in (False, True):
-            answer = work.pipe(f"seal.sh {script}", {**args, "cert": self.certificate()}, at=host)
+            answer = send(self.certificate())
             try:
                 if "sealed" not in answer.values:
                     raise KeyringError(answer.why)

@@ -29,7 +29,7 @@ def fetched(work: StepBase, host: str, paths: Iterable[str]) -> dict[str, bytes]
     """Path -> content. Refuses if they cannot be read."""
     keyring, wanted = Keyring(), list(dict.fromkeys(paths))
     try:
-        keyring.fetch(work, host, "keys_send.sh", {"files": wanted})
+        keyring.fetch(host, lambda cert: work.pipe("seal.sh keys_send.sh", {"files": wanted, "cert": cert}, at=host))
         return {path: keyring.content(host, path) for path in wanted}
     except KeyringError as error:
         raise StepRefused("not_fetched", f"the keys of {host} could not be read: {error}") from None

@@ -13,8 +13,8 @@ from builders.captured import FIXTURES
 from builders.probe_functions import everything, probe_section
 from builders.wire import read_probe
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import StaticPod, _static_pod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod, _static_pod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
 
 SECRET = "hunter2"

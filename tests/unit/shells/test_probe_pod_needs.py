@@ -243,5 +243,5 @@ def test_a_kubelet_without_a_kubeconfig(
 ) -> None:
     (tmp_path / "kubeadm-flags.env").write_text("KUBELET_KUBEADM_ARGS=" * by_kubeadm)
     (tmp_path / "kubelet.service").write_text(f"[Service]\nExecStart={unit}\n")
-    known = f"KUBELET_ROOT={tmp_path} KR_UNIT_DIRS={tmp_path} KUBELET_TEXT='. {flags}'"
+    known = f"KUBELET_ROOT={tmp_path} KR_UNIT_DIRS={tmp_path} KR_KUBELET_UNITS={tmp_path}/kubelet.service KUBELET_TEXT='. {flags}'"
     assert probe_section(shell, f"{known}; kr_kubelet_standalone ''").value("standalone") == standalone

@@ -94,6 +94,8 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Built]:
         pem, key, _ = signed(name, ca)
         (folder / "pki" / f"{name}.crt").write_bytes(pem)
         (folder / "pki" / f"{name}.key").write_bytes(key)
+    (folder / "pki/sa.key").write_bytes(ca_key)
+    subprocess.run(["openssl", "pkey", "-in", "sa.key", "-pubout", "-out", "sa.pub"], cwd=folder / "pki", check=True)
     pem, key, _ = signed("kubernetes-admin", ca)
     conf = (
         "apiVersion: v1\nkind: Config\nusers:\n- name: a\n  user:\n"
