@@ -126,7 +126,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
     return {
         "steps": per_host,
         "kinds": list(dict.fromkeys(step.kind for step in steps)),
-        "order": report.order(judgement, leaders(cluster)),
+        "order": report.order(judgement, leaders(cluster), {n.name for n in cluster.workers}),
         "findings": [{"code": f.code, "host": f.host, "severity": f.severity} for f in judgement.findings],
         "refused": [to_plain(r) for r in judgement.refusals],
         "unknown": [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown],

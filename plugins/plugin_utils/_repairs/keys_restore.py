@@ -106,10 +106,27 @@ def _proven(node: Node, cluster: Cluster, name: str) -> str:
     alike = [
         m.name for m in cluster.masters if has_other(m, name, proof.key) and keys_of(m, name) == keys_of(node, name)
     ]
-    if right and len(alike) > 1 and not any(KEYS_FROM.replace("HOST", m.name) in cluster.allow for m in right):
-        why = f"{' and '.join(alike)} have the same other keys, so somebody may have begun to replace those of {right[0].name}"
-        raise Refuse(why, KEYS_FROM.replace("HOST", right[0].name))
+    if right and node not in right and not any(KEYS_FROM.replace("HOST", m.name) in cluster.allow for m in right):
+        consent = KEYS_FROM.replace("HOST", right[0].name)
+        if not _has_joined(node, right[0]):
+            raise Refuse(
+                f"{node.name} may belong to another cluster than {right[0].name}: check the inventory first", consent
+            )
+        if len(alike) > 1:
+            raise Refuse(
+                f"{' and '.join(alike)} have the same other keys, so somebody may have begun to replace them", consent
+            )
     return proof.key
+
+
+def _has_joined(node: Node, right: Node) -> bool:
+    """Whether its kubelet has a certificate from that node's cluster, and its etcd member does not serve in another one."""
+    client, ca = node.kubelet.client if node.kubelet is not None else None, ca_of(right, "ca")
+    members = [
+        {m.id for m in n.etcd.members} for n in (node, right) if n.etcd and n.etcd.linearizable and n.etcd.members
+    ]
+    is_apart = len(members) == 2 and not members[0] & members[1]
+    return client is not None and ca is not None and is_signed_by(client, ca) and not is_apart
 
 
 def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any]:
@@ -220,8 +237,9 @@ has the public key that was judged to be right. A node that has no CA key, and n
 
 Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key.
 
-If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, and if several nodes have the same
-wrong key, the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.
+If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the same
+wrong key, or if the node may belong to another cluster, the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused
+during a rotation.
 
 Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.
 """,

@@ -49,28 +49,30 @@ _CODES_OF = {
     "controllers": ("controllers.", "node."),
 }
 
-# Phases that visit all hosts after such a step: kubelets may wait for changes that are lost, or have what the old keys signed.
+# Phases that visit all their hosts after such a step: kubelets may wait for changes that are lost, or have what old keys signed.
 _AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 _ALL_AFTER = {"etcd_quorum_restore": ("controllers",), "keys_restore": _AFTER_KEYS, "ca_renew": _AFTER_KEYS}
+_OF_MASTERS = ("pki", "etcd", "apiserver", "rbac")  # phases to which no step leads a worker
 
 _NOT_VISITED = ("host.unreachable", "host.distribution")  # hosts that no repair ever visits
 
 
-def order(judgement: Judgement, leaders: Collection[str] = ()) -> dict[str, list[str]]:
+def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collection[str] = ()) -> dict[str, list[str]]:
     """Phase -> hosts its play is to visit, in the plan's order.
 
     Hosts with a step come first, then those that a step leads there, then hosts with another finding of the layer or a
     check that could not tell: a repair before may uncover what is hidden now, and the role judges afresh when it gets
-    there. leaders: hosts whose controllers are restarted last, so that they lead as long as they can.
+    there. leaders: hosts whose controllers are restarted last, so that they lead as long as they can. workers: their names.
     """
     visits: dict[str, list[str]] = {}
     for phase in registry.PHASES:
         codes = _CODES_OF.get(phase, (f"{phase}.",))
         hosts = [s.host for s in judgement.steps if s.phase == phase]
-        hosts += [s.host for s in judgement.steps if phase in registry.KINDS[s.kind].leads_to]
-        hosts += [host for s in judgement.steps if s.phase == phase for host in _left_behind(s)]
+        led = [s.host for s in judgement.steps if phase in registry.KINDS[s.kind].leads_to]
+        led += [host for s in judgement.steps if s.phase == phase for host in _left_behind(s)]
         if any(phase in _ALL_AFTER.get(s.kind, ()) for s in judgement.steps):
-            hosts += [o.host for o in judgement.outcomes]
+            led += [o.host for o in judgement.outcomes]
+        hosts += [host for host in led if phase not in _OF_MASTERS or host not in workers]
         hosts += [f.host for f in judgement.findings if f.repair and registry.KINDS[f.repair].phase == phase]
         hosts += [f.host for f in judgement.findings if f.code.startswith(codes) and f.code not in _NOT_VISITED]
         hosts += [o.host for o in judgement.unknown if o.code.startswith(codes)]

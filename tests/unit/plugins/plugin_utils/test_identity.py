@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 from builders.identities import CREATED, Origin, decided, repaired, with_cert, with_pki
+from builders.judged import judge
 from builders.parsed import parsed_apiserver
 from builders.pki_master import CAS, NOW, PKI, Authority
 from builders.plans import tried
@@ -15,8 +16,10 @@ from cryptography.hazmat.primitives.serialization import Encoding
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import AccountKey
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import order
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Step, facts_of
 
 LATER = CREATED + 9000
 OURS, OTHER = Origin("a"), Origin("b", LATER)
@@ -299,3 +302,18 @@ def test_a_ca_is_not_renewed_if_a_certificate_names_its_serial_number() -> None:
     )
     m1 = with_cert(ending("m1")[0], "apiserver", pem=tied.sign(key, SHA256()).public_bytes(Encoding.PEM).decode())
     assert "names the serial number" in decided(m1, allow="pki.ca_renew_same_key")[2]["ca_renew@m1"].reason
+
+
+def test_workers_are_only_visited_where_they_can_need_something() -> None:
+    """The phase etcd takes one host at a time."""
+    cluster = Cluster(tuple(ending("m1", "m2", "w1")), NOW, frozenset({"pki.ca_renew_same_key"}))
+    findings, outcomes = judge(cluster, ("pki",))
+    visits = order(Judgement(findings, *plan(cluster, findings), (), outcomes), workers={"w1"})
+    assert [phase for phase, hosts in visits.items() if "w1" in hosts] == ["pki_trust", "kubelet", "controllers"]
+    assert visits["etcd"] == ["m1", "m2"]
+
+
+def test_a_node_of_another_cluster_in_the_inventory_keeps_its_keys() -> None:
+    found, steps, refused = decided(M1, M2, OTHER.master("m3"), W1)
+    assert ("pki.ca_differs@m3" in found, steps) == (True, {})
+    assert refused["keys_restore@m3"].reason == "m3 may belong to another cluster than m1: check the inventory first"
