@@ -37,6 +37,7 @@
   codes:
     - controllers.leader_unstable
     - controllers.restarting
+    - host.filesystem_corrupted
     - etcd.disk_slow
     - etcd.leader_unstable
     - host.distribution

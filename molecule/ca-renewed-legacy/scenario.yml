@@ -13,4 +13,5 @@ steps:
   etcd_restart: [m1]
   component_restart: [m1]
 served: false
+changes: ["ConfigMap/*/kube-root-ca.crt", "Secret/*/default-token-*"]
 everyday: false # only in make test-all, as ca-renewed

@@ -27,4 +27,4 @@ def test_no_damaged_file_is_missed() -> None:
 @pytest.mark.parametrize(("profile", "seed"), _SEEDS)
 def test_a_torn_power_cut_is_repaired_or_refused_by_name(profile: str, seed: int) -> None:
     cut = torn_cuts.played(profile, seed)
-    assert (cut.result, cut.is_data_kept) in (("healthy", True), ("refused", None)), cut.row()
+    assert (cut.result, cut.is_data_kept) in (("healthy", True), ("refused", True), ("refused", None)), cut.row()

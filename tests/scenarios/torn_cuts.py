@@ -59,7 +59,7 @@ class Cut:
 
 
 def played(profile: str, seed: int, keep: bool = False) -> Cut:
-    """On a lab of its own. keep: it stays up unless it ends healthy."""
+    """On a lab of its own. keep: it stays up if the result is unexplained."""
     story, cut = Story(f"torn-{profile}-{seed}", "", profile), None
     lab("down", "--name", story.lab)
     try:
@@ -71,13 +71,19 @@ def played(profile: str, seed: int, keep: bool = False) -> Cut:
         nodes = _cut(story, random.Random(seed))
         runs, consents = _repaired(story)
         result = _result(runs[-1])
-        after = json.loads(lab("snapshot-data", "--name", story.lab)) if result == "healthy" else None
-        is_kept = None if after is None else {key: after.get(key) for key in data} == data
-        cut = Cut(profile, seed, nodes, _found(runs), len(runs), consents, result, is_kept)
+        cut = Cut(profile, seed, nodes, _found(runs), len(runs), consents, result, _is_kept(story, data))
         return cut
     finally:
-        if not keep or (cut is not None and cut.result == "healthy"):
+        if not keep or (cut is not None and cut.result != "unexplained"):
             lab("down", "--name", story.lab)
+
+
+def _is_kept(story: Story, data: dict[str, object]) -> bool | None:
+    try:
+        after = json.loads(lab("snapshot-data", "--name", story.lab))
+    except RuntimeError:
+        return None
+    return {key: after.get(key) for key in data} == data
 
 
 def _cut(story: Story, chance: random.Random) -> tuple[str, ...]:
@@ -115,6 +121,7 @@ def _result(run: Run) -> str:
     if not run.rc:
         return "healthy"
     refused = {(code, each["host"]) for each in run.report["refused"] for code in each["codes"]}
+    refused |= {(code, host) for code, host in _roots(run) if code == "host.filesystem_corrupted"}  # it needs fsck
     return "refused" if _roots(run) and set(_roots(run)) <= refused else "unexplained"
 
 
@@ -132,12 +139,12 @@ def _main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("seeds", nargs="+", type=int)
     parser.add_argument("--profile", default="current")
-    parser.add_argument("--keep", action="store_true", help="stop at a lab that does not end healthy, and leave it up")
+    parser.add_argument("--keep", action="store_true", help="stop at an unexplained result, and leave its lab up")
     given = parser.parse_args()
     for seed in given.seeds:
         cut = played(given.profile, seed, given.keep)
         print(cut.row(), flush=True)
-        if given.keep and cut.result != "healthy":
+        if given.keep and cut.result == "unexplained":
             raise SystemExit(1)
 
 

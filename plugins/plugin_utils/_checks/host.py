@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from datetime import datetime, timezone
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
@@ -20,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
     HostFacts,
     MissingMount,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     _vital,
     clock_problem,
@@ -267,6 +269,29 @@ def _locked(host: HostFacts) -> Iterator[Verdict]:
             (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *errors),
             refs=("H03",),
         )
+
+
+@check("host.filesystem_corrupted", needs=("host",), explained_by=("host.readonly_root",))
+def _corrupted(node: Node, cluster: Cluster) -> Verdict:
+    """A file system is corrupted, usually by a power loss on a disk that acknowledges writes too early. Critical if the kubelet, the
+    container runtime or etcd exits because of it; a warning if only ext4 has recorded errors.
+
+    Repair: reported only: it needs fsck, which cannot run on a mounted file system.
+    """
+    damaged = [disk for disk in facts_of(node, HostFacts).disks if disk.errors]
+    stopped = stopped_by_corruption(node)
+    if not damaged and not stopped:
+        return Ok()
+    which = " and ".join(disk.mount for disk in damaged)
+    evidence = (
+        *(
+            f"{d.device}: {d.errors} errors, the last at {datetime.fromtimestamp(d.last_error, timezone.utc):%F %T} UTC"
+            for d in damaged
+        ),
+        *(f"{name}: {line[-400:]}" for name, line in stopped.items()),
+    )
+    what = f"the file system on {which}" if which else "a file system"
+    return Found("critical" if stopped else "warning", f"{what} is corrupted: {FSCK}", evidence, refs=("H03",))
 
 
 @check("host.mount_missing", needs=("host",))

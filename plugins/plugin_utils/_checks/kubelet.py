@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import was_reset
@@ -294,4 +295,5 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         summary,
         (state, health, *kubelet.log_tail[-2:]),
         settling=kubelet.running,
+        cause=f"host.filesystem_corrupted@{node.name}" if "kubelet" in stopped_by_corruption(node) else "",
     )

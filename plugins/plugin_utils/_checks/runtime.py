@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
     WITHOUT_CRI,
     RuntimeFacts,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
     config_donors,
@@ -70,6 +71,8 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     state = f"systemctl is-active {facts.unit}: {facts.active or 'no answer'}"
     evidence = (state, *facts.log_tail[-4:])
     cause = f"host.service_disabled@{node.name}" if is_off(node) else ""
+    if "runtime" in stopped_by_corruption(node):
+        cause = f"host.filesystem_corrupted@{node.name}"
     if facts.active not in ("active", ""):
         summary = f"{facts.unit} is not running ({facts.active}), so no container can start"
         settling = facts.active in ("activating", "reloading")

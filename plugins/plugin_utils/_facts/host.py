@@ -41,6 +41,8 @@ class Disk:
     inodes_free: int
     read_only: bool
     holds: tuple[str, ...] = ()  # paths of interest on it: /, /var/log, the etcd data dir …
+    errors: int = 0  # that ext4 has recorded since its last fsck
+    last_error: int = 0  # epoch seconds
 
 
 @dataclass(frozen=True)
@@ -178,7 +180,14 @@ def _disks(section: Section) -> tuple[Disk, ...]:
             continue
         nodes = inodes[number] if len(inodes) == len(paths) else ("", 0, 0, "")
         disks[device] = Disk(mount, device, fstype, size * 1024, free * 1024, nodes[1], nodes[2], mode == "ro", (path,))
-    return tuple(disks.values())
+    return tuple(_with_errors(disk, section) for disk in disks.values())
+
+
+def _with_errors(disk: Disk, section: Section) -> Disk:
+    for name, *numbers in (line.split(" ") for line in section.all("disk_errors")):
+        if name == disk.device.rpartition("/")[2] and len(numbers) == 2 and all(each.isdecimal() for each in numbers):
+            return replace(disk, errors=int(numbers[0]), last_error=int(numbers[1]))
+    return disk
 
 
 def _df(output: Output | None) -> list[tuple[str, int, int, str]]:

@@ -203,6 +203,17 @@ kr_host_low() {
 KR_DISK_ERRORS='EXT4-fs error|Remounting filesystem|XFS .*([Cc]orrupt|[Ss]hut)'
 KR_DISK_ERRORS="$KR_DISK_ERRORS|I/O error|Medium Error|Aborting journal"
 
+# What ext4 has noted in its superblock since its last fsck: device, number of errors, time of the last one.
+kr_host_errors() {
+  for kr_f in /sys/fs/ext4/*/errors_count; do
+    { read -r kr_n <"$kr_f" && [ "$kr_n" != 0 ] && read -r kr_w <"${kr_f%/*}/last_error_time"; } 2>/dev/null || continue
+    kr_name=${kr_f%/*}
+    kr_name=${kr_name##*/}
+    [ ! -r "/sys/block/$kr_name/dm/name" ] || read -r kr_name <"/sys/block/$kr_name/dm/name"
+    kr_val disk_errors "$kr_name $kr_n $kr_w"
+  done
+}
+
 kr_section_host() {
   date "+val${TAB}node_time$TAB%s.%N"
   read -r kr_w </proc/sys/kernel/hostname
@@ -224,6 +235,7 @@ kr_section_host() {
   kr_host_datasets
   kr_host_lost_disks
   kr_host_disks
+  kr_host_errors
   kr_host_units
   case $KR_MOUNTED$NL in
     *" ext"[234]" ro$NL"* | *" xfs ro$NL"* | *" btrfs ro$NL"*)

@@ -234,6 +234,7 @@ kr_needs_stuck() {
 # kr_stuck_words <LOG: why pods have no container, of which only these words leave the node: the rest may be a user's.
 # guard:            kr_stuck_words <FILE
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to create sandbox" err="failed to get sandbox image \"r/p:3\""
+# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to create sandbox" err="failed to pull image \"r/p:3\""
 # leaves the node:  E1218 09:00:00 1 x.go:1] "CreatePodSandbox for pod failed" err="cni plugin not initialized"
 # leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to create sandbox" err="expected cgroupsPath to be of format"
 # stays:            E1218 09:00:00 1 x.go:1] "CreatePodSandbox for pod failed" err="hunter2: too many open files"
@@ -241,7 +242,7 @@ kr_needs_stuck() {
 kr_stuck_words() {
   kr_made='"?(RunPodSandbox from|Failed to create sandbox|CreatePodSandbox for|Error syncing pod.*network is not ready)'
   kr_q='\\*"'
-  grep -E "^E[0-9]{4} [^]]*\] $kr_made" | grep -oE -e "failed to get sandbox image ${kr_q}[^\"\\ ]+$kr_q" \
+  grep -E "^E[0-9]{4} [^]]*\] $kr_made" | grep -oE -e "failed to (get sandbox|pull) image ${kr_q}[^\"\\ ]+$kr_q" \
     -e "${kr_q}cni0$kr_q already has an IP address different from [0-9a-f.:/]+" \
     -e "open /run/flannel/subnet.env: no such file or directory" \
     -e "error getting ClusterInformation: connection is unauthorized" \

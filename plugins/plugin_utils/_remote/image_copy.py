@@ -49,6 +49,7 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
         if len(system) > 1:  # more than the pause image
             break
     images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
+    images = dict.fromkeys(sorted(images, key=lambda name: "/pause" not in name))  # without that one, no pod starts
     for image in (name for name in images if name not in step.args.get("images", ())):
         try:
             if (part := _copy(work, step, image)).changed or part.failed:

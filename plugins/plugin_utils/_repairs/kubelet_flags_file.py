@@ -34,7 +34,7 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if why or kubelet.flags_env is None:
         raise Refuse(why or "the unit of the kubelet names no such file")
     whole = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
-    alike = [n for n in whole if _kind(n, cluster) == _kind(node, cluster)]
+    alike = [n for n in whole if _alike(n, node, cluster)]
     peers = [n for n in alike if n.is_master == node.is_master] or alike
     if not peers:
         raise Refuse(f"no other node with this version and container runtime has {kubelet.flags_env.path}: {_BY_HAND}")
@@ -43,8 +43,10 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     return Planned(f"recreate {kubelet.flags_env.path} from those of the other nodes", args)
 
 
-def _kind(node: Node, cluster: Cluster) -> tuple[int | None, str]:
-    return minor_of(kubelet_version(node, cluster)), node.runtime.kind if node.runtime is not None else ""
+def _alike(one: Node, other: Node, cluster: Cluster) -> bool:
+    """While no API server answers, the version of a kubelet that runs is unknown; that of kubeadm, which wrote the file, is not."""
+    versions = {minor_of(kubelet_version(n, cluster) or (n.pki.kubeadm if n.pki else "")) for n in (one, other)}
+    return len(versions) == 1 and len({n.runtime.kind if n.runtime else "" for n in (one, other)}) == 1
 
 
 def adapted(text: str, name: str, addresses: list[str]) -> str:

@@ -38,6 +38,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Refuse,
     guarded,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
     needed_to_start,
     rejected_setting,
@@ -58,6 +59,8 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     damaged = (f for f in damaged_units(node, cluster) if f.state != "empty" or not is_local_unit(f.path))
     if units := [file.path for file in damaged if "/kubelet.service" in file.path]:
         raise Refuse(f"{units[0]} is damaged, so the kubelet would start with the wrong flags; {LATER}")
+    if "kubelet" in stopped_by_corruption(node):
+        raise Refuse(f"the kubelet exits because a file system is corrupted: {FSCK}")
     if kubelet.load == "masked":
         raise Refuse("kubelet.service is masked, so it is not started: run systemctl unmask kubelet to allow it")
     if kubelet.standalone:

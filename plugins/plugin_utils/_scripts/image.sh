@@ -49,11 +49,16 @@ kr_pack() {
   kr_value file "$kr_file"
 }
 
-kr_load() {
+kr_import() {
   case $KR_ARG_RUNTIME in
     docker) kr_limit 240 docker load -i "$KR_ARG_FILE" </dev/null ;;
     *) kr_ctr 240 import "$KR_ARG_FILE" ;;
-  esac >/dev/null 2>&1 || kr_fail "the copy of $KR_ARG_IMAGE could not be imported"
+  esac >/dev/null
+}
+
+kr_load() {
+  kr_said=$(kr_import 2>&1) ||
+    kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
   [ "$KR_ARG_RUNTIME" = docker ] || kr_ctr 20 label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||

@@ -15,10 +15,14 @@ from builders.small_steps import Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pod_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import checkpoints
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile, PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import adapted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import (
+    adapted,
+    plan_flags_file,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
@@ -131,6 +135,29 @@ def test_the_configuration_of_the_runtime_is_cut_off_where_it_still_parses(end: 
         text = f"version = 3\n{end}" if node.name == "w1" else "version = 3\n# a comment\nroot = '/data'\n"
         cluster = changed(cluster, node.name, "runtime", config=replace(config, content=text))
     assert steps(cluster) == ["runtime_config@w1"] * is_damaged
+
+
+def test_lost_flags_are_recreated_while_no_api_server_knows_the_versions() -> None:
+    cluster = replace(HEALTHY, nodes=tuple(replace(node, controllers=None, rbac=None) for node in HEALTHY.masters))
+    for name in ("m1", "m3"):
+        cluster = changed(cluster, name, "kubelet", version="")
+    flags = facts_of(cluster.node("m2"), KubeletFacts).flags_env
+    assert flags
+    version = f"v{facts_of(cluster.node('m1'), PkiFacts).kubeadm}"
+    cluster = changed(cluster, "m2", "kubelet", version=version, flags_env=replace(flags, state="torn"))
+    assert plan_flags_file(cluster.node("m2"), cluster, ()).args["peers"] == ["m1", "m3"]
+
+
+_UNCLEAN = "open /var/lib/kubelet/actuated_pods_state: structure needs cleaning"
+
+
+@pytest.mark.parametrize(("active", "is_cause"), [("activating", True), ("inactive", False)])
+def test_a_kubelet_that_exits_on_a_corrupted_file_system_is_not_started_again(active: str, is_cause: bool) -> None:
+    cluster = changed(HEALTHY, "w1", "kubelet", active=active, healthz="", log_tail=(_UNCLEAN,))
+    causes = {f.id: f.cause for f in judge(cluster)[0]}
+    assert causes["kubelet.down@w1"] == "host.filesystem_corrupted@w1" * is_cause
+    assert ("host.filesystem_corrupted@w1" in causes) == is_cause
+    assert steps(cluster) == ["kubelet_start@w1"] * (not is_cause)
 
 
 def test_lost_flags_are_recreated_beside_a_lost_configuration() -> None:

@@ -342,6 +342,17 @@ def test_a_stopped_kubelet_alone_is_not_of_this_layer_and_is_never_started_here(
     assert registry.KINDS["service_start"].after(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]
 
 
+def test_errors_that_ext4_has_recorded_are_a_warning_for_its_own_disks() -> None:
+    answer = ["val\tdisk_paths\t/", "val\tmount\t/ /dev/mapper/vg-root ext4 rw", "val\tnode_time\t1"]
+    answer += [f"out\tdf\t{b64(DF.splitlines()[0] + chr(10) + DF.splitlines()[1] + chr(10) + '@rc=0')}"]
+    other = parsed([*answer, "val\tdisk_errors\tsdb1 9 1798253613", "end=0"])
+    assert [each.errors for each in other.disks] == [0]
+    own = parsed([*answer, "val\tdisk_errors\tvg-root 57 1798253613", "end=0"])
+    got = found(node(replace(FINE, disks=own.disks)))
+    assert [(f.code, f.severity) for f in got] == [("host.filesystem_corrupted", "warning")]
+    assert got[0].evidence == ("/dev/mapper/vg-root: 57 errors, the last at 2026-12-26 02:53:33 UTC",)
+
+
 def test_read_only_and_missing_mounts_exclude_the_node() -> None:
     ro = replace(disk(read_only=True), kernel_errors=("EXT4-fs error (device vda1): bad", "other (device sdb)"))
     got = found(node(ro))
