@@ -51,6 +51,7 @@
     - apiserver.flag_rejected
     - host.named_twice
     - kubelet.manifest_broken
+    - kubelet.manifests_outdated
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
     - kubelet.version_too_new

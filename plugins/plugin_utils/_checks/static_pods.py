@@ -50,7 +50,7 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     found = versions(node)
     if len(set(found.values())) < 2:
         return Ok()
-    old, new = ("v" + ".".join(map(str, pick(found.values()))) for pick in (min, max))
+    old, new = (_version(pick(found.values())) for pick in (min, max))
     command = f"kubeadm upgrade apply {new}" + (
         ", or kubeadm upgrade node if another node has finished" * (len(cluster.masters) > 1)
     )
@@ -63,3 +63,23 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
         ),
         refs=("K14",),
     )
+
+
+@check("kubelet.manifests_outdated", on="masters", needs=("kubelet",))
+def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
+    """The control plane of a node is older than that of another one: an upgrade has not reached it, or it is from an old backup.
+
+    Repair: reported only, with the command that upgrades it.
+    """
+    oldest = {m.name: min(found.values()) for m in cluster.masters if (found := versions(m))}
+    ahead = [name for name, version in oldest.items() if version > oldest.get(node.name, version)]
+    if not ahead:
+        return Ok()
+    old, new = _version(oldest[node.name]), _version(max(oldest.values()))
+    summary = f"the control plane of {node.name} has {old}, although the cluster was upgraded to {new}"
+    evidence = (*(f"{name}: {_version(oldest[name])}" for name in ahead), "to upgrade it: kubeadm upgrade node")
+    return Found("warning", summary, evidence, refs=("K14",))
+
+
+def _version(numbers: tuple[int, ...]) -> str:
+    return "v" + ".".join(map(str, numbers))

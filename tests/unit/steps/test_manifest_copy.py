@@ -149,6 +149,20 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
     assert [step.kind for step in plan(cluster, findings)[0]] == planned
 
 
+def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
+    cluster = captured("current", "healthy")
+    pods = facts_of(cluster.node("m2"), KubeletFacts).pods
+    cluster = changed(
+        cluster, "m2", "kubelet", pods=tuple(replace(p, image=p.image.replace("36.3", "36.10")) for p in pods)
+    )
+    findings, _ = judge(cluster)
+    assert [(f.summary, f.severity) for f in findings] == [
+        (f"the control plane of {name} has v1.36.3, although the cluster was upgraded to v1.36.10", "warning")
+        for name in ("m1", "m3")
+    ]
+    assert plan(cluster, findings)[0] == ()
+
+
 @pytest.mark.parametrize(
     ("saved", "runs", "result"), [("v1", "false", "2"), ("v0", "false", "no_backup"), ("v1", "true", "changed")]
 )
