@@ -84,7 +84,8 @@ def _cell(story: Story, path: str, damage: str, repair: bool) -> Cell:
     result = _result(seen, codes)
     if repair and result == "planned":
         done = play(story, "recover-power-loss", f"{name}.repair")
-        result = "repaired" if done.rc == 0 and not done.findings else "failed"
+        is_refused = {step["state"] for step in done.report["done"]} == {"refused"}  # by what it found on the node
+        result = "refused" if is_refused else "failed" if done.rc or done.findings else "repaired"
     if result != "repaired":
         ask(story, _NODE, f'{file}; cat {_KEPT} >"$f"')
     return Cell(path, damage, result, codes)

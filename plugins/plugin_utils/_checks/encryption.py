@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encrypti
     unfinished,
     unknown,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__: list[str] = []
@@ -41,7 +42,7 @@ def missing(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(f"no hostPath in the manifest contains {facts.path}")
     if facts.file.state not in ("missing", "dangling"):
         return Ok()
-    summary = f"{facts.file.path} is {facts.file.state}: kube-apiserver cannot start without it"
+    summary = f"{facts.file.path} {FILE_PROBLEMS[facts.file.state]}: kube-apiserver cannot start without it"
     return Found("critical", summary, (f"--encryption-provider-config={facts.path}",), refs=("A03",))
 
 

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log
     obstacle,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rolled_back import older_than_others
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -55,10 +56,9 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
         return Found("critical", summary, (f"control plane nodes that have one: {', '.join(others)}",))
     path = facts.manifest.path
     if not facts.manifest.usable:
+        problem = FILE_PROBLEMS.get(facts.manifest.state, f"is {facts.manifest.state}")
         return Found(
-            "critical",
-            f"{path} is {facts.manifest.state}, so etcd cannot be started",
-            (f"{path}: {facts.manifest.size} bytes",),
+            "critical", f"{path} {problem}, so etcd cannot be started", (f"{path}: {facts.manifest.size} bytes",)
         )
     if not facts.parses:
         return Found("critical", f"{path} is not a valid Pod, so etcd cannot be started", (path,))

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_tex
 __all__ = ["ManifestUnreadable", "command_line", "component_of", "first_document", "incomplete", "pod_of"]
 
 _SHELLS = ("sh", "bash", "dash", "ash")
+_OF_KUBEADM = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
 
 
 class ManifestUnreadable(ValueError):
@@ -48,7 +49,7 @@ def pod_of(text: str) -> dict[str, Any]:
 
 
 def incomplete(pod: Mapping[str, Any]) -> str:
-    """Why kubelet does not take a Pod that was cut off, although the rest can be read; empty: it does."""
+    """Why a Pod that was cut off cannot run, although the rest can be read; empty: it can."""
     if not pod.get("metadata"):
         return ""  # only a part of a manifest, which the filters take as well
     volumes = {v.get("name") for v in pod["spec"].get("volumes") or () if isinstance(v, dict)}
@@ -58,7 +59,13 @@ def incomplete(pod: Mapping[str, Any]) -> str:
         for mount in container.get("volumeMounts") or ():
             if isinstance(mount, dict) and mount.get("name") not in volumes:
                 return f"a container mounts {mount.get('name')}, which is not in spec.volumes"
-    return ""
+    return "it is cut off before spec.hostNetwork and spec.volumes" if _lacks_its_end(pod) else ""
+
+
+def _lacks_its_end(pod: Mapping[str, Any]) -> bool:
+    """kubeadm sorts the keys. Cut off within its container, the manifest is still a Pod, but the component finds none of its files."""
+    labels = pod["metadata"].get("labels") if isinstance(pod["metadata"], dict) else None
+    return isinstance(labels, dict) and labels.get("component") in _OF_KUBEADM and set(pod["spec"]) == {"containers"}
 
 
 def component_of(pod: Mapping[str, Any], component: str) -> Any:

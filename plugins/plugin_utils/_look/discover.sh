@@ -164,6 +164,7 @@ kr_manifest() {
   elif [ -e "$KR_MANIFESTS/$1.yaml" ]; then
     KR_MANIFEST=$KR_MANIFESTS/$1.yaml
     [ ! -f "$KR_MANIFEST" ] || [ ! -s "$KR_MANIFEST" ] || KR_TEXT=$(kr_words <"$KR_MANIFEST")
+    [ "$KR_TEXT" != . ] || KR_TEXT= # NUL bytes, or cut off before any flag: the same as an empty file
   fi
 }
 

@@ -67,6 +67,14 @@ def test_only_the_first_document_counts(shell: list[str], tmp_path: Path) -> Non
     assert probe_section(shell, script).value("told").startswith(". --secure-port=7443 ")
 
 
+@pytest.mark.parametrize("content", ["", "\0" * 900, "apiVersion: v1\nkind: Po"], ids=["empty", "nul", "torn"])
+def test_a_manifest_without_any_flag_leaves_the_usual_places(shell: list[str], tmp_path: Path, content: str) -> None:
+    (tmp_path / "etcd.yaml").write_text(content)
+    script = f"KR_MANIFESTS='{tmp_path}' KR_HELD=/none; kr_pod_files; kr_manifests; kr_manifest etcd\n"
+    script += f'kr_path "$KR_TEXT" cert-file {tmp_path}; kr_val place "$KR_PICK"'
+    assert probe_section(shell, script).value("place") == str(tmp_path)
+
+
 def test_of_two_the_plain_name_counts(shell: list[str], tmp_path: Path) -> None:
     for name in ("a-copy.yaml", "kube-apiserver.yaml"):
         (tmp_path / name).write_text(yaml.safe_dump(POD))

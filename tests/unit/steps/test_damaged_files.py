@@ -13,8 +13,10 @@ from builders.probe_functions import probe_section
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pod_needs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import checkpoints
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile, PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, read_probe
@@ -117,6 +119,16 @@ def test_only_a_kubelet_without_its_flags_is_stopped(
     machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked')
     assert machine.run("kubelet_lib.sh unit_reload.sh", useless=useless).done
     assert (tmp_path / "asked").read_text().splitlines() == asked
+
+
+def test_a_manifest_is_damaged_wherever_it_is_cut_off_before_its_volumes() -> None:
+    manifest = facts_of(HEALTHY.node("m1"), EtcdFacts).manifest
+    assert manifest
+    text = manifest.content
+    assert pod_of(text)
+    for end in range(text.index("  volumes:")):
+        with pytest.raises(ManifestUnreadable):
+            pod_of(text[:end])
 
 
 def test_a_file_that_may_be_secret_needs_consent() -> None:
