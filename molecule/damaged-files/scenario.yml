@@ -16,6 +16,7 @@ follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", "kubelet.*", host
 steps:
   keys_restore: [m2]
   unit_restore: [w1]
+  etcd_restart: [m2]
   kubelet_flags_file: [m2]
   kubelet_start: [m2]
 also: [kubelet_backoff_reset, controller_backoff_reset, kubelet_start, service_start]

@@ -129,7 +129,9 @@ TOOLS: dict[str, Missing] = {
         ),
         _uncurled,
     ),
-    "openssl": Missing((r"pki\|out\tserved\|", r"pki\|val\t(apiserver|account)\t"), _unopened),
+    "openssl": Missing(
+        (r"pki\|out\tserved\|", r"pki\|val\t(apiserver|account)\t", r"pki\|(file|meta)\t\S*/sa\.(key|pub)\t"), _unopened
+    ),
     "systemctl": Missing(
         (
             r"host\|(val\tplane_units|out\t(units|swap_units))\t",

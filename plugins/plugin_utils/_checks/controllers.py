@@ -117,7 +117,8 @@ def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of kube-controller-manager or kube-scheduler is missing, empty or damaged.
 
-    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with consent.
+    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with the consent
+    `kubelet.manifest_generated`.
     """
     lost = lost_manifests(node)
     if not lost:

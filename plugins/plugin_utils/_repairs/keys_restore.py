@@ -76,15 +76,21 @@ def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any
     for file in files:
         if file in damaged(node) or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
             own = ca_of(node, name)
-            # What runs has started before the damage, and a CA's key is only read to sign.
+            # A damaged file was not loaded, and a CA's key is only read to sign.
             is_loaded = is_wrong and file.key and (name == ACCOUNTS or file.role == "certificate")
             retired = file.key if name == ACCOUNTS else own.sha256 if own is not None else ""
             yield {
                 **to_plain(file),
                 **_source(node, cluster, file, key),
-                "readers": list(READERS[name]) if is_loaded else [],
+                "readers": list(READERS[name]) if is_loaded else _started_without(node, name, file.role),
                 "retired": retired if is_loaded else "",
             }
+
+
+def _started_without(node: Node, name: str, role: str) -> list[str]:
+    """The other components exit on a damaged file. etcd starts with a damaged CA, and then trusts nobody."""
+    is_cut_off = node.etcd is not None and not node.etcd.linearizable
+    return ["etcd"] if (name, role) == ("etcd-ca", "certificate") and is_cut_off else []
 
 
 def _proven(node: Node, cluster: Cluster, name: str) -> str:

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 from builders.identities import CREATED, Origin, decided, repaired, with_cert, with_pki
 from builders.judged import judge
-from builders.parsed import parsed_apiserver
+from builders.parsed import parsed_apiserver, parsed_etcd
 from builders.pki_master import CAS, NOW, PKI, Authority
 from builders.plans import tried
 from cryptography import x509
@@ -162,6 +162,13 @@ def test_damaged_keys_come_from_a_peer(state: str) -> None:
     assert (paths(step), [f["readers"] for f in step.args["files"]]) == (["ca.key", "sa.pub", "sa.key"], [[], [], []])
     assert repaired(M1, m2) == (["keys_restore@m2"], [])
     assert "do not restart the control plane" in decided(m2)[2]["keys_restore@m2"].reason
+
+
+@pytest.mark.parametrize(("serves", "readers"), [(True, []), (False, ["etcd"])])
+def test_an_etcd_that_has_started_with_a_damaged_ca_is_restarted(serves: bool, readers: list[str]) -> None:
+    m2 = replace(with_cert(M2, "etcd-ca", state="unparsable"), etcd=parsed_etcd(linearizable=serves))
+    (file,) = decided(M1, m2, M3)[1]["keys_restore@m2"].args["files"]
+    assert (file["path"], file["readers"]) == (f"{PKI}/etcd/ca.crt", readers)
 
 
 def test_a_ca_key_is_not_spread_to_a_node_that_needs_none() -> None:

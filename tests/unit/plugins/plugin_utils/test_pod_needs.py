@@ -183,7 +183,7 @@ def test_the_images_of_kube_system_come_from_a_peer_that_still_has_its_pods() ->
 
     args = {"peers": ["m1", "m3"], "runtime": "containerd", "socket": "/s", "also": ["r/own:1"]}
     assert list(image_copy.copy_needed(Work(stores, "w1"), planned("runtime_database", args, "w1"))) == []
-    assert asked == ["r/own:1", "r/kube-proxy:v1", "r/pause:3"]
+    assert asked == ["r/pause:3", "r/own:1", "r/kube-proxy:v1"], "without the first, no pod starts"
 
 
 def test_a_store_without_images_is_found_before_the_kubelet_runs() -> None:
