@@ -97,13 +97,14 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     """A database of containerd is corrupted, usually by a power loss: containerd crashes on reading it.
 
     Repair: `runtime_database`: moves its databases away, and copies the images of kube-system from another node. Pods are created
-    again by the kubelet.
+    again by the kubelet. Refused for the containerd of Docker.
     """
     facts = facts_of(node, RuntimeFacts)
-    said = next((line for line in (facts.panic, facts.cri_error) if _BOLT.search(line)), "")
-    if facts.kind != "containerd" or not said or _NOT_ITS_CONTENT.search(said):
+    lines = (facts.panic, facts.cri_error) if facts.kind == "containerd" else (facts.containerd_panic,)
+    said = next((line for line in lines if _BOLT.search(line)), "")
+    if not said or _NOT_ITS_CONTENT.search(said):
         return Ok()
-    does = "does not run" if said == facts.panic else "is running without its interface for the kubelet (CRI)"
+    does = "does not run" if said != facts.cri_error else "is running without its interface for the kubelet (CRI)"
     which = next((f"its {name}" for word, name in _DATABASES.items() if word in said), "one of its databases")
     return Found("critical", f"containerd {does}, because {which} is corrupted", (said,), refs=("R01", "R02"))
 

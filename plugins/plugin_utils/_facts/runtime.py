@@ -65,6 +65,7 @@ class RuntimeFacts:
     shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
     lost_images: bool = False  # containerd was asked, and has no image at all
     panic: str = ""  # its last error, and where in its database; only if it is not running or was recently restarted
+    containerd_panic: str = ""  # the same of the containerd that Docker waits for
     ask_error: str = ""  # what the client said if the daemon did not answer
 
     def container(self, name: str) -> Container | None:
@@ -103,6 +104,7 @@ def parse(section: Section) -> RuntimeFacts:
         shim_log=_lines(section.outputs.get("shim_log")),
         lost_images=section.value("images") == "none",
         panic=", ".join(_lines(section.outputs.get("panic"))),
+        containerd_panic=", ".join(_lines(section.outputs.get("containerd_panic"))),
         ask_error=" ".join(asked.text.split())[:300] if asked and asked.rc != 0 else "",
     )
 

@@ -113,11 +113,14 @@ kr_runtime_panics() {
     kr_is_new 120 || ! grep -qx containerd-shim /proc/[0-9]*/comm || return 0
     kr_lately=--since=@$((KR_SINCE - 180))
   fi
-  kr_out panic kr_runtime_crash
+  kr_out panic kr_runtime_crash "$KR_RUNTIME_UNIT"
+  # Docker waits for its containerd, and only says that it cannot connect.
+  [ "$KR_RUNTIME" != docker ] || [ "$kr_state_of" = active ] || kr_find_own containerd ||
+    kr_out containerd_panic kr_runtime_crash containerd
 }
 
 kr_runtime_crash() {
-  kr_limit 3 journalctl -u "$KR_RUNTIME_UNIT.service" "$kr_lately" -n 5000 -o cat --no-pager | kr_crash_words
+  kr_limit 3 journalctl -u "$1.service" "$kr_lately" -n 5000 -o cat --no-pager | kr_crash_words
 }
 
 # kr_crash_words <LOG: its last crash. If the goroutine that crashed was in the database, a second line has the function

@@ -120,6 +120,11 @@ A configuration with credentials is never copied to other nodes; the step is ref
 
 def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     facts = facts_of(node, RuntimeFacts)
+    if facts.kind == "docker":
+        raise Refuse(
+            "this containerd belongs to Docker, which keeps its images elsewhere unless it uses the containerd image store: stop"
+            " both, move the directory of containerd (/var/lib/containerd) away, start it, and run the playbook again"
+        )
     root = re.search(r"""^root *= *["']([^"']+)["']""", facts.config.content if facts.config else "", re.MULTILINE)
     others = [n for n in cluster.nodes if n.name != node.name and n.reachable and n.runtime is not None]
     same = [n for n in others if n.runtime is not None and n.runtime.kind == facts.kind and n.runtime.answers]

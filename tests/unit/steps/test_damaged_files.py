@@ -131,6 +131,14 @@ def test_a_manifest_is_damaged_wherever_it_is_cut_off_before_its_volumes() -> No
             pod_of(text[:end])
 
 
+def test_the_corrupted_containerd_below_docker_is_named_and_left_alone() -> None:
+    said = "panic: page 46 already freed"
+    cluster = changed(captured("legacy", "healthy"), "m1", "runtime", active="activating", containerd_panic=said)
+    findings, _ = judge(cluster)
+    assert {f.id: f.cause for f in findings}["runtime.down@m1"] == "runtime.database_corrupted@m1"
+    assert "belongs to Docker" in next(r.reason for r in plan(cluster, findings)[1] if r.kind == "runtime_database")
+
+
 def test_a_file_that_may_be_secret_needs_consent() -> None:
     lost = PodNeeds(files=(NamedFile("kube-apiserver", "--audit-webhook-config-file", FileFact(POLICY, "empty")),))
     cluster = changed(HEALTHY, "m2", "kubelet", needs=lost)
