@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_p
     not_started,
     own_manifests,
     shadows,
+    tag_of,
     versions,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -50,7 +51,7 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     found = versions(node)
     if len(set(found.values())) < 2:
         return Ok()
-    old, new = (_version(pick(found.values())) for pick in (min, max))
+    old, new = (tag_of(pick(found.values())) for pick in (min, max))
     command = f"kubeadm upgrade apply {new}" + (
         ", or kubeadm upgrade node if another node has finished" * (len(cluster.masters) > 1)
     )
@@ -75,11 +76,7 @@ def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
     ahead = [name for name, version in oldest.items() if version > oldest.get(node.name, version)]
     if not ahead:
         return Ok()
-    old, new = _version(oldest[node.name]), _version(max(oldest.values()))
+    old, new = tag_of(oldest[node.name]), tag_of(max(oldest.values()))
     summary = f"the control plane of {node.name} has {old}, although the cluster was upgraded to {new}"
-    evidence = (*(f"{name}: {_version(oldest[name])}" for name in ahead), "to upgrade it: kubeadm upgrade node")
+    evidence = (*(f"{name}: {tag_of(oldest[name])}" for name in ahead), "to upgrade it: kubeadm upgrade node")
     return Found("warning", summary, evidence, refs=("K14",))
-
-
-def _version(numbers: tuple[int, ...]) -> str:
-    return "v" + ".".join(map(str, numbers))

@@ -11,10 +11,18 @@ import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml
 
-__all__ = ["ManifestUnreadable", "command_line", "component_of", "first_document", "incomplete", "pod_of"]
+__all__ = [
+    "CONTROL_PLANE",
+    "ManifestUnreadable",
+    "command_line",
+    "component_of",
+    "first_document",
+    "incomplete",
+    "pod_of",
+]
 
 _SHELLS = ("sh", "bash", "dash", "ash")
-_OF_KUBEADM = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
+CONTROL_PLANE = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
 
 
 class ManifestUnreadable(ValueError):
@@ -65,7 +73,7 @@ def incomplete(pod: Mapping[str, Any]) -> str:
 def _lacks_its_end(pod: Mapping[str, Any]) -> bool:
     """kubeadm sorts the keys. Cut off within its container, the manifest is still a Pod, but the component finds none of its files."""
     labels = pod["metadata"].get("labels") if isinstance(pod["metadata"], dict) else None
-    return isinstance(labels, dict) and labels.get("component") in _OF_KUBEADM and set(pod["spec"]) == {"containers"}
+    return isinstance(labels, dict) and labels.get("component") in CONTROL_PLANE and set(pod["spec"]) == {"containers"}
 
 
 def component_of(pod: Mapping[str, Any], component: str) -> Any:

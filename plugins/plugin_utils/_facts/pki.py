@@ -67,9 +67,7 @@ class PkiFacts:
     others: tuple[Cert, ...] = ()  # what else the components' flags name, by "<component> <flag>"; never renewed by us
     accounts: tuple[AccountKey, ...] = ()  # service accounts' keys
     tokens: tuple[Token, ...] = ()
-    silent: tuple[
-        str, ...
-    ] = ()  # names of the kubeconfigs to whose server, at an IPv4 address, no connection can be made
+    silent: tuple[str, ...] = ()  # names of the kubeconfigs whose server, at an IPv4 address, cannot be reached
     signing_key: str = ""  # with which kube-controller-manager signs certificates; empty: it is not configured to
     # Components that have been running since before a repair replaced their keys or CAs, and what it replaced: of a
     # service account key public_sha256, of a CA sha256. Both are forgotten at the next boot.

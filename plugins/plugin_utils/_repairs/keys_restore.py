@@ -71,11 +71,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
     """The files of that name that are to be replaced, each with its source. Raises Refuse."""
     key = _proven(node, cluster, name)
-    files = files_of(node, name)
+    unusable, own = damaged(node), ca_of(node, name)
     is_wrong = bool(key) and has_other(node, name, key)
-    for file in files:
-        if file in damaged(node) or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
-            own = ca_of(node, name)
+    for file in files_of(node, name):
+        if file in unusable or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
             # A damaged file was not loaded, and a CA's key is only read to sign.
             is_loaded = is_wrong and file.key and (name == ACCOUNTS or file.role == "certificate")
             retired = file.key if name == ACCOUNTS else own.sha256 if own is not None else ""

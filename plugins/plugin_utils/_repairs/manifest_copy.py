@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_p
     own_manifests,
     running,
     shadows,
+    tag_of,
     versions,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -106,7 +107,7 @@ If the component runs from the copy, this needs the consent C(kubelet.manifest_s
 
 def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     own, found = own_manifests(node), versions(node)
-    old = "v" + ".".join(map(str, min(found.values())))
+    old = tag_of(min(found.values()))
     rows = [
         f"{own[name].image}|{own[name].image.rpartition(':')[0]}:{old}|{own[name].path}" for name in not_started(node)
     ]

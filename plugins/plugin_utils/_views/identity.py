@@ -148,8 +148,9 @@ def _evidence(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses]]:
     else:
         yield from _certificates(cluster, name)
     # After a rotation, an old backup has such a key, too. So it does not count if only one node has it.
-    if any(len(hosts) > 1 for hosts in _installed(cluster, name).values()):
-        yield "it is as old as the CA of the cluster", _installed(cluster, name)
+    installed = _installed(cluster, name)
+    if any(len(hosts) > 1 for hosts in installed.values()):
+        yield "it is as old as the CA of the cluster", installed
 
 
 def _signed(cluster: Cluster, name: str, certs: Iterable[tuple[Node, Cert | None]]) -> _Witnesses:

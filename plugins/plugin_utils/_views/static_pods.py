@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import CONTROL_PLANE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "versions"]
+__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "tag_of", "versions"]
 
 # What editors, package managers and Ansible call their backups.
 STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
-_COMPONENTS = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class Shadow:
 def own_manifests(node: Node) -> dict[str, StaticPod]:
     """Component -> its manifest, if it has the name that kubeadm gives it."""
     pods = {pod.path.rpartition("/")[2]: pod for pod in (node.kubelet.pods if node.kubelet else ()) if not pod.problem}
-    return {name: pods[f"{name}.yaml"] for name in _COMPONENTS if f"{name}.yaml" in pods}
+    return {name: pods[f"{name}.yaml"] for name in CONTROL_PLANE if f"{name}.yaml" in pods}
 
 
 def shadows(node: Node) -> tuple[Shadow, ...]:
@@ -50,6 +50,11 @@ def versions(node: Node) -> dict[str, tuple[int, ...]]:
     """Of the components that kubeadm upgrades to one version, by the tags of their images."""
     tags = {name: re.search(r":v(\d+)\.(\d+)\.(\d+)$", pod.image) for name, pod in own_manifests(node).items()}
     return {name: tuple(map(int, tag.groups())) for name, tag in tags.items() if tag and name != "etcd"}
+
+
+def tag_of(version: tuple[int, ...]) -> str:
+    """One of versions(), as in the name of an image: v1.36.3."""
+    return "v" + ".".join(map(str, version))
 
 
 def not_started(node: Node) -> tuple[str, ...]:
