@@ -120,7 +120,8 @@ def _roots(run: Run) -> list[tuple[str, str]]:
 def _result(run: Run) -> str:
     if not run.rc:
         return "healthy"
-    refused = {(code, each["host"]) for each in run.report["refused"] for code in each["codes"]}
+    refusals = (*run.report["refused"], *(step for step in run.report["done"] if step["state"] == "refused"))
+    refused = {(code, each["host"]) for each in refusals for code in each["codes"]}
     refused |= {(code, host) for code, host in _roots(run) if code == "host.filesystem_corrupted"}  # it needs fsck
     return "refused" if _roots(run) and set(_roots(run)) <= refused else "unexplained"
 
