@@ -9,6 +9,8 @@ playbook: recreate-rbac
 allow: [apiserver.webhook_ignore]
 finds:
   apiserver.webhook_unavailable: [m1]
+evidence:
+  apiserver.webhook_unavailable: no pod of policy/engine is ready
 steps:
   webhook_ignore: [m1]
 prove:

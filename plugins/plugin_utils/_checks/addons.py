@@ -40,7 +40,13 @@ def _reporter(cluster: Cluster) -> Node | None:
     on="masters",
     needs=("controllers",),
     reported_by=_reporter,
-    explained_by=("host.ip_forward_off@any", "runtime.down@any", "node.not_ready@any", *_NO_PODS),
+    explained_by=(
+        "host.ip_forward_off@any",
+        "runtime.down@any",
+        "node.not_ready@any",
+        "apiserver.admission_failing@any",
+        *_NO_PODS,
+    ),
     also={"addon.missing": ()},
 )
 def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:

@@ -1,4 +1,4 @@
-"""Checks of admission webhooks: without an answer of their servers, the API server rejects what the cluster needs to recover."""
+"""Checks of webhooks and admission policies: if they fail, the API server rejects what the cluster needs to recover."""
 
 from __future__ import annotations
 
@@ -9,13 +9,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import Blocked
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import SHOWN, reporting_master, some
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import (
     answered_again,
     hooks,
     unanswered,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
 
@@ -23,6 +27,11 @@ __all__: list[str] = []
 _NEEDED = frozenset(
     ("*", "*/*", "pods", "pods/*", "nodes", "leases", "configmaps", "secrets", "endpoints", "endpointslices")
 )
+_RETRY = 75  # seconds: kube-apiserver waits up to 30 for the webhook, and as long again before it repeats the request
+_IGNORE = {
+    "policy": """to ignore it: kubectl patch validatingadmissionpolicy {} -p '{{"spec":{{"failurePolicy":"Ignore"}}}}'""",
+    "webhook": "to ignore it, set failurePolicy: Ignore for {}: kubectl edit validatingwebhookconfigurations,mutatingwebhookconfigurations",
+}
 
 
 @check(
@@ -45,10 +54,13 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     if not dead:
         return Ok()
     blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
+    began = [at for each in dead if (at := each.ca_expires if each.ready else each.since)]
+    waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
     services = tuple(dict.fromkeys(each.service for each in dead))
     return Found(
         "critical" if any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
-        f"no {some(blocked)} can be created or changed, because the admission webhook of {some(services)} does not answer",
+        f"no {some(blocked)} can be created or changed, because the admission webhook of {some(services)} does not answer"
+        + (f", at least since {age(min(began), cluster.now)}" if began else ""),
         tuple(
             f"{each.configuration}: {each.name}, failurePolicy: Fail, "
             + (
@@ -57,7 +69,54 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
                 else f"no pod of {each.service} is ready"
             )
             for each in dead[:SHOWN]
-        ),
+        )
+        + ((f"kube-system lacks pods of {some(waiting)}",) if waiting else ()),
+        settling=True,
+        refs=("A09",),
+    )
+
+
+def _blocked(node: Node) -> tuple[Blocked, ...]:
+    return facts_of(node, RbacFacts).blocked
+
+
+@check("apiserver.admission_failing", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+def _failing(node: Node, cluster: Cluster) -> Verdict:
+    """Pods of kube-system are not created, because an admission policy fails (its parameters are missing, or an expression is wrong), or
+    a webhook that is outside of the cluster or has ready pods. Critical if a workload has no pod at all.
+
+    Repair: reported only, with the command that sets `failurePolicy: Ignore`: no later run could tell when to set it back.
+    """
+    known = {each.name for each in unanswered(cluster)} | {each.name for each in hooks(cluster) if not each.closed}
+    found = [each for each in _blocked(node) if each.gate == "policy" or each.name not in known]
+    if not found:
+        return Ok()
+    gates = tuple(dict.fromkeys(f"{each.gate} {each.name}" for each in found))
+    since = age(min((each.since for each in found if each.since), default=None), cluster.now)
+    return Found(
+        "warning" if all(each.pods for each in found) else "critical",
+        f"kube-system lacks pods of {some(tuple(each.workload for each in found))}, because the admission {some(gates)} failed {since}",
+        tuple(dict.fromkeys(_IGNORE[each.gate].format(each.name) for each in found))[:SHOWN],
+        settling=True,
+        refs=("A09",),
+    )
+
+
+@check("apiserver.conversion_failing", on="masters", needs=("apiserver",))
+def _conversion(node: Node, cluster: Cluster) -> Verdict:
+    """The conversion webhook of a CustomResourceDefinition does not answer: its objects cannot be listed, so the garbage collector waits,
+    and namespaces are not deleted.
+
+    Repair: reported only: a conversion cannot be skipped without changing the objects.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    recent = [each for each in facts.conversions if facts.started and each.at >= max(facts.started, facts.now - _RETRY)]
+    if not recent:
+        return Ok()
+    return Found(
+        "warning",
+        f"{some(tuple(each.kind for each in recent))} cannot be read, because the conversion webhook does not answer",
+        tuple(f"{each.kind}: start the pods behind {each.server or 'its service'}" for each in recent[:SHOWN]),
         settling=True,
         refs=("A09",),
     )

@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, held_by, unit_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import Conversion, conversions
 
 __all__ = ["ApiserverFacts", "parse"]
 
@@ -78,6 +79,7 @@ class ApiserverFacts:
     authn_path: str = ""  # --authentication-config, as the process sees it
     authn_file: FileFact | None = None  # the same on the node, with content
     authn_error: str = ""  # why it cannot be understood
+    conversions: tuple[Conversion, ...] = ()  # that failed, by the end of its log
     probe_events: tuple[str, ...] = ()  # the kubelet's messages about failed probes, newest last
 
     @property
@@ -127,6 +129,7 @@ def parse(section: Section) -> ApiserverFacts:
         now=section.number("now"),
         started=started,
         kubelet_started=section.number("kubelet_started"),
+        conversions=conversions(log.lines),
         log_path=log.path,
         log_written=log.written,
         restarts=log.restarts,

@@ -12,7 +12,13 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import fingerprints
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import known
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import Webhook, endpoints, webhooks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import (
+    Blocked,
+    Webhook,
+    blocked,
+    endpoints,
+    webhooks,
+)
 
 __all__ = ["AggregatedApi", "AuthConfig", "RbacFacts", "RbacObject", "parse"]
 
@@ -79,6 +85,7 @@ class RbacFacts:
     auth_config: AuthConfig | None = None  # None: it is not there, or was not reported (source is not api)
     aggregated: tuple[AggregatedApi, ...] = ()
     webhooks: tuple[Webhook, ...] = ()
+    blocked: tuple[Blocked, ...] = ()
     terminating: tuple[str, ...] = ()  # namespaces that are being deleted
     oldest: datetime | None = None  # when the first of the objects was created; None: only names are known
     skipped: bool = False  # another control plane node was to read them
@@ -148,6 +155,9 @@ def _by_api(section: Section) -> dict[str, Any]:
     return {
         "source": "api",
         "webhooks": tuple(hooks),
+        "blocked": blocked(
+            (e for code, body in configurations[3:4] if code == 200 for e in _objects(body)), _workloads(section)
+        ),
         "terminating": tuple(
             row[0]
             for code, body in configurations[2:3]
@@ -167,6 +177,15 @@ def _by_api(section: Section) -> dict[str, Any]:
             for row in (_rows(tables[2][1]) if tables[2][0] == 200 else [])
             if row[1] != "Local"
         ),
+    }
+
+
+def _workloads(section: Section) -> dict[str, tuple[int, int]]:
+    answers = _answers(section.outputs["workloads"].text if "workloads" in section.outputs else "")
+    return {
+        f"{kind}/{row[0]}": (int(row[1]), int(row[2]))
+        for kind, (code, body) in zip(("ReplicaSet", "DaemonSet"), answers, strict=False)
+        for row in (_rows(body) if code == 200 else ())
     }
 
 

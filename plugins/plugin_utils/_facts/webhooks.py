@@ -1,8 +1,9 @@
-"""Admission webhooks: what kube-apiserver asks before it accepts an object, and whether anybody answers."""
+"""Admission webhooks and policies, and conversion webhooks: what kube-apiserver asks about an object, and whether anybody answers."""
 
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
@@ -10,8 +11,9 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import decoded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import Line, moment
 
-__all__ = ["IGNORED", "Webhook", "endpoints", "webhooks"]
+__all__ = ["IGNORED", "Backend", "Blocked", "Conversion", "Webhook", "blocked", "conversions", "endpoints", "webhooks"]
 
 IGNORED = "kuberevive.io/failure-policy-was-fail"  # annotation of the configuration: names of the webhooks, with commas between
 
@@ -31,13 +33,42 @@ class Webhook:
     ca_expires: datetime | None = (
         None  # when the last CA expires by which its server is verified; None: it has none of its own
     )
+    since: datetime | None = None  # its endpoints have not changed since then; None: not reported
     only: str = (
         ""  # it is not asked about all of them: objectSelector | matchConditions | namespaceSelector | operations
     )
 
 
-def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], ready: Mapping[str, bool]) -> list[Webhook]:
-    """Those of all configurations of that kind. ready: of endpoints()."""
+@dataclass(frozen=True)
+class Backend:
+    """The endpoints of a service."""
+
+    ready: bool | None = None  # None: not reported
+    since: datetime | None = None  # their last change
+
+
+@dataclass(frozen=True)
+class Blocked:
+    """A ReplicaSet or DaemonSet of kube-system that lacks pods, because an admission webhook or policy failed."""
+
+    workload: str  # KIND/NAME
+    gate: str  # webhook | policy
+    name: str  # of that
+    pods: int  # that it has
+    since: datetime | None
+
+
+@dataclass(frozen=True)
+class Conversion:
+    """A kind of custom resources that kube-apiserver could not convert."""
+
+    kind: str  # GROUP/VERSION, Kind=KIND
+    server: str  # HOST:PORT of the webhook; empty: the error does not say
+    at: int  # epoch seconds on the node
+
+
+def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mapping[str, Backend]) -> list[Webhook]:
+    """Those of all configurations of that kind. backends: of endpoints()."""
     found = []
     for item in objects:
         meta = item["metadata"]
@@ -63,8 +94,9 @@ def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], ready: Mapping[s
                     at,
                     tuple(resources),
                     name in ignored,
-                    ready.get(at),
+                    backends.get(at, Backend()).ready,
                     _ca_expiry(str(each["clientConfig"].get("caBundle") or "")),
+                    backends.get(at, Backend()).since,
                     only,
                 )
             )
@@ -100,14 +132,51 @@ def _opted_in(selector: Mapping[str, Any]) -> bool:
     return any(key != name or "kube-system" not in values for key, values in labels.items())
 
 
-def endpoints(services: Iterable[str], answers: Iterable[tuple[int, str]]) -> dict[str, bool]:
-    """Service -> whether an address is ready; without those of which nothing is known (a time limit, an error of the API server)."""
+def endpoints(services: Iterable[str], answers: Iterable[tuple[int, str]]) -> dict[str, Backend]:
+    """By service; without those of which nothing is known (a time limit, an error of the API server)."""
     found = {}
     for service, (code, body) in zip(services, answers, strict=False):
         if code == 200:
-            found[service] = any(
-                str(row["cells"][1]) not in ("", "<none>") for row in json.loads(body).get("rows") or ()
-            )
+            rows = json.loads(body).get("rows") or ()
+            metas = [(row.get("object") or {}).get("metadata") or {} for row in rows]
+            times = (moment(str(each.get("time"))) for meta in metas for each in meta.get("managedFields") or ())
+            ready = any(str(row["cells"][1]) not in ("", "<none>") for row in rows)
+            found[service] = Backend(ready, max(filter(None, times), default=None))
         elif code == 404:
-            found[service] = False
+            found[service] = Backend(False)
     return found
+
+
+# Not what they deny on purpose. Only the names are kept: the rest of a message is written by the webhook.
+_GATES = {
+    "webhook": re.compile(r'failed calling webhook "([\w.-]+)"'),
+    "policy": re.compile(
+        r"AdmissionPolicy '([\w.-]+)'.* denied request: (failed to configure|.*resulted in error|compilation error)"
+    ),
+}
+_CONVERSION = re.compile(r'conversion webhook for ([\w./-]+, Kind=\w+) failed(?:: Post \\*"?https://([\w.:\[\]-]+))?')
+
+
+def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[int, int]]) -> tuple[Blocked, ...]:
+    """events: with the reason FailedCreate. workloads: KIND/NAME -> how many pods it should have, and has."""
+    found: dict[str, Blocked | None] = {}
+    for event in sorted(events, key=lambda each: str(each.get("lastTimestamp"))):  # the last one counts
+        about = event.get("involvedObject") or {}
+        workload = f"{about.get('kind')}/{about.get('name')}"
+        wanted, pods = workloads.get(workload, (0, 0))
+        gates = (
+            (gate, named[1]) for gate, words in _GATES.items() if (named := words.search(str(event.get("message"))))
+        )
+        gate, name = next(gates, ("", ""))
+        earlier = found.get(workload)
+        since = earlier.since if earlier and earlier.name == name else moment(str(event.get("firstTimestamp")))
+        found[workload] = Blocked(workload, gate, name, pods, since) if gate and pods < wanted else None
+    return tuple(each for each in found.values() if each is not None)
+
+
+def conversions(log: Iterable[Line]) -> tuple[Conversion, ...]:
+    """The last failure of each kind in the log of a kube-apiserver."""
+    failed = ((said, line.at) for line in log if (said := _CONVERSION.search(line.text)))
+    return tuple(
+        {said[1]: Conversion(said[1], said[2] or "", int(at.timestamp())) for said, at in failed if at}.values()
+    )

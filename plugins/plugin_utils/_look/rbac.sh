@@ -32,6 +32,7 @@ kr_rbac_api() {
     kr_val credential "$kr_c"
     printf '%s' "$KR_SAID" | kr_blob objects
     case $KR_SAID in *'"service":{"namespace":'*) kr_rbac_webhooks ;; esac
+    case $KR_SAID in *'"FailedCreate"'*) kr_rbac_workloads ;; esac
     return 0
   done
   return 1
@@ -52,6 +53,7 @@ kr_rbac_objects() {
     "$KR_URL/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?$kr_all" \
     "$KR_URL/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?$kr_all" \
     "$KR_URL/api/v1/namespaces?pretty=0&includeObject=None" \
+    "$kr_space/kube-system/events?$kr_all&fieldSelector=reason%3DFailedCreate" \
     -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 }
 
@@ -62,9 +64,17 @@ kr_rbac_webhooks() {
   for kr_n in $(printf '%s' "$KR_SAID" | tr '{' '\n' |
     sed -n 's/^"namespace":"\([a-z0-9-]*\)","name":"\([a-z0-9-]*\)".*/\1\/\2/p' | sort -u | head -n 60); do
     kr_val webhook_service "$kr_n"
-    set -- "$@" "$KR_URL/api/v1/namespaces/${kr_n%/*}/endpoints/${kr_n#*/}?pretty=0&includeObject=None"
+    set -- "$@" "$KR_URL/api/v1/namespaces/${kr_n%/*}/endpoints/${kr_n#*/}?pretty=0&includeObject=Metadata"
   done
   [ $# -eq 0 ] || kr_out endpoints kr_as "$kr_c" "$KR_ARG_CA" 3 "$@" \
+    -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
+}
+
+# kr_rbac_workloads: whether those that failed to create a pod within the last hour still lack it.
+kr_rbac_workloads() {
+  kr_apps=$KR_URL/apis/apps/v1/namespaces/kube-system
+  kr_out workloads kr_as "$kr_c" "$KR_ARG_CA" 3 "$kr_apps/replicasets?pretty=0&includeObject=None" \
+    "$kr_apps/daemonsets?pretty=0&includeObject=None" \
     -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 }
 

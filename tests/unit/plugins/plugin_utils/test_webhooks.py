@@ -4,16 +4,23 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta, timezone
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import IGNORED, endpoints, webhooks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import (
+    IGNORED,
+    blocked,
+    conversions,
+    endpoints,
+    webhooks,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
@@ -35,7 +42,7 @@ def configured(
     meta = {"name": "kyverno-resource", "annotations": {IGNORED: note} if note else {}}
     row = {
         "cells": ["kyverno-svc", ready, "1y"],
-        "object": {"metadata": {"name": "kyverno-svc", "namespace": "kyverno"}},
+        "object": {"metadata": {"name": "kyverno-svc", "managedFields": [{"time": "2026-01-02T03:04:05Z"}]}},
     }
     answer = (200, json.dumps({"kind": "Table", "rows": [row]})) if ready else (404, '{"kind":"Status"}')
     there = endpoints(["kyverno/kyverno-svc"], [(code, "") if code else answer])
@@ -53,6 +60,7 @@ def test_a_webhook_without_a_pod_is_ignored_only_with_consent(ready: str) -> Non
     (finding,) = judge(subject)[0]
     assert (finding.code, finding.severity) == ("apiserver.webhook_unavailable", "critical")
     assert "kyverno/kyverno-svc" in finding.summary
+    assert ("at least since 2026-01-02 03:04 UTC" in finding.summary) == bool(ready)  # unknown of a deleted service
     steps, (refusal,) = plan(subject, (finding,))
     assert (steps, refusal.consent) == ((), "apiserver.webhook_ignore")
     (step,), refusals = plan(replace(subject, allow=ALLOW), (finding,))
@@ -186,3 +194,57 @@ def test_a_webhook_whose_ca_has_expired_answers_nobody() -> None:
         findings = judge(replace(subject, nodes=tuple(nodes)))[0]
         assert [f.code for f in findings] == found
     assert f"its caBundle expired {ended:%Y-%m-%d}" in findings[0].evidence[0]
+
+
+POLICY = "ValidatingAdmissionPolicy 'registries' with binding 'b' denied request: "
+CALLED = 'Internal error occurred: failed calling webhook "{}": failed to call webhook: hunter2'
+
+
+def failed_creates(subject: Cluster, pods: int, *messages: str) -> Cluster:
+    about = {"kind": "ReplicaSet", "name": "coredns-1"}
+    times = [f"2026-01-02T03:0{minute}:00Z" for minute in range(len(messages))]
+    events = [
+        {"involvedObject": about, "message": text, "firstTimestamp": at, "lastTimestamp": at}
+        for text, at in zip(messages, times, strict=True)
+    ]
+    return changed(subject, "m1", "rbac", blocked=blocked(events, {"ReplicaSet/coredns-1": (2, pods)}))
+
+
+@pytest.mark.parametrize(
+    ("pods", "messages", "severity"),
+    [
+        (0, [POLICY + "failed to configure binding: no params found"] * 2, "critical"),
+        (1, [POLICY + "expression 'a.b' resulted in error: no such key: b"], "warning"),
+        (0, [CALLED.format("elsewhere")], "critical"),
+        (2, [CALLED.format("elsewhere")], ""),  # it has its pods by now
+        (0, [POLICY + "failed expression: object.spec.hostNetwork"], ""),  # as its author wants it
+        (0, [CALLED.format("elsewhere"), "exceeded quota"], ""),
+    ],
+)
+def test_a_gate_that_fails_is_named_with_what_it_blocks(pods: int, messages: list[str], severity: str) -> None:
+    findings, _ = judge(failed_creates(captured("current", "healthy"), pods, *messages))
+    assert [(f.code, f.severity, f.repair) for f in findings] == [("apiserver.admission_failing", severity, "")] * bool(
+        severity
+    )
+    assert all(
+        "ReplicaSet/coredns-1" in f.summary and "03:00 UTC" in f.summary and "hunter2" not in str(f) for f in findings
+    )
+
+
+def test_a_webhook_without_pods_is_one_finding_and_none_once_it_is_ignored() -> None:
+    said = CALLED.format("validate.kyverno.svc")
+    (finding,) = judge(failed_creates(configured(), 0, said))[0]
+    assert finding.evidence[-1] == "kube-system lacks pods of ReplicaSet/coredns-1"
+    assert judge(failed_creates(configured("Ignore", note="validate.kyverno.svc"), 0, said))[0] == ()
+
+
+@pytest.mark.parametrize(("seconds", "is_failing"), [(5, True), (600, False)])
+def test_a_conversion_webhook_is_named_while_it_fails(seconds: int, is_failing: bool) -> None:
+    subject = captured("current", "healthy")
+    api = subject.node("m2").apiserver
+    assert api
+    said = 'failed to list: conversion webhook for example.org/v1, Kind=Thing failed: Post "https://things.default.svc:443/?a=b": EOF'
+    log = [Line(datetime.fromtimestamp(api.now - seconds, timezone.utc), said)]
+    findings, _ = judge(changed(subject, "m2", "apiserver", started=1, conversions=conversions(log)))
+    evidence = [f.evidence for f in findings if f.code == "apiserver.conversion_failing"]
+    assert evidence == [("example.org/v1, Kind=Thing: start the pods behind things.default.svc:443",)] * is_failing
