@@ -1,6 +1,6 @@
 says: >-
-  Two manifests of the only control plane node are empty. Its kubeadm generates them from the configuration that etcd has, and they are
-  the same as before.
+  Two manifests of the only control plane node are empty. One comes from a backup, kubeadm generates the other from the configuration
+  that etcd has, and they are the same as before.
 profile: current
 topology: 1+0
 breaks:

@@ -35,25 +35,33 @@ _HARMFUL = 0.01  # of them
 _MANY = 10  # changes of leader; a reboot or an upgrade of all members makes a few
 
 
+def _was_kubeadms(node: Node) -> bool:
+    """Whether its API server waits in vain for the local etcd that kubeadm has made certificates for."""
+    api = node.apiserver
+    is_local = api is not None and not api.serves and api.etcd_servers == ("https://127.0.0.1:2379",)
+    return is_local and node.pki is not None and (cert := node.pki.cert("etcd-peer")) is not None and cert.state == "ok"
+
+
 @check("etcd.manifest_broken", on="masters", needs=("etcd",), explained_by=("kubelet.node_reset",))
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of etcd is missing, empty or not a Pod.
 
-    Repair: `manifest_restore`: recreates it from another control plane node; never without the data of the member.
+    Repair: `manifest_restore`: recreates it from another control plane node, from a backup or with kubeadm; never
+    without the data of the member.
     """
     facts = facts_of(node, EtcdFacts)
     if facts.unit:
         return NotApplicable(f"etcd is not a static pod on this node, but the unit {facts.unit}")
     if facts.manifest is None:
         others = [n.name for n in cluster.masters if n.etcd is not None and n.etcd.here]
-        if not others:
+        if not others and not _was_kubeadms(node):
             return NotApplicable("etcd does not run on this node")
         if why := view.has_no_member(node, cluster):
             return NotApplicable(f"etcd does not run on this node: {why}")
         if node.apiserver is None:
             return CouldNotTell("there is no etcd manifest, and the etcd servers of kube-apiserver could not be read")
         summary = f"{node.name} has no etcd manifest in {facts.manifests_dir or 'its manifests directory'}"
-        return Found("critical", summary, (f"control plane nodes that have one: {', '.join(others)}",))
+        return Found("critical", summary, (f"control plane nodes that have one: {', '.join(others) or 'none'}",))
     path = facts.manifest.path
     if not facts.manifest.usable:
         problem = FILE_PROBLEMS.get(facts.manifest.state, f"is {facts.manifest.state}")

@@ -36,7 +36,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, held_by, unit_of
 
-__all__ = ["EtcdFacts", "Member", "Snapshot", "Status", "parse"]
+__all__ = ["EtcdFacts", "Member", "Snapshot", "Status", "parse", "wal_of"]
 
 _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as etcd_member.sh rewrites it
 _NO_PLACE = ": no hostPath"
@@ -206,6 +206,12 @@ def _named(file: FileFact | Snapshot) -> str:
 
 def _inside(path: str, directory: str) -> bool:
     return bool(path and directory) and path.startswith(directory + "/")
+
+
+def wal_of(manifest: str) -> str:
+    """Where on the node the etcd of that manifest has its write-ahead log."""
+    facts = _with_flags(EtcdFacts(True, FileFact("", "ok", content=manifest)))
+    return facts.wal_dir or f"{facts.data_dir}/member/wal"
 
 
 def _with_flags(facts: EtcdFacts) -> EtcdFacts:

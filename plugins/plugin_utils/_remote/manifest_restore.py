@@ -1,4 +1,4 @@
-"""Recreates static pod manifests of the control plane from those of another control plane node."""
+"""Recreates static pod manifests of the control plane from those of another control plane node, or without one."""
 
 from __future__ import annotations
 
@@ -6,9 +6,10 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_generate import generated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -21,13 +22,13 @@ _OPEN = re.compile(r"(https?|no|all)_proxy|GO[A-Z]+|TZ", re.IGNORECASE)  # varia
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """etcd comes last: what it refuses must not keep the others from being restored."""
-    for each in sorted(step.args["manifests"], key=lambda m: bool(m["wal"])):
-        content = _of_peer(work, each) if each["peer"] else generated(work, each)
+    for each in sorted(step.args["manifests"], key=lambda m: m["component"] == "etcd"):
+        content, source = (_of_peer(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
         args = {
             "size": each["size"],
             "path": each["path"],
-            "wal": each["wal"],
-            "peer": f"that of {each['peer']}" if each["peer"] else "kubeadm-config",
+            "wal": wal_of(content) if each["component"] == "etcd" else "",
+            "peer": source,
             "content": coded(content),
         }
         yield work.outcome(work.pipe("manifest_restore.sh", args), step.title)

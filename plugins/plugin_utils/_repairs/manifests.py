@@ -9,7 +9,6 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -26,7 +25,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import lost_manifests
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import (
+    own_manifests,
+    tag_of,
+    versions,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__: list[str] = []
 
@@ -51,47 +55,64 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(
             f"the address of {node.name} in its own certificates could not be determined: restore the manifests manually"
         )
+    if len(cluster.masters) == 1 and "etcd" in lost:
+        lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
     manifests = []
     for component, (path, _) in lost.items():
         source = next((m for m in cluster.masters if m.name != node.name and _file(m, component) is not None), None)
         file = _file(source, component) if source is not None else None
-        if (source is None or file is None) and component != "etcd" and len(cluster.masters) == 1:
-            manifests.append(
-                {"path": path, "size": _size(node, path), "wal": "", **_generated(node, cluster, component, address)}
-            )
+        place = {"component": component, "path": path, "size": _size(node, path)}
+        if len(cluster.masters) == 1:
+            manifests.append({**place, **_alone(node, cluster, component, address)})
             continue
         if source is None or file is None:
             phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
             raise Refuse(
                 f"no other control plane node has a manifest of {component}: create it again with kubeadm init phase {phase}"
             )
-        place = {"path": path, "size": _size(node, path), "peer": source.name, "source": file.path}
-        of = {"address": address, "peer_address": _own_address(source), "name": "", "members": [], "wal": ""}
-        manifests.append({**place, **of, **(_etcd(node, address, source, cluster) if component == "etcd" else {})})
+        place |= {"peer": source.name, "source": file.path}
+        of = {"address": address, "peer_address": _own_address(source), "name": "", "members": []}
+        manifests.append({**place, **of, **(_etcd(node, address, cluster) if component == "etcd" else {})})
     names = briefly([path.rpartition("/")[2] for path, _ in lost.values()])
-    how = "from another control plane node" if len(cluster.masters) > 1 else "with kubeadm, from kubeadm-config"
+    how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
     return Planned(f"recreate {names} {how}", {"manifests": manifests})
 
 
-def _generated(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
-    """What kubeadm needs to generate it. Its configuration is read from etcd, because the API server may be the one that is lost."""
-    if node.etcd is None or not node.etcd.linearizable or node.pki is None or node.kubelet is None:
+def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
+    """Without another control plane node. kubeadm-config is read from etcd, because the API server may be the one that is lost."""
+    if node.pki is None or node.kubelet is None or node.runtime is None:
+        raise Refuse(
+            f"the certificates, the kubelet and the container runtime of {node.name} must be inspected first; {LATER}"
+        )
+    if component != "etcd" and (node.etcd is None or not node.etcd.linearizable):
         raise Refuse(
             f"kubeadm could generate the manifest of {component} from its configuration, but etcd does not answer; {LATER}"
         )
     if _GENERATED not in cluster.allow:
         raise Refuse(
-            f"only kubeadm can generate the manifest of {component}, without what was changed in it by hand", _GENERATED
+            f"the manifest of {component} can only come from a backup or from kubeadm, without its latest changes",
+            _GENERATED,
+        )
+    found, cert = versions(node), node.pki.cert("etcd-server")
+    version = tag_of(max(found.values())) if found else f"v{node.kubelet.version.removeprefix('v')}"
+    if component == "etcd" and (version == "v" or cert is None or not cert.common_name):
+        raise Refuse(
+            "the version of Kubernetes or the name of the etcd member is unknown: restore its manifest manually"
         )
     servers = (urlsplit(c.server) for c in node.pki.certs if c.name in ("scheduler.conf", "controller-manager.conf"))
-    port = next((url.port for url in servers if url.hostname == address and url.port), 6443)
     return {
         "peer": "",
-        "component": component,
         "address": address,
-        "port": port,
-        "name": node.kubelet.node_name,
-        "etcd": peer_args(node),
+        "port": next((url.port for url in servers if url.hostname == address and url.port), 6443),
+        "name": cert.common_name if component == "etcd" and cert else node.kubelet.node_name,
+        "conf_dir": node.pki.conf_dir,
+        "version": version,
+        "repository": next((own_manifests(node)[name].image.rpartition("/")[0] for name in found), ""),
+        **(
+            {"runtime": node.runtime.kind, "socket": node.runtime.socket}
+            if component == "etcd"
+            else {"etcd": peer_args(node)}
+        ),
     }
 
 
@@ -145,7 +166,7 @@ def _own_address(node: Node) -> str:
     return next((a for a in names if not ipaddress.ip_address(a).is_loopback and holds(node, a)), "")
 
 
-def _etcd(node: Node, address: str, source: Node, cluster: Cluster) -> dict[str, Any]:
+def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
     """Its name is that of its certificate, as kubeadm makes both. Refuses if its data may not be part of this cluster any more."""
     cert = node.pki.cert("etcd-server") if node.pki is not None else None
     if cert is None or not cert.common_name:
@@ -160,11 +181,9 @@ def _etcd(node: Node, address: str, source: Node, cluster: Cluster) -> dict[str,
     loose = [n.name for n in cluster.masters if n is not node and etcd_membership.may_start_empty(cluster, n.name)]
     if loose:
         raise Refuse(f"etcd would fill the lost member of {briefly(loose)} and form a quorum with it; {LATER}")
-    of = facts_of(source, EtcdFacts)
     peers = [n.etcd for n in cluster.masters if n.etcd is not None and n.etcd.parses and n.name != node.name]
     members = {cert.common_name: url} | {each.name: each.peer_urls[0] for each in peers if each.peer_urls}
-    wal = of.wal_dir or f"{of.data_dir}/member/wal"
-    return {"name": cert.common_name, "members": [f"{name}={at}" for name, at in members.items()], "wal": wal}
+    return {"name": cert.common_name, "members": [f"{name}={at}" for name, at in members.items()]}
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
@@ -172,7 +191,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     for each in args["manifests"]:
         path = str(each["path"])
         file = FileFact(path, "ok")
-        if each["wal"] and node.etcd is not None:
+        if each["component"] == "etcd" and node.etcd is not None:
             node = replace(node, etcd=None, sections={**node.sections, "etcd": "its manifest would be recreated"})
         elif "kube-apiserver" in path and node.apiserver is not None:
             node = replace(node, apiserver=replace(node.apiserver, present=True, manifest=file, parses=True))
@@ -202,7 +221,8 @@ Copies a missing, empty or damaged manifest from another control plane node, wit
 etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with variables that
 may contain a secret.
 
-On the only control plane node, its kubeadm generates the manifest from C(kubeadm-config), except that of etcd. What was changed by hand is
+On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm upgrade).
+Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if that image is on the node. Later changes are
 lost, so this needs the consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them.
 
 A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the consent

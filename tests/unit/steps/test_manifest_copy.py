@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import os
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -20,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_generate import generated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Refusal, Step, facts_of
@@ -209,9 +210,81 @@ def test_kubeadm_gets_the_stored_configuration_and_must_keep_encryption(
 
     etcd = dict.fromkeys(("peer", "peer_endpoint", "peer_ca", "peer_cert", "peer_key"), "m1")
     of = {"component": "kube-apiserver", "address": "10.0.0.1", "port": 6443, "name": "m1", "etcd": etcd}
+    of |= {"path": f"{FOLDER}/kube-apiserver.yaml", "conf_dir": "/etc/kubernetes", "version": "v1.36.3"}
     if is_refused:
         with pytest.raises(StepRefused, match="Secrets are encrypted"):
-            generated(Work(node), of)
+            recovered(Work(node), of)
     else:
-        assert generated(Work(node), of) == f"pod {flags}"
+        assert recovered(Work(node), of) == (f"pod {flags}", "kubeadm-config")
     assert (given[0], given[1]["localAPIEndpoint"]["advertiseAddress"]) == (config, "10.0.0.1")
+
+
+def _etcd(tag: str, address: str = "10.0.0.1", flag: str = "--v") -> str:
+    return f"kind: Pod\nspec:\n  containers:\n  - image: r/etcd:{tag}\n    command: [etcd, '{flag}', 'https://{address}:2380']\n"
+
+
+@pytest.mark.parametrize(
+    ("backup", "has_image", "source"),
+    [
+        (_etcd("3.6"), True, "/saved"),
+        (_etcd("3.5"), True, "the defaults of kubeadm"),  # from before an upgrade
+        (_etcd("3.6", "10.0.0.10"), True, "the defaults of kubeadm"),
+        (_etcd("3.6", flag="--force-new-cluster"), True, "the defaults of kubeadm"),
+        (_etcd("3.6")[:25], True, "the defaults of kubeadm"),
+        (_etcd("3.6"), False, ""),
+    ],
+)
+def test_the_only_etcd_gets_a_backup_of_its_version_and_address(backup: str, has_image: bool, source: str) -> None:
+    answers = {
+        "kubeadm_config_try": f"@value etcd {coded(_etcd('3.6'))}",
+        "manifest_backups": "@value backups /saved",
+        "file_copy": f"@value piece {coded(backup)}",
+        "image": "@value there yes" * has_image,
+    }
+    work = Work(lambda script, args, host: f"{answers[script]}\n@done\n")
+    of = {
+        "component": "etcd",
+        "address": "10.0.0.1",
+        "port": 6443,
+        "name": "m1",
+        "version": "v1.36.3",
+        "repository": "r",
+    }
+    of |= dict.fromkeys(("path", "conf_dir", "runtime", "socket"), "x")
+    if source:
+        assert recovered(work, of) == (_etcd("3.6"), source)
+    else:
+        with pytest.raises(StepRefused, match=r"r/etcd:3\.6 is not on this node"):
+            recovered(work, of)
+
+
+def test_backups_of_runs_and_of_kubeadm_are_listed_by_age(shell: list[str], tmp_path: Path) -> None:
+    names = [
+        "tmp/kubeadm-backup-manifests-1/etcd.yaml",
+        "vault/run0/files/m/etcd.yaml",
+        "tmp/kubeadm-backup-manifests-2/etcd.yaml",
+    ]
+    for age, name in enumerate(names):
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text("kind: Pod")
+        os.utime(tmp_path / name, (0, 1000 - age))
+    (tmp_path / names[2]).write_text("")
+    answer = Machine(tmp_path, shell).run("manifest_backups.sh", path="/m/etcd.yaml", conf_dir=str(tmp_path))
+    assert answer.values["backups"].split() == [str(tmp_path / name) for name in names[:2]]
+
+
+@pytest.mark.parametrize(
+    ("servers", "is_lost"), [("https://127.0.0.1:2379", True), ("https://etcd.example.org:2379", False)]
+)
+def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers: str, is_lost: bool) -> None:
+    cluster = captured("current", "healthy")
+    cluster = replace(cluster, nodes=(replace(cluster.node("m1"), etcd=EtcdFacts(False)),))
+    cluster = changed(cluster, "m1", "kubelet", addresses=(("eth0", "10.77.1.11"),))
+    cluster = changed(cluster, "m1", "apiserver", listening=False, readyz=0, etcd_servers=(servers,))
+    findings = tuple(f for f in judge(cluster)[0] if f.code == "etcd.manifest_broken")
+    assert [r.consent for r in plan(cluster, findings)[1]] == ["kubelet.manifest_missing"] * is_lost
+    allowed = replace(cluster, allow=frozenset({"kubelet.manifest_missing", "kubelet.manifest_generated"}))
+    planned = [
+        (m["component"], m["name"], m["version"]) for s in plan(allowed, findings)[0] for m in s.args["manifests"]
+    ]
+    assert planned == [("etcd", "m1", "v1.36.3")] * is_lost

@@ -12,6 +12,7 @@ from builders.judged import judge
 from builders.records import Answer, captured_answers, cluster_of
 from builders.work import Work, planned
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import manifest_restore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -58,7 +59,7 @@ def test_all_of_them_come_from_one_peer() -> None:
         ("m1", ADDRESSES["m1"], ADDRESSES["m2"])
     }
     etcd = step.args["manifests"][1]
-    assert (etcd["name"], etcd["wal"]) == ("m2", "/var/lib/etcd/member/wal")
+    assert etcd["name"] == "m2"
     assert sorted(etcd["members"]) == [f"{name}=https://{at}:2380" for name, at in ADDRESSES.items()]
 
 
@@ -88,7 +89,7 @@ OF = {
     "name": "m2",
     "size": 0,
     "members": ["m1=https://10.77.1.11:2380", "m2=https://10.77.1.12:2380"],
-    "wal": "/var/lib/etcd/member/wal",
+    "component": "etcd",
 }
 
 
@@ -136,10 +137,17 @@ def test_a_manifest_that_cannot_be_used_is_refused(change: Any, why: str) -> Non
 def test_etcd_comes_last() -> None:
     coded = base64.b64encode(ETCD.encode()).decode()
     work = Work(lambda script, args, host: f"@value piece {coded}\n@done\n" if script == "file_copy" else "", "m2")
-    scheduler = {**OF, "path": f"{PLACE}/kube-scheduler.yaml", "members": [], "wal": ""}
+    scheduler = {**OF, "path": f"{PLACE}/kube-scheduler.yaml", "members": [], "component": "kube-scheduler"}
     parts = list(manifest_restore.apply(work, planned("manifest_restore", {"manifests": [OF, scheduler]}, "m2")))
     assert [part.failed for part in parts] == ["", ""]
     assert work.asked == [("file_copy", "m1"), ("manifest_restore", "m2")] * 2
+
+
+def test_etcd_needs_the_log_where_its_new_manifest_says() -> None:
+    mounts = "    volumeMounts: [{name: d, mountPath: /data}]\n  volumes: [{name: d, hostPath: {path: /mnt/etcd}}]\n"
+    text = f"kind: Pod\nspec:\n  containers:\n  - command: [etcd, --data-dir=/data]\n{mounts}"
+    assert wal_of(text) == "/mnt/etcd/member/wal"
+    assert wal_of(text.replace("etcd, ", "etcd, --wal-dir=/data/log, ")) == "/mnt/etcd/log"
 
 
 def test_a_manifest_that_was_moved_away_needs_consent() -> None:

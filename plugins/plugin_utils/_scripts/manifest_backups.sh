@@ -1,0 +1,10 @@
+# shellcheck shell=sh
+# Says which backups of the manifest KR_ARG_PATH there are, the last modified first: those of earlier runs, and those
+# that kubeadm made in KR_ARG_CONF_DIR before an upgrade. Writes nothing.
+set --
+for kr_f in /var/lib/kuberevive/*/files"$KR_ARG_PATH" \
+  "$KR_ARG_CONF_DIR"/tmp/kubeadm-backup-manifests-*/"${KR_ARG_PATH##*/}"; do
+  [ ! -s "$kr_f" ] || set -- "$@" "$kr_f"
+done
+# shellcheck disable=SC2012 # by time
+[ $# -eq 0 ] || kr_value backups "$(ls -1t "$@" | head -n 20 | tr '\n' ' ')"
