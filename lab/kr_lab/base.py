@@ -14,7 +14,7 @@ from kr_lab.build import Profile
 from kr_lab.host import LAB_DIR, LabError, lock, run, step
 from kr_lab.store import STORE, attach, clone, detach, new_disk, ssh_key
 
-__all__ = ["base_key", "bootstrap", "ensure_base", "image_tags", "tree_hash"]
+__all__ = ["base_key", "bootstrap", "ensure_base", "image_tags", "import_images", "tree_hash"]
 
 _PACKAGES = (
     *("systemd", "systemd-sysv", "dbus", "openssh-server", "sudo", "curl", "ca-certificates", "openssl", "python3"),
@@ -193,23 +193,28 @@ def _load_images(profile: Profile, root: Path) -> None:
     podman.remove(name)
     podman.run_machine(name, root, hostname="base", lab="base", extra=["--network", "none"])
     try:
-        folder = root / "var/tmp/images"
-        folder.mkdir(parents=True)
-        _wait_for_runtime(profile, name)
-        for path in profile.images:
-            shutil.copy2(path, folder / "image.tar")
-            if profile.runtime == "containerd":
-                argv = ["ctr", "-n", "k8s.io", "images", "import", "/var/tmp/images/image.tar"]
-            else:
-                argv = ["docker", "load", "-q", "-i", "/var/tmp/images/image.tar"]
-            podman.podman("exec", name, *argv)
-        shutil.rmtree(folder)
+        import_images(profile, name, root)
         podman.stop(name)
     finally:
         podman.remove(name)
     for journal in (root / "var/log/journal").iterdir():
         shutil.rmtree(journal)
     (root / "etc/machine-id").write_text("")
+
+
+def import_images(profile: Profile, name: str, root: Path) -> None:
+    """The archives of the profile into the runtime of that running machine; root: its file system."""
+    folder = root / "var/tmp/images"
+    folder.mkdir(parents=True)
+    _wait_for_runtime(profile, name)
+    for path in profile.images:
+        shutil.copy2(path, folder / "image.tar")
+        if profile.runtime == "containerd":
+            argv = ["ctr", "-n", "k8s.io", "images", "import", "/var/tmp/images/image.tar"]
+        else:
+            argv = ["docker", "load", "-q", "-i", "/var/tmp/images/image.tar"]
+        podman.podman("exec", name, *argv)
+    shutil.rmtree(folder)
 
 
 def _wait_for_runtime(profile: Profile, name: str) -> None:
@@ -219,4 +224,4 @@ def _wait_for_runtime(profile: Profile, name: str) -> None:
             return
         time.sleep(1)
     log = podman.podman("exec", name, "journalctl", "-n", "15", "--no-pager", check=False)
-    raise LabError(f"{profile.runtime} does not start in the base of {profile.name}:\n{log.stdout}")
+    raise LabError(f"{profile.runtime} does not start in {name}:\n{log.stdout}")

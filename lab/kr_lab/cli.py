@@ -11,6 +11,8 @@ import time
 from collections.abc import Callable, Sequence
 
 from kr_lab import faults
+from kr_lab.base import import_images
+from kr_lab.build import ensure_profile
 from kr_lab.control import control
 from kr_lab.encryption import PROVIDERS
 from kr_lab.health import missing_for_health, readyz, wait_healthy
@@ -127,6 +129,13 @@ def _snapshot(options: _Options) -> int:
     return 0
 
 
+def _import_images(options: _Options) -> int:
+    lab = load(options.name)
+    (node,) = lab.pick([options.node])
+    import_images(ensure_profile(lab.profile), lab.container(node), lab.root(node))
+    return 0
+
+
 def _default_objects(options: _Options) -> int:
     print(render(default_objects(load(options.name))), end="")
     return 0
@@ -184,6 +193,8 @@ def parser() -> argparse.ArgumentParser:
     one = _add(commands, "start", _start, "switch nodes on again")
     one.add_argument("--wait", action="store_true", help="wait until the cluster is healthy")
     one.add_argument("nodes", nargs="*", metavar="NODE")
+    one = _add(commands, "import-images", _import_images, "give a node the images of its profile again")
+    one.add_argument("node", metavar="NODE")
     _add(commands, "snapshot-data", _snapshot, "UIDs and content hashes of the workload, as JSON")
     _add(
         commands,

@@ -3,7 +3,8 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not repeat its damage.
-The operator runs recover-power-loss.yml, and again while its report has a plan or asks for a consent.
+The operator runs recover-power-loss.yml, and again while its report has a plan or asks for a consent. If no node has an image any
+more, the operator imports the images on one of them: the lab has no registry.
 Prints the table of docs/damage.md.
 """
 
@@ -21,7 +22,7 @@ from scenarios.story import Story
 
 __all__ = ["Cut", "played"]
 
-_RUNS = 3  # of the repair: one consent can lead to the next
+_RUNS = 5  # of the repair: one consent can lead to the next
 _LOAD = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n load'
 $k create namespace load
@@ -47,7 +48,7 @@ class Cut:
     nodes: tuple[str, ...]  # whose disks were torn
     found: tuple[str, ...]  # CODE@HOST that were repaired, refused or left, without the usual consequences
     runs: int
-    consents: tuple[str, ...]
+    consents: tuple[str, ...]  # and what was done by hand
     result: str  # healthy | refused: all that is left has a refusal | unexplained
     is_data_kept: bool | None  # None: no API server answers
 
@@ -101,16 +102,20 @@ def _cut(story: Story, chance: random.Random) -> tuple[str, ...]:
 
 
 def _repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
+    """The runs, and what the operator has done besides."""
     runs: list[Run] = []
+    imported: tuple[str, ...] = ()
     for number in range(1, _RUNS + 1):
-        runs.append(play(story, "recover-power-loss", f"repair-{number}"))
-        asked = [
-            name for each in runs[-1].report["refused"] for name in each["consent"].split() if name not in story.allow
-        ]
-        if not runs[-1].rc or not (asked or runs[-1].planned):
+        runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
+        asked = [name for each in run.report["refused"] for name in each["consent"].split() if name not in story.allow]
+        if not run.rc or not (asked or run.planned):
             break
         story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
-    return runs, story.allow
+        hosts = [step["host"] for step in run.report["done"] if "no other node has" in step["msg"]]
+        if hosts and not imported:
+            lab("import-images", "--name", story.lab, hosts[0], timeout=900)
+            imported = (f"images imported on {hosts[0]}",)
+    return runs, (*story.allow, *imported)
 
 
 def _roots(run: Run) -> list[tuple[str, str]]:
