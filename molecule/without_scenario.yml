@@ -38,6 +38,7 @@
     - controllers.leader_unstable
     - controllers.restarting
     - host.filesystem_corrupted
+    - runtime.crictl_config_damaged
     - etcd.disk_slow
     - etcd.leader_unstable
     - host.distribution
@@ -60,7 +61,6 @@
     - pki.kubeconfig_server_silent
     - pki.loaded_before_renewal
     - pki.signer_untrusted
-    - runtime.image_damaged
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
   codes:
     - apiserver.encryption_config_missing

@@ -5,12 +5,14 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: image_copy
-short_description: Copy missing images of the control plane from another node
+short_description: Copy missing or damaged images of the control plane from another node
 version_added: 0.1.0
 description:
   - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the
-    same name. Images are never renamed or removed. The other images of the static pods and of kube-system follow if missing: the
-    kubelet only names them once it has the pause image."
+    same name. The other images of the static pods and of kube-system follow if missing: the kubelet only names them once it has
+    the pause image. Then a pause container must run."
+  - Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same ID is
+    on the node; not while a container of it is running. A damaged layer that other images share is not replaced.
   - Restarts the kubelet, because it would wait up to five minutes before it tried again.
 options:
   allow:
@@ -23,7 +25,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Copy missing images of the control plane from another node
+- name: Copy missing or damaged images of the control plane from another node
   kuberevive.cluster.image_copy: {}
 """
 

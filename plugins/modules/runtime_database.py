@@ -5,14 +5,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: runtime_database
-short_description: Start containerd with new databases
+short_description: Start containerd or Docker without a corrupted database
 version_added: 0.1.0
 description:
-  - Moves everything in the directory of containerd to a subdirectory, because its databases are corrupted, and starts it. Then
-    copies the images that the pods of kube-system use from another node. The kubelet creates all pods of the node again; what
-    containers had written outside of volumes is lost.
-  - Refused while containers of the node are running, because containerd would no longer know them. If no other node of the same
-    role has the images, or if containerd has other namespaces than that of Kubernetes, this needs the consent
+  - "Of containerd, everything in its directory is moved to a subdirectory. Of Docker, only the file that it cannot read: its
+    database of networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are
+    copied from another node, and a pause container must run."
+  - With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had
+    written outside of volumes is lost.
+  - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same
+    role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
     C(runtime.database_corrupted).
 options:
   allow:
@@ -25,7 +27,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Start containerd with new databases
+- name: Start containerd or Docker without a corrupted database
   kuberevive.cluster.runtime_database: {}
 """
 

@@ -109,6 +109,8 @@ _STUCK = {
     "Cilium": "check the Cilium pod of this node, which does not answer",
     "not initialized": "check the pod of the network plugin on this node, which has not written its configuration",
     "too many open files": "raise fs.inotify.max_user_instances",
+    "reserve sandbox name": "restart containerd, which has reserved the name of a sandbox that it no longer has",
+    "already in use by container": "remove the exited containers whose names are in the log of the kubelet with docker rm",
 }
 
 
@@ -121,6 +123,7 @@ _STUCK = {
         "kubelet.network_plugin_missing",
         "kubelet.pod_addresses_exhausted",
         "runtime.image_missing",
+        "runtime.image_damaged",
         "kubelet.cgroup_driver",
         "runtime.cri_not_loaded",
         "host.disk_full",

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
@@ -13,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import (
+    CRICTL,
     REFUSED,
     WITHOUT_CRI,
     RuntimeFacts,
@@ -24,21 +23,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime 
     config_problem,
     is_off,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import (
+    BOLT,
+    corruption,
+    damaged_images,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-# bbolt's errors, and that of the CRI plugin for records that contradict each other.
-_BOLT = re.compile(
-    r"invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt"
-    r"|invalid database|file size too small|checksum error|boltdb"
-    r"|failed to recover state.*(not found|failed to reserve)"
-)
-_NOT_ITS_CONTENT = re.compile(
-    r"out of memory|cannot allocate|no space left|permission denied|input/output error|timeout"
-)
-_DATABASES = {"snapshot": "snapshotter's metadata.db", "metadata": "meta.db"}  # by a word in the caller or plugin
-
 __all__: list[str] = []
+
+_STALE = " because of the pid file of an earlier one"
 
 
 @check(
@@ -74,7 +68,8 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     if "runtime" in stopped_by_corruption(node):
         cause = f"host.filesystem_corrupted@{node.name}"
     if facts.active not in ("active", ""):
-        summary = f"{facts.unit} is not running ({facts.active}), so no container can start"
+        stale = any("pid file found" in crash.said for crash in facts.crashes)
+        summary = f"{facts.unit} is not running ({facts.active}){_STALE * stale}, so no container can start"
         settling = facts.active in ("activating", "reloading")
         return Found("critical", summary, evidence, refs=("R05", "R07"), settling=settling, cause=cause)
     if facts.shim:
@@ -94,48 +89,33 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.database_corrupted", needs=("runtime",), explained_by=("host.disk_full", "host.readonly_root"))
 def _database(node: Node, cluster: Cluster) -> Verdict:
-    """A database of containerd is corrupted, usually by a power loss: containerd crashes on reading it.
+    """A database of containerd or Docker is corrupted, usually by a power loss: the daemon crashes on reading it.
 
-    Repair: `runtime_database`: moves its databases away, and copies the images of kube-system from another node. Pods are created
-    again by the kubelet. Refused for the containerd of Docker.
+    Repair: `runtime_database`: moves it away, and copies the images of kube-system from another node if they are lost with it. Pods
+    are created again by the kubelet.
     """
-    facts = facts_of(node, RuntimeFacts)
-    lines = (facts.panic, facts.cri_error) if facts.kind == "containerd" else (facts.containerd_panic,)
-    said = next((line for line in lines if _BOLT.search(line)), "")
-    if not said or _NOT_ITS_CONTENT.search(said):
+    found = corruption(node)
+    if found is None:
         return Ok()
-    does = "does not run" if said != facts.cri_error else "is running without its interface for the kubelet (CRI)"
-    which = next((f"its {name}" for word, name in _DATABASES.items() if word in said), "one of its databases")
-    return Found("critical", f"containerd {does}, because {which} is corrupted", (said,), refs=("R01", "R02"))
+    does = "is running without its interface for the kubelet (CRI)" if found.is_running else "does not run"
+    root = facts_of(node, RuntimeFacts).roots.get(found.crash.unit)
+    evidence = (found.crash.said, *([f"in {root}/{found.part}"] if root else []))
+    refs = ("R06",) if found.crash.unit == "docker" else ("R01", "R02")
+    return Found("critical", f"{found.crash.unit} {does}, because {found.what} is corrupted", evidence, refs=refs)
 
 
-@check("runtime.image_damaged", on="masters", needs=("runtime",))
+@check("runtime.image_damaged", needs=("runtime",), explained_by=("runtime.down", "host.disk_full"))
 def _image(node: Node, cluster: Cluster) -> Verdict:
-    """A component of the control plane does not start, because its program in the image is empty or damaged (`exec format error`),
-    usually by a power loss right after the image was pulled.
+    """The pause image or that of a control plane component is damaged, usually by a power loss right after it was pulled: its
+    program is empty (`exec format error`), or a layer is lost.
 
-    Repair: reported only: remove the image; the next run copies it from another node.
+    Repair: `image_copy`: replaces it with the image of the same ID from another node.
     """
-    logs = {c.name: c.log_tail for c in (node.controllers.controllers if node.controllers else ()) if not c.started}
-    logs |= {"etcd": node.etcd.log_tail} if node.etcd is not None and not node.etcd.listening else {}
-    logs |= (
-        {"kube-apiserver": node.apiserver.log_tail} if node.apiserver is not None and not node.apiserver.started else {}
-    )
-    images = {name: pod.image for name, pod in own_manifests(node).items()}
-    damaged = [name for name, log in logs.items() if name in images and log and "exec format error" in log[-1]]
+    damaged = damaged_images(node)
     if not damaged:
         return Ok()
-    remove = "docker rmi -f" if facts_of(node, RuntimeFacts).kind == "docker" else "crictl rmi"
-    evidence = (
-        *(f"{name}: {logs[name][-1][:200]}" for name in damaged),
-        *(f"{remove} {images[name]}" for name in damaged),
-    )
-    return Found(
-        "critical",
-        f"the image of {' and '.join(damaged)} is damaged, or for another processor",
-        evidence,
-        refs=("R04",),
-    )
+    summary = f"{' and '.join(damaged)} {'is' if len(damaged) == 1 else 'are'} damaged, or for another processor"
+    return Found("critical", summary, tuple(line[-300:] for line in damaged.values()), refs=("R04",))
 
 
 def _unknown(facts: RuntimeFacts) -> str:
@@ -197,6 +177,18 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
+@check("runtime.crictl_config_damaged", needs=("runtime",))
+def _client(node: Node, cluster: Cluster) -> Verdict:
+    """`/etc/crictl.yaml` is damaged. The cluster does not read it, but crictl fails, and with it kubeadm before 1.32.
+
+    Repair: reported only: without the file, crictl tries the usual sockets.
+    """
+    problem = facts_of(node, RuntimeFacts).crictl_problem
+    if not problem:
+        return Ok()
+    return Found("warning", f"{CRICTL} {problem}, so crictl fails", (f"mv {CRICTL} {CRICTL}.damaged",), refs=("H20",))
+
+
 @check("runtime.cri_not_loaded", needs=("runtime",), explained_by=("host.disk_full",))
 def _interface(node: Node, cluster: Cluster) -> Verdict:
     """containerd is running without its interface for the kubelet (CRI), and not because of its configuration: for example, there are
@@ -205,7 +197,7 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only, with the reason that containerd gives.
     """
     facts = facts_of(node, RuntimeFacts)
-    if not facts.cri_error or _BOLT.search(facts.cri_error):
+    if not facts.cri_error or BOLT.search(facts.cri_error):
         return Ok()
     advice = next((f": {text}" for words, text in _ADVICE.items() if words in facts.cri_error), "")
     summary = f"containerd is running without its interface for the kubelet (CRI){advice}"

@@ -91,6 +91,7 @@ class PodNeeds:
     listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
     networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
     default_route: str = ""  # the interface that has it; reported along with networks
+    empty_pause: str = ""  # the path of that program in an unpacked image, if it is empty and no sandbox runs
     api_error: str = ""  # why the healthy kubelet of a worker last failed to report
     stuck: tuple[str, ...] = ()  # why pods have had no container for minutes, in the words of the kubelet
     errors: tuple[
@@ -148,6 +149,7 @@ def parse(section: Section) -> PodNeeds:
             Network(row[0], row[1], "".join(row[2:])) for line in section.all("network") if len(row := line.split()) > 1
         ),
         default_route=section.value("default_route"),
+        empty_pause=section.value("empty_pause"),
         api_error="".join(_lines(section.outputs.get("api_errors"))),
         errors=_lines(output),
         stuck=tuple(dict.fromkeys(line.replace("\\", "") for line in _lines(section.outputs.get("stuck")))),

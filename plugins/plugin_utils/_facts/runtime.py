@@ -6,16 +6,20 @@ import json
 import re
 import sys
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+
+import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, read_units
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 
 if sys.version_info >= (3, 11):
     import tomllib
 
-__all__ = ["REFUSED", "WITHOUT_CRI", "Container", "RuntimeFacts", "parse", "problem_of"]
+__all__ = ["CRICTL", "REFUSED", "WITHOUT_CRI", "Container", "Crash", "RuntimeFacts", "parse", "problem_of"]
 
+CRICTL = "/etc/crictl.yaml"
 WITHOUT_CRI = "it turns off the CRI plugin (disabled_plugins)"
 REFUSED = "the CRI plugin does not load with it"
 _CRI = ("cri", "io.containerd.grpc.v1.cri")
@@ -36,6 +40,14 @@ class Container:
     id: str
     running: bool
     created: int = 0  # epoch seconds
+
+
+@dataclass(frozen=True)
+class Crash:
+    """Why a daemon last exited, if it is not running or was recently restarted; or why containerd has no CRI plugin."""
+
+    unit: str  # containerd | docker
+    said: str  # its last error, and where in a database
 
 
 @dataclass(frozen=True)
@@ -64,8 +76,11 @@ class RuntimeFacts:
     shim_runs: bool = False  # its process was seen
     shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
     lost_images: bool = False  # containerd was asked, and has no image at all
-    panic: str = ""  # its last error, and where in its database; only if it is not running or was recently restarted
-    containerd_panic: str = ""  # the same of the containerd that Docker waits for
+    crashes: tuple[Crash, ...] = ()  # its own, and that of the containerd that Docker waits for
+    roots: dict[str, str] = field(
+        default_factory=dict
+    )  # unit -> the directory of its data; reported along with crashes
+    crictl_problem: str = ""  # why crictl cannot read CRICTL, or empty
     ask_error: str = ""  # what the client said if the daemon did not answer
 
     def container(self, name: str) -> Container | None:
@@ -82,6 +97,7 @@ def parse(section: Section) -> RuntimeFacts:
     asked = section.outputs.get("ask")
     there = section.value("socket_there") == "yes"
     shim = section.value("shim")
+    cri_error = "" if _refused(refusals) else _not_loaded(refusals)
     return RuntimeFacts(
         kind=kind,
         socket=section.value("socket"),
@@ -95,16 +111,17 @@ def parse(section: Section) -> RuntimeFacts:
         active=section.value("active"),
         config_problem=(problem_of(config) or _refused(refusals)) if config else "",
         imports_network=bool(section.value("imports_network")),
-        cri_error="" if _refused(refusals) else _not_loaded(refusals),
+        cri_error=cri_error,
         config_secret=section.value("config_secret") == "yes",
         live_restore=section.value("live_restore") == "yes",
         shim=shim,
         shim_unit=next(iter(read_units(section.outputs.get("shim_unit"))), None),
         shim_runs=section.value("shim_runs") == "yes",
         shim_log=_lines(section.outputs.get("shim_log")),
+        crictl_problem=_crictl_problem(section.files.get(CRICTL)),
         lost_images=section.value("images") == "none",
-        panic=", ".join(_lines(section.outputs.get("panic"))),
-        containerd_panic=", ".join(_lines(section.outputs.get("containerd_panic"))),
+        crashes=_crashes(section, cri_error),
+        roots={unit: root for unit in ("docker", "containerd") if (root := section.value(f"root_{unit}"))},
         ask_error=" ".join(asked.text.split())[:300] if asked and asked.rc != 0 else "",
     )
 
@@ -126,6 +143,21 @@ def problem_of(config: FileFact) -> str:
     except ValueError as error:
         return f"it cannot be parsed: {error}"
     return ""
+
+
+def _crictl_problem(config: FileFact | None) -> str:
+    if config is None or config.state != "ok":
+        return "is full of NUL bytes" if config is not None and config.state == "nul" else ""
+    try:
+        settings = load_yaml(config.content) or {}
+    except (yaml.YAMLError, ValueError):
+        return "cannot be parsed"
+    return "" if isinstance(settings, dict) else "is cut off"
+
+
+def _crashes(section: Section, cri_error: str) -> tuple[Crash, ...]:
+    said = [(unit, ", ".join(_lines(section.outputs.get(f"crash_{unit}")))) for unit in ("docker", "containerd")]
+    return tuple(Crash(unit, words) for unit, words in (("containerd", cri_error), *said) if words)
 
 
 def _refused(output: Output | None) -> str:

@@ -225,6 +225,17 @@ kr_needs_reasons() {
   [ $# -eq 0 ] || [ -z "$(kr_limit 2 find "$@" -maxdepth 0 -mmin +2)" ] || kr_out stuck kr_needs_stuck
 }
 
+# kr_needs_pause: its empty program in an unpacked image, if no sandbox runs. The kubelet does not say why they exit.
+kr_needs_pause() {
+  for kr_d in '/var/lib/containerd/io.containerd.snapshotter.*/snapshots/*/fs' '/var/lib/docker/overlay2/*/diff'; do
+    for kr_f in $kr_d/pause $kr_d/usr/local/bin/pause; do
+      [ -f "$kr_f" ] && [ -x "$kr_f" ] && [ ! -s "$kr_f" ] || continue
+      grep -qsx pause /proc/[0-9]*/comm || kr_val empty_pause "$kr_f"
+      return 0
+    done
+  done
+}
+
 kr_needs_stuck() {
   kr_lately=-3min
   if kr_since kubelet && kr_is_new 180; then kr_lately=@$KR_SINCE; fi
@@ -249,6 +260,8 @@ kr_stuck_words() {
     -e "failed to find plugin ${kr_q}[a-z0-9_.-]+$kr_q in path" -e "unable to connect to Cilium (daemon|agent)" \
     -e "cni plugin not initialized|no IP addresses available in range set" \
     -e "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named" \
+    -e "exec format error|blob not found|failed to stat parent|layer does not exist" \
+    -e "readlink [a-z/]+/overlay2/l: invalid argument|failed to reserve sandbox name|is already in use by container" \
     -e "too many open files|no space left on device" | sort -u | head -n 6
 }
 
@@ -284,5 +297,6 @@ kr_pod_needs() {
   kr_needs_files kube-controller-manager "$KCM_TEXT" "$KCM_MANIFEST"
   kr_needs_files kube-scheduler "$SCHEDULER_TEXT" "$SCHEDULER_MANIFEST"
   kr_needs_addresses
+  kr_needs_pause
   kr_needs_reasons
 }

@@ -20,6 +20,7 @@ kr_runtime_file() {
 }
 
 kr_runtime_config() {
+  kr_text='' kr_cfg=''
   case $KR_RUNTIME in
     docker) kr_daemon=dockerd kr_word=config-file kr_usual=/etc/docker/daemon.json ;;
     containerd) kr_daemon=containerd kr_word=config kr_usual=/etc/containerd/config.toml ;;
@@ -113,33 +114,57 @@ kr_runtime_panics() {
     kr_is_new 120 || ! grep -qx containerd-shim /proc/[0-9]*/comm || return 0
     kr_lately=--since=@$((KR_SINCE - 180))
   fi
-  kr_out panic kr_runtime_crash "$KR_RUNTIME_UNIT"
+  kr_runtime_crash "$KR_RUNTIME_UNIT" "$kr_text" "$kr_cfg" "$(kr_runtime_last "$KR_RUNTIME_UNIT")"
   # Docker waits for its containerd, and only says that it cannot connect.
-  [ "$KR_RUNTIME" != docker ] || [ "$kr_state_of" = active ] || kr_find_own containerd ||
-    kr_out containerd_panic kr_runtime_crash containerd
+  [ "$KR_RUNTIME" = docker ] && [ "$kr_state_of" != active ] && ! kr_find_own containerd || return 0
+  kr_text=$(kr_unit containerd)
+  kr_pick "$kr_text" config /etc/containerd/config.toml
+  kr_runtime_crash containerd "$kr_text" "$KR_PICK" "$(kr_runtime_last containerd)"
 }
 
+kr_runtime_last() { kr_limit 3 journalctl -u "$1.service" "$kr_lately" -n 5000 -o cat --no-pager | kr_crash_words; }
+
+# kr_runtime_crash UNIT FLAGS CONFIGURATION WORDS
 kr_runtime_crash() {
-  kr_limit 3 journalctl -u "$1.service" "$kr_lately" -n 5000 -o cat --no-pager | kr_crash_words
+  [ -z "$4" ] || kr_text "crash_$1" "$4"
+  kr_runtime_root "$@"
 }
 
-# kr_crash_words <LOG: its last crash. If the goroutine that crashed was in the database, a second line has the function
-# there, and the first one of containerd that called it: a torn page can cause any error.
+# kr_runtime_root UNIT FLAGS CONFIGURATION: the directory of its data.
+kr_runtime_root() {
+  if [ "$1" = docker ]; then
+    kr_data=$(sed -n -E 's/.*"(data-root|graph)"[[:space:]]*:[[:space:]]*"([^"]*)".*/\2/p' "$3" 2>/dev/null)
+    kr_pick "$2" graph "$kr_data"
+    kr_pick "$2" data-root "$KR_PICK"
+  else
+    kr_data=$(sed -n -e '/^[[:space:]]*\[/q' -e "s/^[[:space:]]*root *= *[\"']\([^\"']*\).*/\1/p" "$3" 2>/dev/null)
+    kr_pick "$2" root "$kr_data"
+  fi
+  kr_val "root_$1" "${KR_PICK:-/var/lib/$1}"
+}
+
+# kr_crash_words <LOG: its last crash, unless Docker has started since. If the goroutine that crashed was in the
+# database, a second line has the function there, and the one that called it: a torn page can cause any error.
 # guard:            kr_crash_words <FILE
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
+# leaves the node:  failed to start daemon: Couldn't create reference store repository: EOF
+# stays:            panic: hunter2\nlevel=info msg="API listen on /run/docker.sock"
 # stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
 kr_crash_words() {
   awk '
-    /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ {
+    /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ ||
+      /^(failed to start daemon|Error starting daemon|unable to configure|failed to open database|invalid database)/ {
       said = substr($0, 1, 300); at = by = ""; goroutines = 0
     }
+    /msg="API listen on / { said = "" }
     /^goroutine / { goroutines++ }
     goroutines != 1 || !/^[a-z].*\)$/ { next }
     { sub(/\([^()]*\)$/, "") }
     at == "" && /\/bbolt|\/boltdb\// { at = $0 }
     at != "" && by == "" && /\/containerd\// && !/\/bbolt|\/boltdb\// { by = " from " $0 }
+    at != "" && /libnetwork|\/volume\/|\/buildkit\/|\/builder-next/ { by = " from " $0; goroutines++ }
     END { if (said != "") print said; if (said != "" && at != "") print "in " at by }'
 }
 
@@ -148,7 +173,9 @@ kr_crash_words() {
 kr_runtime_refusals() {
   [ "$KR_RUNTIME" = containerd ] && kr_have journalctl || return 0
   if kr_since kubelet && ! kr_is_new 61; then return 0; fi
-  kr_since containerd && kr_out refusals kr_runtime_words
+  kr_since containerd && kr_refused=$(kr_runtime_words) && [ -n "$kr_refused" ] || return 0
+  kr_text refusals "$kr_refused"
+  kr_runtime_root containerd "$kr_text" "$kr_cfg"
 }
 
 kr_runtime_words() {
@@ -186,6 +213,7 @@ kr_section_runtime() {
     kr_state_of=${kr_state_of%%"$NL"*}
   fi
   kr_runtime_config
+  [ ! -s /etc/crictl.yaml ] || kr_file /etc/crictl.yaml # sockets and timeouts, no secret
   kr_runtime_ask
   kr_runtime_store
   kr_runtime_logs

@@ -1,4 +1,4 @@
-"""Copies images that a node lacks from the container runtime of another one."""
+"""Copies images that a node lacks, or that are damaged there, from the container runtime of another one."""
 
 from __future__ import annotations
 
@@ -13,12 +13,14 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, transfer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply", "copy_needed"]
 
 _SCRIPT = "image.sh"
+_BY_HAND = "import it, or let the node reach a registry"
 _CONTROL_PLANE = re.compile(
     r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
 )  # only as its own manifests say
@@ -26,26 +28,29 @@ _CONTROL_PLANE = re.compile(
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """One after the other; then the kubelet is restarted, because it would wait up to five minutes before it tried again."""
+    damaged = [
+        image for name in step.args["damaged"] for image in (_listed(work, step, "pause") if name == PAUSE else [name])
+    ]
+    replaced = (_copy(work, step, image, is_damaged=True) for image in damaged)
     copied = False
-    for part in chain((_copy(work, step, image) for image in step.args["images"]), copy_needed(work, step)):
+    for part in chain(replaced, (_copy(work, step, image) for image in step.args["images"]), copy_needed(work, step)):
         copied = copied or part.changed
         yield part
     if copied:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)
+    elif not _listed(work, step, "pause"):
+        raise StepRefused("no_image", f"no other node has a pause image: {_BY_HAND}")
 
 
 def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
-    """The images of the node's static pods (also), and those that kube-system uses on a peer, as far as a peer has them."""
+    """The images of the node's static pods (also), and those that kube-system uses on a peer, as far as a peer has them.
+
+    Ends with the proof that the runtime can run a container.
+    """
     system: list[str] = []
-    for peer in step.args["peers"] if step.args["runtime"] == "containerd" else ():
+    for peer in step.args["peers"]:
         with suppress(AnsibleError):  # another one may know
-            system = (
-                work.pipe(
-                    _SCRIPT, {"do": "system", "socket": step.args["socket"], "runtime": "containerd"}, 60, at=peer
-                )
-                .values.get("images", "")
-                .split()
-            )
+            system = _listed(work, step, "system", peer)
         if len(system) > 1:  # more than the pause image
             break
     images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
@@ -56,20 +61,39 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
                 yield part
         except StepRefused as refusal:
             yield Part(lines=(f"{refusal}",))
+    for image in _listed(work, step, "pause")[:1]:
+        yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "runs", "image": image}, 240), step.title)
 
 
-def _copy(work: StepBase, step: Step, image: str) -> Part:
-    """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already."""
-    args = {"runtime": step.args["runtime"], "socket": step.args["socket"], "image": image}
+def _store(step: Step) -> dict[str, Any]:
+    return {"runtime": step.args["runtime"], "socket": step.args["socket"]}
+
+
+def _listed(work: StepBase, step: Step, which: str, host: str = "") -> list[str]:
+    return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
+
+
+def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False) -> Part:
+    """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already.
+
+    A damaged one is only removed when its replacement is on the node.
+    """
+    args = {**_store(step), "image": image}
     own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
-    if own.get("there"):
+    if own.get("there") and not is_damaged:
         return Part(lines=(f"{image} is there",))
+    if own.get("there") and not own.get("id"):
+        raise StepRefused(
+            "no_id", f"the ID of {image} is unknown, so no other can replace it: remove it with crictl rmi"
+        )
+    args["id"] = own.get("id", "")
     host, file = _packed(work, step, {**args, "machine": own.get("machine", "")})
     try:
         source = agreed(work, file, [host])
         work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
         transfer(work, source, file)
-        loaded = work.pipe(_SCRIPT, {**args, "do": "load", "file": file, "peer": host})
+        how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host}
+        loaded = work.pipe(f"kubelet_lib.sh {_SCRIPT}", {**args, **how})
     finally:
         for where in (host, ""):
             with suppress(AnsibleConnectionFailure, AnsibleError):  # the next one takes it away
@@ -91,6 +115,4 @@ def _packed(work: StepBase, step: Step, args: dict[str, Any]) -> tuple[str, str]
         why = answer.failure or answer.late or (answer.refused[1] if answer.refused else "")
         reasons += [f"{host}: {why}"] if why else []
     also = f" ({'; '.join(reasons[:3])})" if reasons else ""
-    raise StepRefused(
-        "no_image", f"no other node has {args['image']}{also}: import it, or let the node reach a registry"
-    )
+    raise StepRefused("no_image", f"no other node has {args['image']}{also}: {_BY_HAND}")

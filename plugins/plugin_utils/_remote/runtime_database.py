@@ -1,4 +1,4 @@
-"""Starts containerd with new databases, and brings the images of kube-system back from another node."""
+"""Starts the container runtime without its corrupted database, and brings the images of kube-system back from another node."""
 
 from __future__ import annotations
 
@@ -14,6 +14,6 @@ __all__ = ["apply"]
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry."""
-    args = {key: step.args[key] for key in ("root", "unit", "socket", "shared")}
+    args = {key: value for key, value in step.args.items() if key not in ("also", "peers")}
     yield work.outcome(work.pipe("runtime_lib.sh kubelet_lib.sh runtime_database.sh", args), step.title)
     yield from copy_needed(work, step)

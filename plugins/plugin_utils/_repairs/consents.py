@@ -69,8 +69,8 @@ CONSENTS: dict[str, str] = {
         "other nodes of the same role"
     ),
     "kubelet.manifest_generated": (
-        "let kubeadm generate a lost manifest of the only control plane node from `kubeadm-config`. Whatever was changed in the manifest "
-        "by hand, such as a flag for encryption at rest, is not in it"
+        "restore a lost manifest of the only control plane node from a backup, or let kubeadm generate it. What was changed since the "
+        "backup, or by hand, is not in it"
     ),
     "kubelet.manifest_shadowed": (
         "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take effect for the first time"
@@ -97,8 +97,8 @@ CONSENTS: dict[str, str] = {
         "first whether these users should still have them"
     ),
     "runtime.database_corrupted": (
-        "start containerd without its images although no other node of the same role has them, so that they must come from a registry, "
-        "or although other programs, such as Docker, have containers in it"
+        "start containerd or Docker without a corrupted database, although its images must then come from a registry, because no other "
+        "node of the same role has them, or although it has containers that are not those of Kubernetes"
     ),
     "rbac.autoupdate_off": 'remove the annotation `autoupdate: "false"` from incomplete roles, so that kube-apiserver repairs them',
     "rbac.join_access": (

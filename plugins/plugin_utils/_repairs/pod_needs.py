@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     is_local_unit,
     missing_files,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import damaged_images
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import not_started
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -67,13 +68,14 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse("images can only be copied between nodes with containerd or Docker")
     plan_own_start(node, cluster, ())  # the kubelet is restarted
     images = list(kubelet.needs.missing_images)
-    names = briefly(images) or "the images of kube-system"
+    damaged = list(damaged_images(node))
+    names = briefly([*damaged, *images]) or "the images of kube-system"
     same = [n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == runtime.kind and n.runtime.answers]
     peers = _others(node, same)
     if not peers:
         raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
     store = {"images": images, "peers": peers, "runtime": runtime.kind, "socket": runtime.socket}
-    args = {**store, "healthz": kubelet.healthz_at, "unheld": unheld(node, cluster)}
+    args = {**store, "damaged": damaged, "healthz": kubelet.healthz_at, "unheld": unheld(node, cluster)}
     return Planned(
         f"copy {names} from another node", {**args, "also": [pod.image for pod in kubelet.pods if pod.image]}
     )
@@ -85,7 +87,14 @@ def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
-    return _without(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)))
+    """The last words of a component that did not start are those of its damaged image."""
+    if args["damaged"]:
+        if node.controllers is not None:
+            each = tuple(replace(c, log_tail=()) for c in node.controllers.controllers)
+            node = replace(node, controllers=replace(node.controllers, controllers=each))
+        node = replace(node, etcd=node.etcd and replace(node.etcd, log_tail=()))
+        node = replace(node, apiserver=node.apiserver and replace(node.apiserver, log_tail=()))
+    return _without(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
 
 
 register(
@@ -95,15 +104,18 @@ register(
         62,
         _plan_images,
         _effect_images,
-        answers=(Case("runtime.image_missing", when=_is_wanted),),
+        answers=(Case("runtime.image_missing", when=_is_wanted), "runtime.image_damaged"),
         limit=600,
         alone=True,
         undo=Undoing("never", "images are left in place"),
-        doc="""Copy missing images of the control plane from another node.
+        doc="""Copy missing or damaged images of the control plane from another node.
 
 Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the same name.
-Images are never renamed or removed. The other images of the static pods and of kube-system follow if missing: the kubelet only
-names them once it has the pause image.
+The other images of the static pods and of kube-system follow if missing: the kubelet only names them once it has the pause image.
+Then a pause container must run.
+
+Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same ID is on the
+node; not while a container of it is running. A damaged layer that other images share is not replaced.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
 """,

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import WITHOUT_CRI, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
@@ -26,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime 
     is_masked,
     is_restorable,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["RUNTIME_CONFIG", "RUNTIME_START"]
@@ -119,35 +121,40 @@ A configuration with credentials is never copied to other nodes; the step is ref
 
 
 def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    facts = facts_of(node, RuntimeFacts)
-    if facts.kind == "docker":
-        raise Refuse(
-            "this containerd belongs to Docker, which keeps its images elsewhere unless it uses the containerd image store: stop"
-            " both, move the directory of containerd (/var/lib/containerd) away, start it, and run the playbook again"
-        )
-    root = re.search(r"""^root *= *["']([^"']+)["']""", facts.config.content if facts.config else "", re.MULTILINE)
+    facts, found = facts_of(node, RuntimeFacts), corruption(node)
+    assert found is not None
     others = [n for n in cluster.nodes if n.name != node.name and n.reachable and n.runtime is not None]
     same = [n for n in others if n.runtime is not None and n.runtime.kind == facts.kind and n.runtime.answers]
-    if not any(n.is_master == node.is_master for n in same) and _DATABASE not in cluster.allow:
+    supplied = any(n.is_master == node.is_master for n in same)
+    if not supplied and _DATABASE not in cluster.allow and (facts.kind == "containerd" or "image" in found.part):
         role = "control plane node" if node.is_master else "worker"
         raise Refuse(
             f"no other {role} has the images that this one needs: make sure that it reaches a registry, and allow this repair",
             _DATABASE,
         )
+    needs = node.kubelet.needs if node.kubelet is not None else PodNeeds()
     args = {
-        "root": root[1] if root else "/var/lib/containerd",
+        "daemon": found.crash.unit,
+        "root": facts.roots[found.crash.unit],
+        "part": found.part,
+        "docker_root": facts.roots.get("docker", ""),
+        "addresses": next(
+            (each.directory for each in needs.reserved if each.directory.endswith(f"/{needs.network}")), ""
+        ),
         "unit": facts.unit,
-        "socket": facts.socket,
+        "socket": "" if facts.shim else facts.socket,
         "runtime": facts.kind,
         "shared": _DATABASE in cluster.allow,
+        "supplied": supplied,
         "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
         "peers": [n.name for n in sorted(same, key=lambda n: n.is_master != node.is_master)][:5],
     }
-    return Planned("start containerd with new databases, and copy the images of kube-system from another node", args)
+    without = f"without {found.what}" if found.part else "with new databases"
+    return Planned(f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node", args)
 
 
 def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
-    return runtime_runs(replace(node, runtime=replace(facts_of(node, RuntimeFacts), panic="")))
+    return runtime_runs(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
 
 
 register(
@@ -159,16 +166,20 @@ register(
         _effect_database,
         answers=("runtime.database_corrupted",),
         limit=900,
+        leads_to=("kubelet",),
         alone=True,
         undo=Undoing("never", "the containers of today are in the new databases"),
-        doc="""Start containerd with new databases.
+        doc="""Start containerd or Docker without a corrupted database.
 
-Moves everything in the directory of containerd to a subdirectory, because its databases are corrupted, and starts it. Then copies the
-images that the pods of kube-system use from another node. The kubelet creates all pods of the node again; what containers had written
-outside of volumes is lost.
+Of containerd, everything in its directory is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
+networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from another node,
+and a pause container must run.
 
-Refused while containers of the node are running, because containerd would no longer know them. If no other node of the same role has
-the images, or if containerd has other namespaces than that of Kubernetes, this needs the consent C(runtime.database_corrupted).
+With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had written outside
+of volumes is lost.
+
+Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same role has
+the images, or if there are containers that are not those of Kubernetes, this needs the consent C(runtime.database_corrupted).
 """,
     )
 )
@@ -208,12 +219,12 @@ def _effect_start(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _by_a_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Masked units are not changed."""
+    """Masked units are not changed, and runtime_database starts the runtime itself, but not cri-dockerd."""
     facts = facts_of(node, RuntimeFacts)
     if _lacks_shim(node):
         unit = facts.shim_unit
         return facts.shim != "none" and unit is not None and not unit.masked
-    return facts.kind != "none" and not is_masked(node)
+    return facts.kind != "none" and not is_masked(node) and (corruption(node) is None or bool(facts.shim))
 
 
 def _lacks_shim(node: Node) -> bool:

@@ -1,37 +1,62 @@
 # shellcheck shell=sh
 # Images in the store of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO:
 # pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
+#         or if its ID is not KR_ARG_ID
 # load    the images in KR_ARG_FILE into the store
+# replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
+# runs    fails unless a container of the pause image KR_ARG_IMAGE keeps running
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
-# pause   says which pause image is there
-# there   says whether KR_ARG_IMAGE is there, and the processor
+# pause   says which pause images are there
+# there   says whether KR_ARG_IMAGE is there, its ID, and the processor
 
 kr_ctr() {
   kr_most=$1
   shift
-  kr_limit "$kr_most" ctr -a "$KR_ARG_SOCKET" -n k8s.io images "$@" </dev/null
+  kr_limit "$kr_most" ctr -a "$KR_ARG_SOCKET" -n k8s.io "$@" </dev/null
+}
+
+# kr_names: all names that containerd has for the image; that of the CRI plugin is its ID.
+kr_names() {
+  kr_ctr 20 images ls 2>/dev/null | awk -v name="$KR_ARG_IMAGE" '
+    { digest[$1] = $3 }
+    END { if (name in digest) for (each in digest) if (digest[each] == digest[name]) print each }'
+}
+
+# kr_id: the digest of its configuration, which covers all layers, and is the same however the image was obtained.
+kr_id() {
+  case $KR_ARG_RUNTIME in
+    docker) kr_limit 20 docker images -q --no-trunc "$KR_ARG_IMAGE" </dev/null ;; # inspect fails if a layer is damaged
+    *) kr_names ;;
+  esac 2>/dev/null | grep '^sha256:' | head -n 1
 }
 
 kr_there() {
   case $KR_ARG_RUNTIME in
-    docker) kr_limit 20 docker image inspect "$KR_ARG_IMAGE" </dev/null ;;
-    *) kr_ctr 20 ls -q "name==$KR_ARG_IMAGE" | grep . ;;
+    docker) kr_limit 20 docker images -q "$KR_ARG_IMAGE" </dev/null | grep . ||
+      kr_limit 20 docker image inspect "$KR_ARG_IMAGE" </dev/null ;;
+    *) kr_ctr 20 images ls -q "name==$KR_ARG_IMAGE" | grep . ;;
   esac >/dev/null 2>&1
 }
 
 kr_pause_images() {
   case $KR_ARG_RUNTIME in
     docker) kr_limit 20 docker images --format '{{.Repository}}:{{.Tag}}' ;;
-    containerd) kr_ctr 20 ls -q ;;
+    containerd) kr_ctr 20 images ls -q ;;
     *) kr_limit 20 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" images | awk '{ print $1 ":" $2 }' ;;
   esac 2>/dev/null | grep -E '/pause(-[a-z0-9]+)?:[0-9][0-9.]*$'
 }
 
-kr_pause() { kr_value image "$(kr_pause_images | head -n 1)"; }
+kr_pause() {
+  # shellcheck disable=SC2046 # names without blanks
+  set -- $(kr_pause_images)
+  kr_value image "${1:-}"
+  kr_value images "$*"
+}
 
 kr_pack() {
   [ "$(uname -m)" = "$KR_ARG_MACHINE" ] && kr_there || return 0
+  [ -z "${KR_ARG_ID:-}" ] || [ "$(kr_id)" = "$KR_ARG_ID" ] || kr_refuse differs "its $KR_ARG_IMAGE has another ID"
   kr_v=$(kr_backup_dir)
   case $kr_v in
     /var/lib/kuberevive/*) ;;
@@ -44,7 +69,7 @@ kr_pack() {
   kr_file=$kr_v/image-$$.tar
   case $KR_ARG_RUNTIME in
     docker) kr_limit 240 docker save -o "$kr_file" "$KR_ARG_IMAGE" </dev/null 2>&1 ;;
-    *) kr_ctr 240 export "$kr_file" "$KR_ARG_IMAGE" 2>&1 ;;
+    *) kr_ctr 240 images export "$kr_file" "$KR_ARG_IMAGE" 2>&1 ;;
   esac || { rm -f "$kr_file"; kr_fail "$KR_ARG_IMAGE could not be exported"; }
   kr_value file "$kr_file"
 }
@@ -52,7 +77,7 @@ kr_pack() {
 kr_import() {
   case $KR_ARG_RUNTIME in
     docker) kr_limit 240 docker load -i "$KR_ARG_FILE" </dev/null ;;
-    *) kr_ctr 240 import "$KR_ARG_FILE" ;;
+    *) kr_ctr 240 images import "$KR_ARG_FILE" ;;
   esac >/dev/null
 }
 
@@ -61,24 +86,106 @@ kr_load() {
     kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
-  [ "$KR_ARG_RUNTIME" = docker ] || kr_ctr 20 label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
+  [ "$KR_ARG_RUNTIME" = docker ] || kr_ctr 20 images label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
     kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
 }
 
+# kr_users: the containers of the image that have exited, into KR_USERS. They keep its layers.
+kr_users() {
+  if [ "$KR_ARG_RUNTIME" = docker ]; then
+    KR_USERS=$(kr_limit 30 docker ps -aq --filter "ancestor=$KR_ARG_ID" </dev/null) &&
+      kr_own=$(kr_limit 30 docker ps -aq --filter "ancestor=$KR_ARG_ID" --filter label=io.kubernetes.pod.name </dev/null) &&
+      kr_busy=$(kr_limit 30 docker ps -q --filter "ancestor=$KR_ARG_ID" </dev/null)
+  else
+    kr_all=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) && {
+      KR_USERS=$(printf '%s\n' "$kr_all" | awk -v names=" $(kr_names | tr '\n' ' ')" \
+        'index(names, " " $2 " ") { print $1 }')
+      kr_own=$KR_USERS kr_busy=
+      for kr_c in $KR_USERS; do ! printf '%s\n' "$kr_tasks" | grep -q "^$kr_c .*RUNNING" || kr_busy=$kr_c; done
+    }
+  fi || kr_refuse no_list "the containers of this node could not be listed"
+  [ "$kr_own" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
+  [ -z "$kr_busy" ] || kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
+}
+
+# An import alone would take the damaged layers for the right ones, and keep them.
+kr_replace() {
+  kr_users
+  kr_trap_signals
+  trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT
+  kr_stop_kubelet
+  kr_users
+  kr_journal "image_removed $KR_ARG_IMAGE $KR_ARG_ID"
+  kr_did "removed the damaged $KR_ARG_IMAGE"
+  # shellcheck disable=SC2086 # IDs and names without blanks
+  if [ "$KR_ARG_RUNTIME" = docker ]; then
+    kr_was=$(kr_limit 20 docker images --no-trunc --format '{{.ID}} {{.Repository}}:{{.Tag}}' </dev/null |
+      sed -n "/<none>/d; s/^$KR_ARG_ID //p")
+    [ -z "$KR_USERS" ] || kr_limit 120 docker rm $KR_USERS </dev/null
+    kr_limit 120 docker rmi -f "$KR_ARG_ID" </dev/null
+  else
+    kr_was=$(kr_names)
+    # Their records stay: the CRI plugin does not start with a sandbox whose container is gone.
+    for kr_c in $KR_USERS; do kr_ctr 30 snapshots rm "$kr_c"; done
+    kr_ctr 120 images rm --sync $kr_was
+  fi >/dev/null 2>&1
+  kr_load
+  for kr_n in $kr_was; do
+    case $KR_ARG_RUNTIME in
+      docker) kr_limit 20 docker tag "$KR_ARG_IMAGE" "$kr_n" </dev/null ;;
+      *) kr_ctr 20 images tag "$KR_ARG_IMAGE" "$kr_n" ;; # fails for a name that is there again
+    esac >/dev/null 2>&1 || :
+  done
+}
+
+kr_trial_remove() {
+  case $KR_ARG_RUNTIME in
+    docker) kr_limit 30 docker rm -f kuberevive-pause </dev/null ;;
+    *) kr_ctr 30 tasks rm -f kuberevive-pause; kr_ctr 30 containers rm kuberevive-pause ;;
+  esac >/dev/null 2>&1 || :
+}
+
+# A program that cannot be executed exits right after its start, so it is asked for a second later. A container
+# that does not even start proves nothing: the kubelet may use another runtime or snapshotter than the default.
+kr_runs() {
+  kr_trial_remove
+  kr_said=$(case $KR_ARG_RUNTIME in
+    docker) kr_limit 60 docker run -d --network none --name kuberevive-pause "$KR_ARG_IMAGE" </dev/null ;;
+    *) kr_ctr 60 run -d --null-io "$KR_ARG_IMAGE" kuberevive-pause ;;
+  esac 2>&1) || {
+    kr_trial_remove
+    kr_note "could not tell whether $KR_ARG_IMAGE runs: $(printf '%s\n' "$kr_said" | tail -n 1)"
+    return 0
+  }
+  sleep 1
+  kr_said=$(case $KR_ARG_RUNTIME in
+    docker) kr_limit 20 docker ps -q --filter 'name=^/kuberevive-pause$' </dev/null ;;
+    *) kr_ctr 20 tasks ls | grep '^kuberevive-pause .*RUNNING' ;;
+  esac 2>/dev/null)
+  kr_trial_remove
+  [ -n "$kr_said" ] || kr_fail "a container of $KR_ARG_IMAGE exits right after its start"
+  kr_note "a container of $KR_ARG_IMAGE runs"
+}
+
 kr_system() {
-  kr_names=$({
-    kr_limit 20 ctr -a "$KR_ARG_SOCKET" -n k8s.io containers ls \
-      'labels."io.kubernetes.pod.namespace"==kube-system' </dev/null | awk 'NR > 1 { print $2 }'
+  kr_found=$({
+    if [ "$KR_ARG_RUNTIME" = docker ]; then
+      # The kubelet names images by their ID.
+      kr_limit 20 docker ps --filter label=io.kubernetes.pod.namespace=kube-system --format '{{.Image}}' </dev/null |
+        sort -u | xargs -r docker image inspect --format '{{range .RepoTags}}{{println .}}{{end}}'
+    else
+      kr_ctr 20 containers ls 'labels."io.kubernetes.pod.namespace"==kube-system' | awk 'NR > 1 { print $2 }'
+    fi
     kr_pause_images
   } | sort -u | tr '\n' ' ')
-  kr_value images "$kr_names"
+  kr_value images "$kr_found"
 }
 
 kr_said_there() {
   kr_value machine "$(uname -m)"
-  ! kr_there || kr_value there yes
+  ! kr_there || { kr_value there yes; kr_value id "$(kr_id)"; }
 }
 
 kr_drop() { rm -f "$KR_ARG_FILE"; }

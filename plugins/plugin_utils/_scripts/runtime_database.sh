@@ -1,28 +1,79 @@
 # shellcheck shell=sh
-# Moves all that containerd keeps in KR_ARG_ROOT into a directory there, because its databases are torn and the rest
-# means nothing without them, and starts it. What containers wrote outside of volumes is part of it.
+# Moves corrupted data of KR_ARG_DAEMON (containerd or docker) into a directory within its own, KR_ARG_ROOT, and starts
+# the runtime. KR_ARG_PART: a pattern of paths there; empty: all, which means nothing without the databases.
+# KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
+# KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps those of pods.
 kr_old_data=$KR_ARG_ROOT/kuberevive-$KR_RUN
+kr_allow="allow runtime.database_corrupted"
+
+kr_of_kubernetes_only() {
+  for kr_d in "$KR_ARG_ROOT"/io.containerd.runtime.v2.task/*; do
+    case $KR_ARG_UNIT:${kr_d##*/} in containerd:k8s.io | docker:moby | docker:plugins.moby | *:'*') continue ;; esac
+    kr_refuse other_owner "containerd also has the namespace ${kr_d##*/}, which would lose its containers: $kr_allow"
+  done
+  [ "$KR_ARG_UNIT" = docker ] || return 0
+  # Docker keeps its containers and images itself, unless it uses the image store of containerd.
+  set -- "$KR_ARG_ROOT"/io.containerd.snapshotter.*/snapshots/* \
+    "$KR_ARG_ROOT"/containerd/daemon/io.containerd.snapshotter.*/snapshots/*
+  case $KR_ARG_PART in
+    buildkit) return 0 ;;
+    '' | containerd)
+      [ -e "$1" ] || [ -e "$2" ] || return 0
+      [ -n "$KR_ARG_SUPPLIED" ] || kr_refuse no_images "Docker would lose its images, which no other node has: $kr_allow"
+      ;;
+  esac
+  for kr_f in "$KR_ARG_DOCKER_ROOT"/containers/*/config.v2.json; do
+    grep -qs '"Labels"' "$kr_f" && ! grep -q '"io.kubernetes.pod.name"' "$kr_f" || continue
+    kr_f=${kr_f%/*}
+    kr_refuse other_owner "the container ${kr_f##*/} is not one of Kubernetes, and may need what is moved: $kr_allow"
+  done
+}
+
+kr_stop_daemons() {
+  kr_units=containerd.service
+  if [ "$KR_ARG_UNIT" = docker ]; then
+    # A kubelet that waits for the socket of Docker does not react to SIGTERM.
+    kr_limit 10 systemctl stop --no-block kubelet.service
+    kr_limit 10 systemctl kill --kill-who=main -s KILL kubelet.service
+    kr_limit 60 systemctl stop docker.socket
+    kr_units=docker.service
+    [ "$KR_ARG_DAEMON" = docker ] || kr_units="$kr_units containerd.service"
+  fi </dev/null >/dev/null 2>&1
+  kr_stop_kubelet
+  for kr_u in $kr_units; do
+    kr_limit 100 systemctl stop "$kr_u" </dev/null >/dev/null 2>&1 || kr_fail "$kr_u could not be stopped"
+  done
+}
+
+# No sandbox is left that could give its address back.
+kr_free_addresses() {
+  set -- "$KR_ARG_ADDRESSES"/*[.:]*[.:]*
+  [ "$KR_ARG_UNIT" = containerd ] && [ -n "$KR_ARG_ADDRESSES" ] && [ -f "$1" ] || return 0
+  mkdir -p "$kr_old_data/addresses" && mv "$@" "$kr_old_data/addresses/" && kr_did "freed $# addresses of its pods"
+}
 
 # One whose containers are running would forget them, and the kubelet would start all of them a second time.
 if kr_shims; then
   kr_refuse containers_run \
-    "containers of this node are still running, and containerd would no longer know them: reboot the node first"
+    "containers of this node are still running, and $KR_ARG_DAEMON would no longer know them: reboot the node first"
 fi
-# KR_ARG_SHARED: the operator accepts that others, such as Docker or nerdctl, lose their containers and images, too.
-for kr_d in "$KR_ARG_ROOT"/io.containerd.runtime.v2.task/*; do
-  [ ! -d "$kr_d" ] || [ "${kr_d##*/}" = k8s.io ] || [ -n "${KR_ARG_SHARED:-}" ] || kr_refuse other_owner \
-    "containerd also has the namespace ${kr_d##*/}, which would lose its containers: allow runtime.database_corrupted"
-done
-# The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
-kr_all=$(kr_df "$KR_ARG_ROOT" 2)
-kr_room "$KR_ARG_ROOT" 1048576 "$((${kr_all:-0} * 15 / 100))" "a second copy of the images"
-kr_stop_kubelet
-kr_limit 60 systemctl stop containerd.service </dev/null >/dev/null 2>&1 || kr_fail "containerd could not be stopped"
-mkdir -p "$kr_old_data" || kr_fail "could not create $kr_old_data"
-for kr_d in "$KR_ARG_ROOT"/*; do
+# shellcheck disable=SC2086 # a pattern
+set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-*}
+[ -e "$1" ] || kr_refuse not_there "$1 does not exist: $KR_ARG_DAEMON has its data in another directory"
+[ -n "$KR_ARG_SHARED" ] || kr_of_kubernetes_only
+if [ "$KR_ARG_UNIT" = containerd ]; then
+  # The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
+  kr_all=$(kr_df "$KR_ARG_ROOT" 2)
+  kr_room "$KR_ARG_ROOT" 1048576 "$((${kr_all:-0} * 15 / 100))" "a second copy of the images"
+fi
+kr_stop_daemons
+for kr_d; do
   case $kr_d in "$KR_ARG_ROOT"/kuberevive-*) continue ;; esac
-  mv "$kr_d" "$kr_old_data/" || kr_fail "could not move $kr_d to $kr_old_data"
+  kr_to=$kr_old_data${kr_d#"$KR_ARG_ROOT"}
+  [ ! -e "$kr_to" ] || kr_fail "$kr_d was replaced in this run, and is corrupted again"
+  { mkdir -p "${kr_to%/*}" && mv "$kr_d" "$kr_to"; } || kr_fail "could not move $kr_d to $kr_old_data"
 done
 kr_journal "aside $KR_ARG_ROOT $kr_old_data"
-kr_did "moved the content of $KR_ARG_ROOT to $kr_old_data: delete it when everything is running"
+kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-*} to $kr_old_data: delete it when everything is running"
+kr_free_addresses
 kr_runtime_up start </dev/null

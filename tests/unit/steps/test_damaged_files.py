@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile, PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, read_probe
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import (
     adapted,
     plan_flags_file,
@@ -129,14 +129,6 @@ def test_a_manifest_is_damaged_wherever_it_is_cut_off_before_its_volumes() -> No
     for end in range(text.index("  volumes:")):
         with pytest.raises(ManifestUnreadable):
             pod_of(text[:end])
-
-
-def test_the_corrupted_containerd_below_docker_is_named_and_left_alone() -> None:
-    said = "panic: page 46 already freed"
-    cluster = changed(captured("legacy", "healthy"), "m1", "runtime", active="activating", containerd_panic=said)
-    findings, _ = judge(cluster)
-    assert {f.id: f.cause for f in findings}["runtime.down@m1"] == "runtime.database_corrupted@m1"
-    assert "belongs to Docker" in next(r.reason for r in plan(cluster, findings)[1] if r.kind == "runtime_database")
 
 
 def test_a_file_that_may_be_secret_needs_consent() -> None:
@@ -263,14 +255,8 @@ def test_any_crash_within_the_database_of_containerd_is_named(
     said = (
         probe_section(shell, f"crash() {{ kr_crash_words <{tmp_path}/log; }}; kr_out panic crash").outputs["panic"].text
     )
-    findings, _ = judge(changed(HEALTHY, "w1", "runtime", panic=", ".join(said.splitlines())))
+    findings, _ = judge(changed(HEALTHY, "w1", "runtime", crashes=(Crash("containerd", ", ".join(said.splitlines())),)))
     assert [f.summary for f in findings] == [f"containerd does not run, because its {which} is corrupted"] * bool(which)
-
-
-def test_a_damaged_image_is_named_with_the_command_that_removes_it() -> None:
-    log = ("exec /usr/local/bin/kube-apiserver: exec format error",)
-    findings, _ = judge(changed(HEALTHY, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=log))
-    assert [f.evidence[-1] for f in findings if not f.cause] == ["crictl rmi registry.k8s.io/kube-apiserver:v1.36.3"]
 
 
 def test_a_kubelet_certificate_from_the_future_is_replaced() -> None:

@@ -186,7 +186,11 @@ def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list
     machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked; [ "$1" != is-active ] || echo active')
     machine.program("ctr", ":")
     scripts = "runtime_lib.sh kubelet_lib.sh runtime_database.sh"
-    args = {"root": str(root), "unit": "containerd", "socket": ""}
+    addresses = tmp_path / "networks/lab"
+    addresses.mkdir(parents=True)
+    for name in ("10.244.1.2", "fd00::2", "last_reserved_ip.0", "lock"):
+        (addresses / name).touch()
+    args = {"root": str(root), "unit": "containerd", "daemon": "containerd", "socket": "", "addresses": str(addresses)}
     assert (machine.run(scripts, "kr_shims() { :; }", **args).refused or ("",))[0] == "containers_run"
     none = "kr_shims() { false; }"
     machine.program("df", "echo; echo 'disk 41943040 9 3145728 9% /'")  # 3 of 40 GiB
@@ -198,6 +202,11 @@ def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list
     done = machine.run(scripts, none, **args, shared="true")
     assert (done.changed, done.failure) == (True, ""), done
     assert sorted(p.name for p in root.iterdir()) == ["kuberevive-earlier", "kuberevive-run1"]
-    assert sorted(p.name for p in (root / "kuberevive-run1").iterdir()) == [*names[:2], "io.containerd.runtime.v2.task"]
+    assert sorted(p.name for p in (root / "kuberevive-run1").iterdir()) == [
+        "addresses",
+        *names[:2],
+        "io.containerd.runtime.v2.task",
+    ]
+    assert sorted(p.name for p in addresses.iterdir()) == ["last_reserved_ip.0", "lock"]
     asked = [line for line in (tmp_path / "asked").read_text().splitlines() if line.startswith(("stop", "start"))]
     assert asked == ["stop kubelet.service", "stop containerd.service", "start containerd.service"]

@@ -143,6 +143,7 @@ def test_copies_of_images_stay_nowhere() -> None:
         "socket": "/s",
         "healthz": "",
         "also": [],
+        "damaged": [],
     }
     parts = list(image_copy.apply(work, planned("image_copy", args, "m2")))
     assert [(part.failed, part.changed) for part in parts] == [("", True), ("", False)]
@@ -155,6 +156,7 @@ def test_copies_of_images_stay_nowhere() -> None:
         "m2",
         "m1",
         "m3",
+        "m2",
     ]
     work = Work(lambda *_: "@done\n", "m2")
     with pytest.raises(StepRefused, match="no other node has a:1"):
@@ -162,14 +164,21 @@ def test_copies_of_images_stay_nowhere() -> None:
 
 
 def test_an_image_that_is_there_is_not_copied_and_the_kubelet_goes_on() -> None:
-    work = Work(lambda *_: "@value there yes\n@done\n", "m2")
-    args = {"images": ["a:1"], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "healthz": "", "also": ["b:1"]}
-    assert [part.changed for part in image_copy.apply(work, planned("image_copy", args, "m2"))] == [False]
-    assert work.asked == [
-        ("image", "m2"),
-        ("image", "m1"),
-        ("image", "m2"),
-    ]  # is it there, what else is needed, is that there
+    done: list[str] = []
+
+    def stores(script: str, args: dict[str, Any], host: str) -> str:
+        done.append(args.get("do", script))
+        return "@value there yes\n@value images r/pause:3\n@done\n"
+
+    args = {"images": ["a:1"], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "also": ["b:1"], "damaged": []}
+    assert not any(part.changed for part in image_copy.apply(Work(stores, "m2"), planned("image_copy", args, "m2")))
+    assert set(done) == {"there", "system", "pause", "runs"}
+
+
+def test_an_empty_store_that_no_peer_can_fill_is_a_refusal() -> None:
+    args = {"images": [], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "also": [], "damaged": []}
+    with pytest.raises(StepRefused, match="no other node has a pause image"):
+        list(image_copy.apply(Work(lambda *_: "@done\n", "w1"), planned("image_copy", args, "w1")))
 
 
 def test_the_images_of_kube_system_come_from_a_peer_that_still_has_its_pods() -> None:
@@ -182,7 +191,9 @@ def test_the_images_of_kube_system_come_from_a_peer_that_still_has_its_pods() ->
         return f"@value images {known.get(host)}\n@value there yes\n@done\n"
 
     args = {"peers": ["m1", "m3"], "runtime": "containerd", "socket": "/s", "also": ["r/own:1"]}
-    assert list(image_copy.copy_needed(Work(stores, "w1"), planned("runtime_database", args, "w1"))) == []
+    assert not any(
+        p.changed for p in image_copy.copy_needed(Work(stores, "w1"), planned("runtime_database", args, "w1"))
+    )
     assert asked == ["r/pause:3", "r/own:1", "r/kube-proxy:v1"], "without the first, no pod starts"
 
 

@@ -14,7 +14,7 @@ from builders.wire import read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime as facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts, Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
@@ -327,7 +327,14 @@ def _config_record(text: str) -> str:
     ],
 )
 def test_only_a_torn_database_is_moved_away(panic: str, torn: bool) -> None:
-    dead = replace(FINE, active="activating", answers=None, socket_there=False, panic=panic)
+    dead = replace(
+        FINE,
+        active="activating",
+        answers=None,
+        socket_there=False,
+        crashes=(Crash("containerd", panic),),
+        roots={"containerd": "/data/containerd"},
+    )
     subject = Cluster((node(dead, "m2", "masters"), node(FINE, "w1"), node(FINE, "m1", "masters")), NOW)
     findings, _ = judge(subject, ("runtime",))
     codes = {f.code: f.cause for f in findings}
@@ -338,7 +345,7 @@ def test_only_a_torn_database_is_moved_away(panic: str, torn: bool) -> None:
     )
     if torn:
         step = next(s for s in plan(subject, findings)[0] if s.kind == "runtime_database")
-        assert (step.args["root"], step.args["peers"]) == ("/var/lib/containerd", ["m1", "w1"])
+        assert (step.args["root"], step.args["peers"]) == ("/data/containerd", ["m1", "w1"])
 
 
 @pytest.mark.parametrize(

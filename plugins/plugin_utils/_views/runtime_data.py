@@ -1,0 +1,84 @@
+"""Which data of a container runtime is corrupted, by what the runtime and the kubelet say. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests, running
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+
+__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "damaged_images"]
+
+# bbolt's errors, and that of the CRI plugin for records that contradict each other.
+BOLT = re.compile(
+    r"invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt"
+    r"|invalid database|file size too small|checksum error|boltdb"
+    r"|failed to recover state.*(not found|failed to reserve)"
+)
+PAUSE = "the pause image"  # the runtime knows its name
+
+_NOT_ITS_CONTENT = re.compile(
+    r"out of memory|cannot allocate|no space left|permission denied|input/output error|timeout"
+)
+_OF_CONTAINERD = {"snapshot": "its snapshotter's metadata.db", "metadata": "its meta.db"}  # by a word in the caller
+# Docker has several files that are independent of each other: words of the error, what it is, and its path.
+_OF_DOCKER = (
+    ("libnetwork|network controller", "its database of networks", "network/files/local-kv.db"),
+    ("/volume/|volume store", "its database of volumes", "volumes/metadata.db"),
+    ("buildkit|builder-next|^invalid database$", "its build cache", "buildkit"),
+    ("reference store", "its list of images", "image/*/repositories.json"),
+    ("/containerd/|^containerd: ", "the database of its own containerd", "containerd"),
+)
+_DOCKER_RECORDS = re.compile(
+    r"network controller.*(networks have same bridge name|failed to allocate gateway)"
+    r"|reference store repository: (EOF|unexpected EOF|invalid character)"
+)
+# A file of an image is empty, or a layer or blob is lost although the runtime has a record of it.
+_OF_IMAGE = re.compile(
+    r"exec format error|blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
+    r"|readlink \S+/overlay2/l: invalid argument"
+)
+_OF_SANDBOX = re.compile(r"CreatePodSandbox|RunPodSandbox|create sandbox")
+
+
+@dataclass(frozen=True)
+class Corruption:
+    """A database that keeps a daemon from working."""
+
+    crash: Crash
+    what: str  # in words
+    part: str = ""  # a pattern of paths within the directory of the daemon; empty: all that is in it
+    is_running: bool = False  # containerd has only given up its CRI plugin
+
+
+def corruption(node: Node) -> Corruption | None:
+    """None also if the runtime has crashed for another reason, or if it is unknown which file of Docker it was."""
+    facts = node.runtime
+    for crash in reversed(facts.crashes if facts is not None else ()):  # Docker's containerd before Docker
+        if _NOT_ITS_CONTENT.search(crash.said):
+            continue
+        if crash.unit == "containerd" and BOLT.search(crash.said):
+            what = next((name for word, name in _OF_CONTAINERD.items() if word in crash.said), "one of its databases")
+            return Corruption(crash, what, is_running=facts is not None and crash.said == facts.cri_error)
+        if crash.unit == "docker" and (BOLT.search(crash.said) or _DOCKER_RECORDS.search(crash.said)):
+            found = (Corruption(crash, what, part) for words, what, part in _OF_DOCKER if re.search(words, crash.said))
+            return next(found, None)
+    return None
+
+
+def damaged_images(node: Node) -> dict[str, str]:
+    """Image (or PAUSE) -> the error, for the static pods of the control plane that do not run, and for pods without a sandbox."""
+    if node.kubelet is None:
+        return {}
+    needs, found = node.kubelet.needs, dict.fromkeys(node.kubelet.needs.stuck, PAUSE)
+    logs = {each.name: each.log_tail for each in (node.controllers.controllers if node.controllers else ())}
+    logs |= {name: facts.log_tail for name, facts in (("etcd", node.etcd), ("kube-apiserver", node.apiserver)) if facts}
+    for name, pod in own_manifests(node).items():
+        if name not in running(node):
+            found |= dict.fromkeys((line for line in logs.get(name, ())[-1:] if "exec format error" in line), pod.image)
+            error = replace(needs, errors=tuple(e for e in needs.errors if "CrashLoopBackOff" not in e)).error_of(name)
+            found[error] = PAUSE if _OF_SANDBOX.search(error) else pod.image
+    empty = {PAUSE: f"{needs.empty_pause} is empty"} if needs.empty_pause else {}
+    return empty | {image: line for line, image in found.items() if _OF_IMAGE.search(line)}

@@ -1,0 +1,247 @@
+"""Corrupted databases of Docker and damaged images: from the words of the real daemons to what is moved or replaced."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from builders.captured import captured, changed
+from builders.judged import judge
+from builders.probe_functions import probe_section
+from builders.small_steps import Machine
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+
+LEGACY, CURRENT = captured("legacy", "healthy"), captured("current", "healthy")
+PANIC = (
+    "panic: invalid freelist page: 0, page type is unknown<00>\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\n"
+)
+NETWORKS = "network/files/local-kv.db"
+FAILED = "failed to start daemon: "
+
+
+def _docker(said: str, node: str = "m1", unit: str = "docker") -> Cluster:
+    roots = {"docker": "/data/docker", "containerd": "/var/lib/containerd"}
+    return changed(LEGACY, node, "runtime", active="failed", crashes=(Crash(unit, said),), roots=roots)
+
+
+@pytest.mark.parametrize(
+    ("log", "part"),
+    [
+        (
+            PANIC
+            + "github.com/docker/libkv/store/boltdb.(*BoltDB).List(0x1)\ngithub.com/docker/libnetwork/datastore.a(0x1)",
+            NETWORKS,
+        ),
+        (
+            FAILED + "Error initializing network controller: error while populating kmap: invalid database",
+            NETWORKS,
+        ),
+        (
+            FAILED
+            + "Error initializing network controller: conflicts with network 1 (docker0): networks have same bridge name",
+            NETWORKS,
+        ),
+        (FAILED + "Error initializing network controller: failed to create NAT chain DOCKER: iptables failed", None),
+        (PANIC + "github.com/docker/docker/volume/service.NewStore(0x1)", "volumes/metadata.db"),
+        (FAILED + "error while opening volume store metadata database: invalid database", "volumes/metadata.db"),
+        (FAILED + "error while opening volume store metadata database: timeout", None),  # another dockerd has it
+        (
+            PANIC
+            + "github.com/containerd/containerd/metadata.a(0x1)\ngithub.com/docker/docker/builder/builder-next.New(0x1)",
+            "buildkit",
+        ),
+        ("invalid database", "buildkit"),
+        (FAILED + "Couldn't create reference store repository: EOF", "image/*/repositories.json"),
+        (PANIC + "github.com/containerd/containerd/metadata.(*DB).Init(0x1)", "containerd"),
+        (PANIC + "main.main()", None),
+        ('invalid database\nlevel=info msg="API listen on /run/docker.sock"', None),  # repaired since
+        ("invalid database\nunable to configure the Docker daemon with file /etc/docker/daemon.json: EOF", None),
+    ],
+)
+def test_only_the_file_that_docker_cannot_read_is_moved(
+    shell: list[str], tmp_path: Path, log: str, part: str | None
+) -> None:
+    (tmp_path / "log").write_text(log + "\n")
+    (tmp_path / "daemon.json").write_text('{"debug": true, "data-root": "/data/docker"}')
+    section = probe_section(
+        shell, f"kr_runtime_crash docker '' {tmp_path}/daemon.json \"$(kr_crash_words <{tmp_path}/log)\""
+    )
+    facts = runtime.parse(section)
+    cluster = changed(LEGACY, "m1", "runtime", active="failed", crashes=facts.crashes, roots=facts.roots)
+    steps = [(s.kind, s.args.get("root"), s.args.get("part")) for s in plan(cluster, judge(cluster)[0])[0]]
+    assert steps == [("runtime_database", "/data/docker", part) if part else ("runtime_start", None, None)]
+
+
+@pytest.mark.parametrize(
+    ("flags", "config", "root"),
+    [
+        ("", "root = '/data/c'\n[plugins]\n  root = '/other'\n", "/data/c"),
+        ("--root=/flag", 'root = "/data/c"\n', "/flag"),
+        ("", "[plugins]\n  root = '/other'\n", "/var/lib/containerd"),
+    ],
+)
+def test_the_directory_of_containerd_is_its_own(
+    shell: list[str], tmp_path: Path, flags: str, config: str, root: str
+) -> None:
+    (tmp_path / "config").write_text(config)
+    assert (
+        probe_section(shell, f"kr_runtime_root containerd '{flags}' {tmp_path}/config").value("root_containerd") == root
+    )
+
+
+def test_a_list_of_images_that_no_other_worker_can_fill_needs_consent() -> None:
+    lost = _docker(FAILED + "Couldn't create reference store repository: EOF", "w1")
+    assert [r.consent for r in plan(lost, judge(lost)[0])[1]] == ["runtime.database_corrupted"]
+    below = _docker("panic: page 46 already freed", "w1", "containerd")
+    (step,), refusals = plan(below, judge(below)[0])
+    assert (step.args["daemon"], step.args["unit"], step.args["supplied"], refusals) == (
+        "containerd",
+        "docker",
+        False,
+        (),
+    )
+
+
+def test_a_stale_pid_file_is_named() -> None:
+    (finding,) = judge(_docker(FAILED + "pid file found, ensure docker is not running or delete /var/run/docker.pid"))[
+        0
+    ]
+    assert ("because of the pid file" in finding.summary, finding.repair) == (True, "runtime_start")
+
+
+@pytest.mark.parametrize(
+    ("part", "other", "shared", "refusal"),
+    [
+        (NETWORKS, "", "", ""),
+        (NETWORKS, "containers/b/config.v2.json", "", "other_owner"),
+        (NETWORKS, "containers/b/config.v2.json", "true", ""),
+        ("buildkit", "containers/b/config.v2.json", "", ""),
+        ("containerd", "containers/b/config.v2.json", "", ""),
+        ("containerd", "containerd/daemon/io.containerd.snapshotter.v1.overlayfs/snapshots/1", "", "no_images"),
+        ("volumes/metadata.db", "", "", "not_there"),
+    ],
+)
+def test_what_others_have_in_docker_needs_consent(
+    shell: list[str], tmp_path: Path, part: str, other: str, shared: str, refusal: str
+) -> None:
+    machine, root = Machine(tmp_path, shell), tmp_path / "docker"
+    files = dict.fromkeys((NETWORKS, "buildkit/cache.db", "containerd/meta.db", other or "x"), '"Labels":{}')
+    for name, text in (files | {"containers/a/config.v2.json": '"Labels":{"io.kubernetes.pod.name":"a"}'}).items():
+        (root / name).parent.mkdir(parents=True, exist_ok=True)
+        (root / name).write_text(text)
+    machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked')
+    machine.program("docker", ":")
+    args = {
+        "root": str(root),
+        "docker_root": str(root),
+        "unit": "docker",
+        "daemon": "docker",
+        "part": part,
+        "shared": shared,
+    }
+    answer = machine.run("runtime_lib.sh kubelet_lib.sh runtime_database.sh", "kr_shims() { false; }", **args)
+    assert ((answer.refused or ("",))[0], answer.failure) == (refusal, "")
+    assert ((root / "kuberevive-run1" / part).exists(), (tmp_path / "asked").exists()) == (not refusal,) * 2
+    assert (root / "containers/a/config.v2.json").exists()
+
+
+def _error(words: str) -> str:
+    return f'E1226 05:55:57 1 x.go:1] "Error syncing pod, skipping" err="{words}" pod="kube-system/kube-apiserver-m2"'
+
+
+@pytest.mark.parametrize(
+    ("log", "errors", "image"),
+    [
+        ("exec /usr/local/bin/kube-apiserver: exec format error", (), "kube-apiserver"),
+        ("", ("CreateContainerError: failed to stat parent: stat /6/fs", "CrashLoopBackOff"), "kube-apiserver"),
+        ("", ("Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument",), "kube-apiserver"),
+        ("", ("CreatePodSandbox: blob not found",), PAUSE),
+        ("", ("blob not found", "CreateContainerConfigError"), ""),  # that was before
+    ],
+)
+def test_a_damaged_image_is_replaced(log: str, errors: tuple[str, ...], image: str) -> None:
+    cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=(log,))
+    cluster = changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors))))
+    damaged = [name for step in plan(cluster, judge(cluster)[0])[0] for name in step.args.get("damaged", ())]
+    assert damaged == [image.replace("kube-apiserver", "registry.k8s.io/kube-apiserver:v1.36.3")] * bool(image)
+
+
+def test_an_empty_pause_program_is_found_on_a_worker() -> None:
+    kubelet = CURRENT.node("w1").kubelet
+    assert kubelet
+    cluster = changed(CURRENT, "w1", "kubelet", needs=replace(kubelet.needs, empty_pause="/1/fs/pause"))
+    assert [step.args["damaged"] for step in plan(cluster, judge(cluster)[0])[0]] == [[PAUSE]]
+
+
+_CTR = """
+shift 4
+echo "$*" >>{root}/asked
+case "$1 $2" in
+  'images ls') printf 'a:1 t sha256:m\\nb:1 t sha256:m\\nsha256:id t sha256:m\\nother:1 t sha256:o\\n' ;;
+  'containers ls') printf 'c1 sha256:id runc\\nc2 other:1 runc\\n' ;;
+  'tasks ls') echo '{running} 7 RUNNING' ;;
+  'images import') exit {code} ;;
+esac"""
+
+
+@pytest.mark.parametrize(("running", "code"), [("c2", 0), ("c2", 1), ("c1", 0)])
+def test_only_the_damaged_image_is_removed_and_the_kubelet_runs_again(
+    shell: list[str], tmp_path: Path, running: str, code: int
+) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=code))
+    machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked')
+    answer = machine.run(
+        "kubelet_lib.sh image.sh", do="replace", runtime="containerd", image="a:1", id="sha256:id", file="f"
+    )
+    asked = [line.split() for line in (tmp_path / "asked").read_text().splitlines() if " ls" not in line]
+    if running == "c1":
+        assert ((answer.refused or ("",))[0], asked) == ("in_use", [])
+        return
+    assert asked[:2] == [["stop", "kubelet.service"], ["snapshots", "rm", "c1"]]
+    assert sorted(asked[2]) == ["--sync", "a:1", "b:1", "images", "rm", "sha256:id"]
+    assert (asked[-1], bool(answer.failure)) == (["start", "kubelet.service"], bool(code))
+    assert (["images", "tag", "a:1", "b:1"] in asked) == (not code)
+
+
+def test_a_peer_with_another_image_of_that_name_is_no_source(shell: list[str], tmp_path: Path) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.program("ctr", _CTR.format(root=tmp_path, running="", code=0))
+    answer = machine.run(
+        "image.sh", do="pack", runtime="containerd", image="a:1", id="sha256:x", machine=os.uname().machine
+    )
+    assert (answer.refused or ("",))[0] == "differs"
+
+
+@pytest.mark.parametrize(("running", "fails"), [("kuberevive-pause", False), ("c2", True)])
+def test_the_pause_image_must_keep_running(shell: list[str], tmp_path: Path, running: str, fails: bool) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=0))
+    machine.program("sleep", ":")
+    assert bool(machine.run("image.sh", do="runs", runtime="containerd", image="a:1").failure) == fails
+    assert (tmp_path / "asked").read_text().endswith("containers rm kuberevive-pause\n")
+
+
+@pytest.mark.parametrize(
+    ("state", "text", "is_damaged"),
+    [
+        ("nul", "", True),
+        ("ok", "runtime-end", True),
+        ("ok", "a: [", True),
+        ("ok", "timeout: 2", False),
+        ("ok", "# a", False),
+    ],
+)
+def test_a_damaged_crictl_configuration_is_a_warning(state: str, text: str, is_damaged: bool) -> None:
+    facts = runtime.parse(Section("runtime", "ok", files={CRICTL: FileFact(CRICTL, state, content=text)}))
+    findings, _ = judge(changed(CURRENT, "w1", "runtime", crictl_problem=facts.crictl_problem))
+    assert [(f.code, f.severity) for f in findings] == [("runtime.crictl_config_damaged", "warning")] * is_damaged
