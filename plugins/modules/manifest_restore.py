@@ -12,9 +12,9 @@ description:
     Refused for etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest
     with variables that may contain a secret.
   - "On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm
-    upgrade). Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if that image is on the
-    node. Later changes are lost, so this needs the consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and
-    the manifest would not decrypt them."
+    upgrade). Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are
+    the newest on the node. Later changes are lost, and the backup of a run has the fault that the run repaired. So this needs the
+    consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them."
   - A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
     consent C(kubelet.manifest_missing).
 options:

@@ -36,9 +36,11 @@ _MANY = 10  # changes of leader; a reboot or an upgrade of all members makes a f
 
 
 def _was_kubeadms(node: Node) -> bool:
-    """Whether its API server waits in vain for the local etcd that kubeadm has made certificates for."""
+    """Whether kubeadm has made certificates for a local etcd, and an API server that is down names no other."""
     api = node.apiserver
-    is_local = api is not None and not api.serves and api.etcd_servers == ("https://127.0.0.1:2379",)
+    is_local = (
+        api is not None and not api.serves and set(api.etcd_servers) <= {"https://127.0.0.1:2379", "https://[::1]:2379"}
+    )
     return is_local and node.pki is not None and (cert := node.pki.cert("etcd-peer")) is not None and cert.state == "ok"
 
 

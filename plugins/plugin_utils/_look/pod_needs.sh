@@ -260,7 +260,7 @@ kr_stuck_words() {
     -e "failed to find plugin ${kr_q}[a-z0-9_.-]+$kr_q in path" -e "unable to connect to Cilium (daemon|agent)" \
     -e "cni plugin not initialized|no IP addresses available in range set" \
     -e "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named" \
-    -e "exec format error|blob not found|failed to stat parent|layer does not exist" \
+    -e "blob not found|failed to stat parent|layer does not exist" \
     -e "readlink [a-z/]+/overlay2/l: invalid argument|failed to reserve sandbox name|is already in use by container" \
     -e "too many open files|no space left on device" | sort -u | head -n 6
 }

@@ -143,8 +143,9 @@ kr_runtime_root() {
   kr_val "root_$1" "${KR_PICK:-/var/lib/$1}"
 }
 
-# kr_crash_words <LOG: its last crash, unless Docker has started since. If the goroutine that crashed was in the
-# database, a second line has the function there, and the one that called it: a torn page can cause any error.
+# kr_crash_words <LOG: its last crash, unless it has started since, or failed for another reason; a running containerd
+# may crash only when it is used. If the goroutine that crashed was in the database, a second line has the function
+# there, and the one that called it: a torn page can cause any error.
 # guard:            kr_crash_words <FILE
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
@@ -153,12 +154,13 @@ kr_runtime_root() {
 # stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
 kr_crash_words() {
-  awk '
+  awk -v state="${kr_state_of:-}" '
     /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ ||
       /^(failed to start daemon|Error starting daemon|unable to configure|failed to open database|invalid database)/ {
       said = substr($0, 1, 300); at = by = ""; goroutines = 0
     }
-    /msg="API listen on / { said = "" }
+    /msg="API listen on / || (/^containerd: / && !/database|bolt/) { said = "" }
+    state != "active" && /containerd successfully booted/ { said = "" }
     /^goroutine / { goroutines++ }
     goroutines != 1 || !/^[a-z].*\)$/ { next }
     { sub(/\([^()]*\)$/, "") }

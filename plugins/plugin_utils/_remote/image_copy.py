@@ -11,7 +11,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, transfer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
@@ -28,17 +28,18 @@ _CONTROL_PLANE = re.compile(
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """One after the other; then the kubelet is restarted, because it would wait up to five minutes before it tried again."""
-    damaged = [
-        image for name in step.args["damaged"] for image in (_listed(work, step, "pause") if name == PAUSE else [name])
-    ]
-    replaced = (_copy(work, step, image, is_damaged=True) for image in damaged)
+    replaced = (
+        part
+        for name in step.args["damaged"]
+        for part in (_replace_pause(work, step) if name == PAUSE else [_copy(work, step, name, is_damaged=True)])
+    )
     copied = False
     for part in chain(replaced, (_copy(work, step, image) for image in step.args["images"]), copy_needed(work, step)):
         copied = copied or part.changed
         yield part
     if copied:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)
-    elif not _listed(work, step, "pause"):
+    elif not (step.args["images"] or step.args["damaged"] or _listed(work, step, "pause")):
         raise StepRefused("no_image", f"no other node has a pause image: {_BY_HAND}")
 
 
@@ -61,8 +62,26 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
                 yield part
         except StepRefused as refusal:
             yield Part(lines=(f"{refusal}",))
-    for image in _listed(work, step, "pause")[:1]:
-        yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "runs", "image": image}, 240), step.title)
+    trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
+    if trials:  # old ones may be left that the runtime does not use
+        yield work.outcome(min(trials, key=lambda answer: bool(answer.failure)), step.title)
+
+
+def _tried(work: StepBase, step: Step, image: str) -> Answer:
+    return work.pipe(_SCRIPT, {**_store(step), "do": "runs", "image": image}, 240)
+
+
+def _replace_pause(work: StepBase, step: Step) -> Iterator[Part]:
+    """Those that do not run. Refuses only if none could be replaced: an old one may be on no other node."""
+    broken = [image for image in _listed(work, step, "pause") if not _tried(work, step, image).values.get("runs")]
+    refusals = []
+    for image in broken:
+        try:
+            yield _copy(work, step, image, is_damaged=True)
+        except StepRefused as refusal:
+            refusals.append(refusal)
+    if len(refusals) == len(broken):
+        raise refusals[-1] if refusals else StepRefused("no_pause", "no pause image was found that does not run")
 
 
 def _store(step: Step) -> dict[str, Any]:

@@ -32,12 +32,16 @@ _ENTRY = re.compile(
 def recovered(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
     """The manifest, and where it is from. Raises StepRefused.
 
-    of: component, path; address, port, name and conf_dir of the node; version (v1.36.3) and repository of its other components;
-    etcd (peer_args), or for etcd itself runtime and socket.
+    of: component, path; address, port, name and conf_dir of the node; etcd (peer_args), or for etcd itself runtime, socket, and
+    the version (v1.36.3) and repository of the other components.
     """
     if of["component"] == "etcd":
         return _of_etcd(work, of)
-    text, source = _backup(work, of, of["version"]) or (_generated(work, of, _stored(work, of)), "kubeadm-config")
+    config = _stored(work, of)
+    text, source = _backup(work, of, str(config.get("kubernetesVersion"))) or (
+        _generated(work, of, config),
+        "kubeadm-config",
+    )
     if (
         of["component"] == "kube-apiserver"
         and "--encryption-provider-config" not in text
@@ -51,7 +55,7 @@ def recovered(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
 
 
 def _of_etcd(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
-    """kubeadm-config is in the etcd that is down. Another version of etcd could convert its data, so the image must be there already."""
+    """kubeadm-config is in the etcd that is down. Another version of etcd could convert its data, so the image must be the newest there."""
     minor = int(of["version"].split(".")[1])
     config = {
         "apiVersion": f"kubeadm.k8s.io/v1beta{2 + (minor >= 22) + (minor >= 31)}",
@@ -62,13 +66,18 @@ def _of_etcd(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
     }
     usual = _generated(work, of, config)
     text, source = _backup(work, of, _image(usual).rpartition(":")[2]) or (usual, "the defaults of kubeadm")
-    asked = {"do": "there", "image": _image(text), "runtime": of["runtime"], "socket": of["socket"]}
-    if not work.pipe("image.sh", asked, 60).values.get("there"):
+    asked = {"do": "etcd", "runtime": of["runtime"], "socket": of["socket"]}
+    there = work.pipe("image.sh", asked, 60).values.get("images", "").split()
+    if _image(text) not in there or _version(_image(text)) < max(map(_version, there)):
         raise StepRefused(
             "other_version",
-            f"{_image(text)} is not on this node, so its etcd may have had another version: restore the manifest manually",
+            f"{_image(text)} is not the newest image of etcd on this node ({', '.join(there) or 'none'}): restore the manifest manually",
         )
     return text, source
+
+
+def _version(image: str) -> list[int]:
+    return [int(number) for number in re.findall(r"\d+", image.rpartition(":")[2])]
 
 
 def _image(text: str) -> str:
@@ -78,9 +87,9 @@ def _image(text: str) -> str:
 def _backup(work: StepBase, of: Mapping[str, Any], tag: str) -> tuple[str, str] | None:
     """The newest that is whole, and from the time of this version and this address."""
     answer = work.pipe("manifest_backups.sh", {"path": of["path"], "conf_dir": of["conf_dir"]}, 60)
-    own = re.compile(rf"(?<![\d.]){re.escape(of['address'])}(?!\d)")
+    own = re.compile(rf"(?<![\d.:a-f]){re.escape(of['address'])}(?![\d.a-f])")
     for path in answer.values.get("backups", "").split():
-        text = read(work, path, "")
+        text = read(work, path, "", secret=True)
         with suppress(ManifestUnreadable):
             is_here = of["component"] not in ("etcd", "kube-apiserver") or own.search(text)
             if _image(text).endswith(f":{tag}") and is_here and "--force-new-cluster" not in text:

@@ -29,6 +29,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             "path": each["path"],
             "wal": wal_of(content) if each["component"] == "etcd" else "",
             "peer": source,
+            "guessed": not each["peer"],
             "content": coded(content),
         }
         yield work.outcome(work.pipe("manifest_restore.sh", args), step.title)
@@ -36,7 +37,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 
 def _of_peer(work: StepBase, of: Mapping[str, Any]) -> str:
     try:
-        return adapted(read(work, of["source"], of["peer"]), of)
+        return adapted(read(work, of["source"], of["peer"], secret=True), of)
     except ManifestUnreadable as error:
         reason = f"{of['source']} of {of['peer']} cannot be used, because {error}: restore it manually"
         raise StepRefused("no_source", reason) from None

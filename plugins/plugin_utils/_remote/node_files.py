@@ -10,6 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -93,10 +94,23 @@ def copied(work: StepBase, source: Source, path: str, title: str, *, secret: boo
     return _placed(work, source, staged, path, title)
 
 
-def read(work: StepBase, path: str, host: str) -> str:
-    """A small file without secrets; empty if it is not there."""
-    answer = work.pipe(_SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1}, 60, at=host)
-    return base64.b64decode(answer.values.get("piece", "")).decode(errors="replace")
+def read(work: StepBase, path: str, host: str, secret: bool = False) -> str:
+    """A small file; empty if it is not there. secret: as of transfer."""
+    password = secrets.token_hex(32) if secret else ""
+    answer = work.pipe(
+        _SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1, "password": password}, 60, at=host
+    )
+    data = base64.b64decode(answer.values.get("piece", ""))
+    return (_decrypted(data, password) if secret and data.startswith(b"Salted__") else data).decode(errors="replace")
+
+
+def _decrypted(data: bytes, password: str) -> bytes:
+    """What openssl enc -aes-256-cbc -md sha256 has made: the salt, then the text. Key and IV are hashes of password and salt."""
+    seed = password.encode() + data[8:16]
+    key = hashlib.sha256(seed).digest()
+    cipher = Cipher(algorithms.AES(key), modes.CBC(hashlib.sha256(key + seed).digest()[:16])).decryptor()
+    padded = cipher.update(data[16:])
+    return padded[: -padded[-1]] if padded else b""
 
 
 def written(work: StepBase, text: str, path: str, peer: str, title: str) -> Part:

@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2153 # KR_ARG_DO and KR_ARG_ID are both given
 # Images in the store of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO:
 # pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
 #         or if its ID is not KR_ARG_ID
@@ -8,6 +8,7 @@
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
+# etcd    says which images of etcd are there
 # there   says whether KR_ARG_IMAGE is there, its ID, and the processor
 
 kr_ctr() {
@@ -39,13 +40,17 @@ kr_there() {
   esac >/dev/null 2>&1
 }
 
-kr_pause_images() {
+kr_images() {
   case $KR_ARG_RUNTIME in
     docker) kr_limit 20 docker images --format '{{.Repository}}:{{.Tag}}' ;;
     containerd) kr_ctr 20 images ls -q ;;
     *) kr_limit 20 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" images | awk '{ print $1 ":" $2 }' ;;
-  esac 2>/dev/null | grep -E '/pause(-[a-z0-9]+)?:[0-9][0-9.]*$'
+  esac 2>/dev/null
 }
+
+kr_pause_images() { kr_images | grep -E '/(mirrored-)?pause(-[a-z0-9]+)?:v?[0-9][0-9.]*(-[a-z0-9.-]+)?$'; }
+
+kr_etcd() { kr_value images "$(kr_images | grep -E '/etcd:v?[0-9]' | tr '\n' ' ')"; }
 
 kr_pause() {
   # shellcheck disable=SC2046 # names without blanks
@@ -86,7 +91,8 @@ kr_load() {
     kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
-  [ "$KR_ARG_RUNTIME" = docker ] || kr_ctr 20 images label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
+  [ "$KR_ARG_RUNTIME" = docker ] ||
+    kr_ctr 20 images label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
     kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
@@ -96,7 +102,7 @@ kr_load() {
 kr_users() {
   if [ "$KR_ARG_RUNTIME" = docker ]; then
     KR_USERS=$(kr_limit 30 docker ps -aq --filter "ancestor=$KR_ARG_ID" </dev/null) &&
-      kr_own=$(kr_limit 30 docker ps -aq --filter "ancestor=$KR_ARG_ID" --filter label=io.kubernetes.pod.name </dev/null) &&
+      kr_own=$(kr_limit 30 docker ps -aq -f "ancestor=$KR_ARG_ID" -f label=io.kubernetes.pod.name </dev/null) &&
       kr_busy=$(kr_limit 30 docker ps -q --filter "ancestor=$KR_ARG_ID" </dev/null)
   else
     kr_all=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) && {
@@ -166,6 +172,7 @@ kr_runs() {
   esac 2>/dev/null)
   kr_trial_remove
   [ -n "$kr_said" ] || kr_fail "a container of $KR_ARG_IMAGE exits right after its start"
+  kr_value runs yes
   kr_note "a container of $KR_ARG_IMAGE runs"
 }
 

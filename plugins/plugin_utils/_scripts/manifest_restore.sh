@@ -4,12 +4,31 @@
 # must be: without it, the member would start with an empty database.
 # Writes only: a manifest that the kubelet cannot read.
 
+kr_local_disks() {
+  awk '$3 ~ /^(ext[34]|xfs|btrfs|zfs)$/ && $2 !~ /kubelet|containerd|docker/ { print $2 }' /proc/mounts
+}
+
+# kr_newest_wal: refuses if another member directory on a local disk was written later. KR_ARG_GUESSED: the lost
+# manifest may have named that one, for example after a restore.
+kr_newest_wal() {
+  # shellcheck disable=SC2012 # names made by etcd
+  kr_own=$(ls -1t "$KR_ARG_WAL"/*.wal | head -n 1)
+  # shellcheck disable=SC2046 # mount points have their blanks escaped
+  kr_later=$(kr_limit 120 find $(kr_local_disks) -xdev -maxdepth 7 -path '*/member/wal/*.wal' \
+    -newer "$kr_own" 2>/dev/null </dev/null)
+  [ $? -ne 124 ] || kr_refuse other_data "the search for other data of etcd took too long: restore the manifest manually"
+  kr_later=${kr_later%%/member/wal/*}
+  [ -z "$kr_later" ] || kr_refuse other_data \
+    "$kr_later has later data of etcd than $KR_ARG_WAL: restore the manifest manually, with the right directory"
+}
+
 if [ -s "$KR_ARG_PATH" ] && [ "$(stat -L -c %s "$KR_ARG_PATH")" != "$KR_ARG_SIZE" ]; then
   kr_note "$KR_ARG_PATH was replaced in the meantime"
 else
   if [ -n "$KR_ARG_WAL" ]; then
     kr_limit 10 ls "$KR_ARG_WAL" 2>/dev/null </dev/null | grep -q '\.wal$' ||
       kr_refuse empty_etcd "$KR_ARG_WAL contains no WAL, and etcd would start without its data"
+    [ -z "${KR_ARG_GUESSED:-}" ] || kr_newest_wal
   fi
   [ ! -e "$KR_ARG_PATH" ] || kr_backup "$KR_ARG_PATH"
   mkdir -p "${KR_ARG_PATH%/*}"

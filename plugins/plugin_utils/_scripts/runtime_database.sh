@@ -19,7 +19,8 @@ kr_of_kubernetes_only() {
     buildkit) return 0 ;;
     '' | containerd)
       [ -e "$1" ] || [ -e "$2" ] || return 0
-      [ -n "$KR_ARG_SUPPLIED" ] || kr_refuse no_images "Docker would lose its images, which no other node has: $kr_allow"
+      [ -n "$KR_ARG_SUPPLIED" ] ||
+        kr_refuse no_images "Docker would lose its images, which no other node has: $kr_allow"
       ;;
   esac
   for kr_f in "$KR_ARG_DOCKER_ROOT"/containers/*/config.v2.json; do

@@ -32,12 +32,12 @@ _OF_DOCKER = (
     ("/containerd/|^containerd: ", "the database of its own containerd", "containerd"),
 )
 _DOCKER_RECORDS = re.compile(
-    r"network controller.*(networks have same bridge name|failed to allocate gateway)"
+    r"network controller.*(networks have same bridge name|failed to allocate gateway.*No available addresses)"
     r"|reference store repository: (EOF|unexpected EOF|invalid character)"
 )
-# A file of an image is empty, or a layer or blob is lost although the runtime has a record of it.
+# A layer or blob is lost although the runtime has a record of it. If the kubelet says "exec format error", it is about runc or a plugin.
 _OF_IMAGE = re.compile(
-    r"exec format error|blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
+    r"blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
     r"|readlink \S+/overlay2/l: invalid argument"
 )
 _OF_SANDBOX = re.compile(r"CreatePodSandbox|RunPodSandbox|create sandbox")
@@ -72,13 +72,17 @@ def damaged_images(node: Node) -> dict[str, str]:
     """Image (or PAUSE) -> the error, for the static pods of the control plane that do not run, and for pods without a sandbox."""
     if node.kubelet is None:
         return {}
-    needs, found = node.kubelet.needs, dict.fromkeys(node.kubelet.needs.stuck, PAUSE)
+    needs = node.kubelet.needs
+    said = f"{needs.empty_pause} is empty" if needs.empty_pause else next(filter(_OF_IMAGE.search, needs.stuck), "")
+    found = {PAUSE: said} if said else {}
     logs = {each.name: each.log_tail for each in (node.controllers.controllers if node.controllers else ())}
     logs |= {name: facts.log_tail for name, facts in (("etcd", node.etcd), ("kube-apiserver", node.apiserver)) if facts}
+    reasons = replace(needs, errors=tuple(line for line in needs.errors if "CrashLoopBackOff" not in line))
     for name, pod in own_manifests(node).items():
-        if name not in running(node):
-            found |= dict.fromkeys((line for line in logs.get(name, ())[-1:] if "exec format error" in line), pod.image)
-            error = replace(needs, errors=tuple(e for e in needs.errors if "CrashLoopBackOff" not in e)).error_of(name)
-            found[error] = PAUSE if _OF_SANDBOX.search(error) else pod.image
-    empty = {PAUSE: f"{needs.empty_pause} is empty"} if needs.empty_pause else {}
-    return empty | {image: line for line, image in found.items() if _OF_IMAGE.search(line)}
+        if name in running(node):
+            continue
+        if "exec format error" in (last := "".join(logs.get(name, ())[-1:])):
+            found[pod.image] = last
+        if _OF_IMAGE.search(error := reasons.error_of(name)):
+            found[PAUSE if _OF_SANDBOX.search(error) else pod.image] = error
+    return found

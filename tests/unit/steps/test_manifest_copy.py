@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Refusal, Step, facts_of
@@ -224,22 +225,23 @@ def _etcd(tag: str, address: str = "10.0.0.1", flag: str = "--v") -> str:
 
 
 @pytest.mark.parametrize(
-    ("backup", "has_image", "source"),
+    ("backup", "images", "source"),
     [
-        (_etcd("3.6"), True, "/saved"),
-        (_etcd("3.5"), True, "the defaults of kubeadm"),  # from before an upgrade
-        (_etcd("3.6", "10.0.0.10"), True, "the defaults of kubeadm"),
-        (_etcd("3.6", flag="--force-new-cluster"), True, "the defaults of kubeadm"),
-        (_etcd("3.6")[:25], True, "the defaults of kubeadm"),
-        (_etcd("3.6"), False, ""),
+        (_etcd("3.6"), "r/etcd:3.6", "/saved"),
+        (_etcd("3.5"), "r/etcd:3.6", "the defaults of kubeadm"),  # from before an upgrade
+        (_etcd("3.6", "10.0.0.10"), "r/etcd:3.6", "the defaults of kubeadm"),
+        (_etcd("3.6", flag="--force-new-cluster"), "r/etcd:3.6", "the defaults of kubeadm"),
+        (_etcd("3.6")[:25], "r/etcd:3.6", "the defaults of kubeadm"),
+        (_etcd("3.6"), "", ""),
+        (_etcd("3.6"), "r/etcd:3.6 r/etcd:3.10", ""),
     ],
 )
-def test_the_only_etcd_gets_a_backup_of_its_version_and_address(backup: str, has_image: bool, source: str) -> None:
+def test_the_only_etcd_gets_a_backup_of_its_version_and_address(backup: str, images: str, source: str) -> None:
     answers = {
         "kubeadm_config_try": f"@value etcd {coded(_etcd('3.6'))}",
         "manifest_backups": "@value backups /saved",
         "file_copy": f"@value piece {coded(backup)}",
-        "image": "@value there yes" * has_image,
+        "image": f"@value images r/etcd:3.5 {images}",
     }
     work = Work(lambda script, args, host: f"{answers[script]}\n@done\n")
     of = {
@@ -254,7 +256,7 @@ def test_the_only_etcd_gets_a_backup_of_its_version_and_address(backup: str, has
     if source:
         assert recovered(work, of) == (_etcd("3.6"), source)
     else:
-        with pytest.raises(StepRefused, match=r"r/etcd:3\.6 is not on this node"):
+        with pytest.raises(StepRefused, match=r"r/etcd:3\.6 is not the newest"):
             recovered(work, of)
 
 
@@ -274,7 +276,8 @@ def test_backups_of_runs_and_of_kubeadm_are_listed_by_age(shell: list[str], tmp_
 
 
 @pytest.mark.parametrize(
-    ("servers", "is_lost"), [("https://127.0.0.1:2379", True), ("https://etcd.example.org:2379", False)]
+    ("servers", "is_lost"),
+    [("https://127.0.0.1:2379", True), ("https://[::1]:2379", True), ("https://etcd.example.org:2379", False)],
 )
 def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers: str, is_lost: bool) -> None:
     cluster = captured("current", "healthy")
@@ -288,3 +291,39 @@ def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers
         (m["component"], m["name"], m["version"]) for s in plan(allowed, findings)[0] for m in s.args["manifests"]
     ]
     assert planned == [("etcd", "m1", "v1.36.3")] * is_lost
+
+
+def test_a_manifest_is_encrypted_on_its_way_to_the_controller(shell: list[str], tmp_path: Path) -> None:
+    """Its variables may have a password, and -vvv prints what a node answers."""
+    (tmp_path / "pod").write_text("value: hunter2\n")
+    pieces: list[str] = []
+
+    def node(script: str, args: dict[str, Any], host: str) -> str:
+        pieces.append(
+            Machine(tmp_path, shell).run("file_copy.sh", **{k: str(v) for k, v in args.items()}).values["piece"]
+        )
+        return f"@value piece {pieces[0]}\n@done\n"
+
+    assert read(Work(node), str(tmp_path / "pod"), "m2", secret=True) == "value: hunter2\n"
+    assert b"hunter2" not in base64.b64decode(pieces[0])
+
+
+@pytest.mark.parametrize(("other", "refusal"), [(100, ""), (300, "other_data")])
+def test_a_guessed_data_directory_must_be_the_newest(
+    shell: list[str], tmp_path: Path, other: int, refusal: str
+) -> None:
+    for name, written in (("etcd", 200), ("etcd-from-backup", other)):
+        (tmp_path / name / "member/wal").mkdir(parents=True)
+        (tmp_path / name / "member/wal/0-0.wal").touch()
+        os.utime(tmp_path / name / "member/wal/0-0.wal", (0, written))
+    machine = Machine(tmp_path, shell)
+    machine.places["/proc/mounts"] = tmp_path / "mounts"
+    (tmp_path / "mounts").write_text(f"/dev/a {tmp_path} xfs rw 0 0\n")
+    args = {
+        "path": f"{tmp_path}/m/etcd.yaml",
+        "wal": f"{tmp_path}/etcd/member/wal",
+        "content": coded("x"),
+        "guessed": "true",
+    }
+    answer = machine.run("manifest_restore.sh", **args)
+    assert ((answer.refused or ("",))[0], answer.changed) == (refusal, not refusal)

@@ -5,17 +5,20 @@ from __future__ import annotations
 import os
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
+from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -63,6 +66,11 @@ def _docker(said: str, node: str = "m1", unit: str = "docker") -> Cluster:
         (FAILED + "Couldn't create reference store repository: EOF", "image/*/repositories.json"),
         (PANIC + "github.com/containerd/containerd/metadata.(*DB).Init(0x1)", "containerd"),
         (PANIC + "main.main()", None),
+        (
+            FAILED
+            + "Error initializing network controller: failed to allocate gateway (172.26.0.0): Address already in use",
+            None,
+        ),
         ('invalid database\nlevel=info msg="API listen on /run/docker.sock"', None),  # repaired since
         ("invalid database\nunable to configure the Docker daemon with file /etc/docker/daemon.json: EOF", None),
     ],
@@ -165,6 +173,7 @@ def _error(words: str) -> str:
         ("", ("CreateContainerError: failed to stat parent: stat /6/fs", "CrashLoopBackOff"), "kube-apiserver"),
         ("", ("Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument",), "kube-apiserver"),
         ("", ("CreatePodSandbox: blob not found",), PAUSE),
+        ("", ("CreatePodSandbox: fork/exec /usr/sbin/runc: exec format error",), ""),
         ("", ("blob not found", "CreateContainerConfigError"), ""),  # that was before
     ],
 )
@@ -245,3 +254,41 @@ def test_a_damaged_crictl_configuration_is_a_warning(state: str, text: str, is_d
     facts = runtime.parse(Section("runtime", "ok", files={CRICTL: FileFact(CRICTL, state, content=text)}))
     findings, _ = judge(changed(CURRENT, "w1", "runtime", crictl_problem=facts.crictl_problem))
     assert [(f.code, f.severity) for f in findings] == [("runtime.crictl_config_damaged", "warning")] * is_damaged
+
+
+@pytest.mark.parametrize(
+    ("state", "later", "is_named"),
+    [
+        ("failed", "", True),
+        ("inactive", 'level=info msg="containerd successfully booted in 0.1s"', False),
+        ("failed", "containerd: failed to load TOML", False),
+        ("active", 'level=info msg="containerd successfully booted in 0.1s"', True),  # until the next container
+    ],
+)
+def test_a_crash_that_is_over_does_not_count(
+    shell: list[str], tmp_path: Path, state: str, later: str, is_named: bool
+) -> None:
+    (tmp_path / "log").write_text(f"{PANIC}{later}\n")
+    script = f'kr_state_of={state}; kr_runtime_crash containerd "" none "$(kr_crash_words <{tmp_path}/log)"'
+    assert bool(runtime.parse(probe_section(shell, script)).crashes) == is_named
+
+
+def test_only_pause_images_that_do_not_run_are_replaced_as_far_as_a_peer_has_them() -> None:
+    replaced: list[str] = []
+
+    def stores(script: str, args: dict[str, Any], host: str) -> str:
+        replaced.extend([args["image"]] if args.get("do") == "replace" else [])
+        is_whole = args.get("image") in ("r/pause:2", *replaced)
+        replies = {
+            "pause": "@value images r/pause:1 r/pause:2 r/pause:3",
+            "runs": "@value runs yes" if is_whole else "@failed it exits",
+            "there": "@value there yes\n@value id sha256:a",
+            "pack": "" if args.get("image") == "r/pause:1" else "@value file /f",
+            "seen": "@value sha256 ab\n@value meta 9 600 root:root x86_64",
+            "piece": "@value piece aGVsbG8=",
+        }
+        return f"{replies.get(str(args.get('do')), '')}\n@done\n"
+
+    args = {"images": [], "damaged": [PAUSE], "also": [], "peers": ["m1"], "runtime": "containerd", "socket": ""}
+    assert not any(part.failed for part in image_copy.apply(Work(stores, "w1"), planned("image_copy", args, "w1")))
+    assert replaced == ["r/pause:3"]
