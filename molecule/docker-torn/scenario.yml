@@ -1,6 +1,6 @@
 says: >-
-  After a power loss, Docker starts on neither node: the database of its containerd is corrupted on one, its database of networks on the
-  other. Only these are moved away, so that Docker keeps its images.
+  After a power loss, Docker starts on neither node: its database of networks is corrupted on both, and that of its containerd on
+  one. Only these are moved away, so that Docker keeps its images.
 profile: legacy
 topology: 1+1
 breaks:
@@ -13,6 +13,6 @@ steps:
   kubelet_start: [m1, w1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
-  - {at: m1, sh: "ls /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db && ! ls -d /var/lib/docker/kuberevive-*"}
+  - {at: m1, sh: "ls /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db /var/lib/docker/kuberevive-*/network"}
   - {at: w1, sh: "ls /var/lib/docker/kuberevive-*/network/files/local-kv.db && ! ls -d /var/lib/containerd/kuberevive-*"}
 everyday: false # only in make test-all: unit tests judge Docker's errors, and move its files in three shells

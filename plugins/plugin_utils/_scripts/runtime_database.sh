@@ -3,6 +3,7 @@
 # the runtime. KR_ARG_PART: a pattern of paths there; empty: all, which means nothing without the databases.
 # KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps those of pods.
+# If it does not start, says its crash (kr_crash_words, of the probe).
 kr_old_data=$KR_ARG_ROOT/kuberevive-$KR_RUN
 kr_allow="allow runtime.database_corrupted"
 
@@ -33,9 +34,11 @@ kr_of_kubernetes_only() {
 kr_stop_daemons() {
   kr_units=containerd.service
   if [ "$KR_ARG_UNIT" = docker ]; then
-    # A kubelet that waits for the socket of Docker does not react to SIGTERM.
-    kr_limit 10 systemctl stop --no-block kubelet.service
-    kr_limit 10 systemctl kill --kill-who=main -s KILL kubelet.service
+    # A kubelet that waits for Docker does not react to SIGTERM, nor does a Docker that waits for its containerd.
+    for kr_u in kubelet.service docker.service; do
+      kr_limit 10 systemctl stop --no-block "$kr_u"
+      kr_limit 10 systemctl kill --kill-who=main -s KILL "$kr_u"
+    done
     kr_limit 60 systemctl stop docker.socket
     kr_units=docker.service
     [ "$KR_ARG_DAEMON" = docker ] || kr_units="$kr_units containerd.service"
@@ -77,4 +80,9 @@ done
 kr_journal "aside $KR_ARG_ROOT $kr_old_data"
 kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-*} to $kr_old_data: delete it when everything is running"
 kr_free_addresses
-kr_runtime_up start </dev/null
+kr_began=$(date +%s)
+(kr_runtime_up start) </dev/null || {
+  kr_value crash "$(kr_limit 5 journalctl -u "$KR_ARG_UNIT.service" "--since=@$kr_began" -o cat --no-pager </dev/null |
+    kr_crash_words | tr '\n' ' ')"
+  exit 4
+}

@@ -9,7 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests, running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "damaged_images"]
+__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "corruption_in", "damaged_images"]
 
 # bbolt's errors, and that of the CRI plugin for records that contradict each other.
 BOLT = re.compile(
@@ -56,15 +56,25 @@ class Corruption:
 def corruption(node: Node) -> Corruption | None:
     """None also if the runtime has crashed for another reason, or if it is unknown which file of Docker it was."""
     facts = node.runtime
-    for crash in reversed(facts.crashes if facts is not None else ()):  # Docker's containerd before Docker
-        if _NOT_ITS_CONTENT.search(crash.said):
-            continue
-        if crash.unit == "containerd" and BOLT.search(crash.said):
-            what = next((name for word, name in _OF_CONTAINERD.items() if word in crash.said), "one of its databases")
-            return Corruption(crash, what, is_running=facts is not None and crash.said == facts.cri_error)
-        if crash.unit == "docker" and (BOLT.search(crash.said) or _DOCKER_RECORDS.search(crash.said)):
-            found = (Corruption(crash, what, part) for words, what, part in _OF_DOCKER if re.search(words, crash.said))
-            return next(found, None)
+    if facts is None:
+        return None
+    # Docker's containerd before Docker.
+    found = next(filter(None, map(corruption_in, reversed(facts.crashes))), None)
+    return found and replace(found, is_running=found.crash.said == facts.cri_error)
+
+
+def corruption_in(crash: Crash) -> Corruption | None:
+    """The same of one crash."""
+    if _NOT_ITS_CONTENT.search(crash.said):
+        return None
+    if crash.unit == "containerd" and BOLT.search(crash.said):
+        return Corruption(
+            crash, next((name for word, name in _OF_CONTAINERD.items() if word in crash.said), "one of its databases")
+        )
+    if crash.unit == "docker" and (BOLT.search(crash.said) or _DOCKER_RECORDS.search(crash.said)):
+        return next(
+            (Corruption(crash, what, part) for words, what, part in _OF_DOCKER if re.search(words, crash.said)), None
+        )
     return None
 
 

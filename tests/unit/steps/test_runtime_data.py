@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import r
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy, runtime_database
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -292,3 +292,16 @@ def test_only_pause_images_that_do_not_run_are_replaced_as_far_as_a_peer_has_the
     args = {"images": [], "damaged": [PAUSE], "also": [], "peers": ["m1"], "runtime": "containerd", "socket": ""}
     assert not any(part.failed for part in image_copy.apply(Work(stores, "w1"), planned("image_copy", args, "w1")))
     assert replaced == ["r/pause:3"]
+
+
+def test_a_second_corrupted_database_of_docker_is_moved_in_the_same_step_but_none_twice() -> None:
+    parts: list[str] = []
+
+    def docker(script: str, args: dict[str, Any], host: str) -> str:
+        parts.append(f"{args['root']}/{args['part']}")
+        return "@changed\n@failed docker does not answer\n@value crash invalid database \n"
+
+    args = {"unit": "docker", "root": "/c", "part": "", "docker_root": "/d"}
+    done = runtime_database.apply(Work(docker), planned("runtime_database", args))
+    assert [bool(next(done).failed), bool(next(done).failed)] == [False, True]
+    assert parts == ["/c/", "/d/buildkit"]
