@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import re
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 __all__ = ["FSCK", "stopped_by_corruption"]
 
 FSCK = "unmount it and run fsck (xfs_repair for XFS); for the root file system, reboot with fsck.mode=force"
-_EUCLEAN = "structure needs cleaning"
+_CORRUPTED = re.compile(
+    r"structure needs cleaning|/\S+: bad message", re.IGNORECASE
+)  # EUCLEAN; EBADMSG for a wrong checksum
 
 
 def stopped_by_corruption(node: Node) -> dict[str, str]:
@@ -19,4 +23,4 @@ def stopped_by_corruption(node: Node) -> dict[str, str]:
     }
     if node.etcd is not None and not node.etcd.listening and node.kubelet is not None and node.kubelet.healthy:
         logs["etcd"] = node.etcd.log_tail
-    return {name: line for name, log in logs.items() for line in log if _EUCLEAN in line.lower()}
+    return {name: line for name, log in logs.items() for line in log if _CORRUPTED.search(line)}

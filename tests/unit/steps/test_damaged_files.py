@@ -275,3 +275,12 @@ def test_the_probe_only_tries_a_server_that_may_be_gone(shell: list[str], server
         probe_section(shell, f"""{node}\nkr_said='"server": "https://{server}:6443"'; kr_pki_server a""").all("silent")
         == silent
     )
+
+
+@pytest.mark.parametrize(
+    ("said", "cause"),
+    [("mkdir /var/lib/docker/overlay2/a: bad message", "host.filesystem_corrupted@w1"), ("tls: bad message", "")],
+)
+def test_a_wrong_checksum_of_the_file_system_explains_a_runtime_that_is_down(said: str, cause: str) -> None:
+    findings, _ = judge(changed(HEALTHY, "w1", "runtime", active="failed", log_tail=(said,)))
+    assert {f.code: f.cause for f in findings}["runtime.down"] == cause
