@@ -190,7 +190,14 @@ kr_configured_by() {
 kr_needs_words() {
   read -r kr_host_name </proc/sys/kernel/hostname
   kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
-  kr_limit 4 journalctl -u kubelet.service -o cat --no-pager --since=-15min | kr_pod_errors "$KR_PICK"
+  kr_kubelet_said 15 | kr_pod_errors "$KR_PICK"
+}
+
+# kr_kubelet_said MINUTES: not what an earlier kubelet said: it is restarted when the cause has been repaired.
+kr_kubelet_said() {
+  kr_lately=-${1}min
+  if kr_since kubelet && kr_is_new $(($1 * 60)); then kr_lately=@$KR_SINCE; fi
+  kr_limit 4 journalctl -u kubelet.service -o cat --no-pager "--since=$kr_lately"
 }
 
 # kr_pod_errors NODE <LOG: the lines that name an error of them. A user's pod may have the same name in another
@@ -236,11 +243,7 @@ kr_needs_pause() {
   done
 }
 
-kr_needs_stuck() {
-  kr_lately=-3min
-  if kr_since kubelet && kr_is_new 180; then kr_lately=@$KR_SINCE; fi
-  kr_limit 4 journalctl -u kubelet.service -o cat --no-pager "--since=$kr_lately" | kr_stuck_words
-}
+kr_needs_stuck() { kr_kubelet_said 3 | kr_stuck_words; }
 
 # kr_stuck_words <LOG: why pods have no container, of which only these words leave the node: the rest may be a user's.
 # guard:            kr_stuck_words <FILE

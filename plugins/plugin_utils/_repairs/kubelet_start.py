@@ -59,8 +59,8 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     damaged = (f for f in damaged_units(node, cluster) if f.state != "empty" or not is_local_unit(f.path))
     if units := [file.path for file in damaged if "/kubelet.service" in file.path]:
         raise Refuse(f"{units[0]} is damaged, so the kubelet would start with the wrong flags; {LATER}")
-    if "kubelet" in stopped_by_corruption(node):
-        raise Refuse(f"the kubelet exits because a file system is corrupted: {FSCK}")
+    if stopped := sorted({"kubelet", "runtime"} & set(stopped_by_corruption(node))):
+        raise Refuse(f"the {stopped[0]} exits because a file system is corrupted: {FSCK}")
     if kubelet.load == "masked":
         raise Refuse("kubelet.service is masked, so it is not started: run systemctl unmask kubelet to allow it")
     if kubelet.standalone:

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     critical,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
     config_donors,
     is_masked,
@@ -187,6 +188,8 @@ the images, or if there are containers that are not those of Kubernetes, this ne
 
 def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     facts = facts_of(node, RuntimeFacts)
+    if "runtime" in stopped_by_corruption(node):
+        raise Refuse(f"{facts.unit} exits because a file system is corrupted: {FSCK}")
     named = "" if facts.shim in ("none", "?") else facts.shim
     says: list[str] = []
     if facts.active != "active":

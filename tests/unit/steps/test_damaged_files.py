@@ -282,5 +282,6 @@ def test_the_probe_only_tries_a_server_that_may_be_gone(shell: list[str], server
     [("mkdir /var/lib/docker/overlay2/a: bad message", "host.filesystem_corrupted@w1"), ("tls: bad message", "")],
 )
 def test_a_wrong_checksum_of_the_file_system_explains_a_runtime_that_is_down(said: str, cause: str) -> None:
-    findings, _ = judge(changed(HEALTHY, "w1", "runtime", active="failed", log_tail=(said,)))
-    assert {f.code: f.cause for f in findings}["runtime.down"] == cause
+    cluster = changed(HEALTHY, "w1", "runtime", active="failed", log_tail=(said,))
+    assert {f.code: f.cause for f in judge(cluster)[0]}["runtime.down"] == cause
+    assert steps(cluster) == ["runtime_start@w1"] * (not cause)

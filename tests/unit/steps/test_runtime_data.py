@@ -305,3 +305,9 @@ def test_a_second_corrupted_database_of_docker_is_moved_in_the_same_step_but_non
     done = runtime_database.apply(Work(docker), planned("runtime_database", args))
     assert [bool(next(done).failed), bool(next(done).failed)] == [False, True]
     assert parts == ["/c/", "/d/buildkit"]
+
+
+@pytest.mark.parametrize(("is_new", "since"), [("true", "--since=@1000"), ("false", "--since=-15min")])
+def test_an_image_that_only_an_earlier_kubelet_missed_is_not_missing(shell: list[str], is_new: str, since: str) -> None:
+    pretended = f'kr_since() {{ KR_SINCE=1000; }}; kr_is_new() {{ {is_new}; }}; kr_limit() {{ echo "$*"; }}; kr_pod_errors() {{ cat; }}'
+    assert probe_section(shell, f"{pretended}; kr_out said kr_needs_words").outputs["said"].text.split()[-1] == since
