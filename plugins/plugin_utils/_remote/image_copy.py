@@ -68,7 +68,7 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
 
 
 def _tried(work: StepBase, step: Step, image: str) -> Answer:
-    return work.pipe(_SCRIPT, {**_store(step), "do": "runs", "image": image}, 240)
+    return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
 
 
 def _replace_pause(work: StepBase, step: Step) -> Iterator[Part]:
@@ -112,7 +112,7 @@ def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False) -> P
         work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
         transfer(work, source, file)
         how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host}
-        loaded = work.pipe(f"kubelet_lib.sh {_SCRIPT}", {**args, **how})
+        loaded = work.pipe("kubelet_lib.sh image.sh", {**args, **how})
     finally:
         for where in (host, ""):
             with suppress(AnsibleConnectionFailure, AnsibleError):  # the next one takes it away

@@ -4,7 +4,7 @@
 #         or if its ID is not KR_ARG_ID
 # load    the images in KR_ARG_FILE into the store
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
-# runs    fails unless a container of the pause image KR_ARG_IMAGE keeps running
+# trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
@@ -155,7 +155,7 @@ kr_trial_remove() {
 
 # A program that cannot be executed exits right after its start, so it is asked for a second later. A container
 # that does not even start proves nothing: the kubelet may use another runtime or snapshotter than the default.
-kr_runs() {
+kr_trial() {
   kr_trial_remove
   kr_said=$(case $KR_ARG_RUNTIME in
     docker) kr_limit 60 docker run -d --network none --name kuberevive-pause "$KR_ARG_IMAGE" </dev/null ;;

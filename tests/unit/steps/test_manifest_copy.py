@@ -13,6 +13,7 @@ import pytest
 import yaml
 from builders.captured import captured, changed
 from builders.judged import judge
+from builders.parsed import parsed_etcd
 from builders.small_steps import AT_ONCE, Machine
 from builders.work import Work
 
@@ -281,7 +282,7 @@ def test_backups_of_runs_and_of_kubeadm_are_listed_by_age(shell: list[str], tmp_
 )
 def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers: str, is_lost: bool) -> None:
     cluster = captured("current", "healthy")
-    cluster = replace(cluster, nodes=(replace(cluster.node("m1"), etcd=EtcdFacts(False)),))
+    cluster = replace(cluster, nodes=(replace(cluster.node("m1"), etcd=parsed_etcd(present=False)),))
     cluster = changed(cluster, "m1", "kubelet", addresses=(("eth0", "10.77.1.11"),))
     cluster = changed(cluster, "m1", "apiserver", listening=False, readyz=0, etcd_servers=(servers,))
     findings = tuple(f for f in judge(cluster)[0] if f.code == "etcd.manifest_broken")
