@@ -3,7 +3,7 @@ PROFILE ?= current
 VENV := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compiles the tests and the lab again
 
-.PHONY: setup lint unit generated docs test test-all demo bench lab-down clean
+.PHONY: setup lint unit generated docs dist test test-all demo bench lab-down clean
 
 setup: .venv/.ready
 
@@ -30,6 +30,10 @@ generated: setup
 # The documentation as a website, in build/site.
 docs: setup
 	NO_MKDOCS_2_WARNING=1 $(VENV)/mkdocs build --strict -q -f extras/site/mkdocs.yml
+
+# The collection, a wheel of kuberevive-run, and a bundle for a site without a network, in build/dist.
+dist: setup
+	extras/dist/make.sh
 
 test: setup
 	tests/run.sh

@@ -11,7 +11,16 @@ from typing import Any
 
 import yaml
 
-__all__ = ["ENDS", "INHERITED", "ROOT", "Story", "all_stories", "of_this_process", "read_story"]
+__all__ = [
+    "ENDS",
+    "INHERITED",
+    "ROOT",
+    "Story",
+    "all_stories",
+    "is_first_shard_of_all",
+    "of_this_process",
+    "read_story",
+]
 
 ROOT = Path(__file__).resolve().parents[2]
 INHERITED = "KUBEREVIVE_INHERITED_LAB"
@@ -175,3 +184,10 @@ def all_stories() -> list[Story]:
 def of_this_process() -> Story:
     """The scenario Molecule runs just now."""
     return read_story(ROOT / "molecule" / os.environ["MOLECULE_SCENARIO_NAME"] / "scenario.yml")
+
+
+def is_first_shard_of_all() -> bool:
+    """Whether the tests that are no scenario, and need a lab of their own, are played."""
+    return os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and (os.environ.get("KUBEREVIVE_SHARD") or "1/").startswith(
+        "1/"
+    )

@@ -5,17 +5,14 @@ Only in make test-all, in its first shard, each on a lab of its own.
 
 from __future__ import annotations
 
-import os
-
 import pytest
 
 from scenarios import files, torn_cuts
+from scenarios.story import is_first_shard_of_all
 
 _SEEDS = (("current", 1), ("current", 2), ("current", 3), ("legacy", 1), ("legacy", 2))
 
-__test__ = os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and (os.environ.get("KUBEREVIVE_SHARD") or "1/").startswith(
-    "1/"
-)
+__test__ = is_first_shard_of_all()
 
 
 def test_no_damaged_file_is_missed() -> None:
