@@ -9,8 +9,8 @@ import json
 import subprocess
 
 from scenarios.nodes import ask, forget, succeeds
-from scenarios.runs import ROOT, lab
-from scenarios.story import Story, is_first_shard_of_all
+from scenarios.runs import lab
+from scenarios.story import ROOT, Story, is_first_shard_of_all
 
 __test__ = is_first_shard_of_all()
 

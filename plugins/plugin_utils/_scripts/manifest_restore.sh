@@ -16,7 +16,8 @@ kr_newest_wal() {
   # shellcheck disable=SC2046 # mount points have their blanks escaped
   kr_later=$(kr_limit 120 find $(kr_local_disks) -xdev -maxdepth 7 -path '*/member/wal/*.wal' \
     -newer "$kr_own" 2>/dev/null </dev/null)
-  [ $? -ne 124 ] || kr_refuse other_data "the search for other data of etcd took too long: restore the manifest manually"
+  [ $? -ne 124 ] ||
+    kr_refuse other_data "the search for other data of etcd took too long: restore the manifest manually"
   kr_later=${kr_later%%/member/wal/*}
   [ -z "$kr_later" ] || kr_refuse other_data \
     "$kr_later has later data of etcd than $KR_ARG_WAL: restore the manifest manually, with the right directory"
