@@ -13,6 +13,7 @@ plugin_routing:
     ca_update: {redirect: kuberevive.cluster.step}
     certs_renew: {redirect: kuberevive.cluster.step}
     component_restart: {redirect: kuberevive.cluster.step}
+    container_remove: {redirect: kuberevive.cluster.step}
     controller_backoff_reset: {redirect: kuberevive.cluster.step}
     controller_restart: {redirect: kuberevive.cluster.step}
     disk_space: {redirect: kuberevive.cluster.step}

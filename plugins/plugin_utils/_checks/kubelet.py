@@ -267,6 +267,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         "host.service_disabled",
         "runtime.config_empty",
         "runtime.cri_not_loaded",
+        "runtime.container_orphaned",
         "runtime.down",
         "host.disk_full",
         "host.inodes_exhausted",

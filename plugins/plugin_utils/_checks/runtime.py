@@ -10,6 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import (
     CRICTL,
     REFUSED,
@@ -116,6 +117,24 @@ def _image(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     summary = f"{' and '.join(damaged)} {'is' if len(damaged) == 1 else 'are'} damaged, or for another processor"
     return Found("critical", summary, tuple(line[-300:] for line in damaged.values()), refs=("R04",))
+
+
+@check("runtime.container_orphaned", layer="kubelet", needs=("kubelet",), explained_by=("runtime.down",))
+def _orphaned(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet exits, because the runtime has a container without its sandbox: a power loss has damaged the record of that.
+
+    Repair: `container_remove`: removes such containers of Docker if they have exited, and keeps their logs.
+    """
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.healthy or not kubelet.log_tail or "no PodsandBox found with Id" not in kubelet.log_tail[-1]:
+        return Ok()
+    summary = "the kubelet exits, because the runtime has a container whose sandbox is lost"
+    return Found(
+        "critical",
+        summary,
+        kubelet.log_tail[-1:],
+        refs=("R03",),
+    )
 
 
 def _unknown(facts: RuntimeFacts) -> str:

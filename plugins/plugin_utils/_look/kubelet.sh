@@ -160,7 +160,12 @@ kr_kubelet_stray() {
   done
 }
 
-kr_kubelet_words() { kr_limit 4 journalctl -u kubelet.service -o cat --no-pager -n 400 | kr_kubelet_errors; }
+# kr_kubelet_words: of its last 400 lines. The goroutines that an old kubelet lists after a fatal error do not count:
+# they are thousands.
+kr_kubelet_words() {
+  kr_limit 4 journalctl -u kubelet.service -o cat --no-pager -n 6000 |
+    grep -avE '^([[:space:]]|goroutine |created by |$)|^[a-z][^ ]*\(.*\)$' | tail -n 400 | kr_kubelet_errors
+}
 
 # kr_kubelet_errors <LOG: the lines that name an error; what it says of its flags and Go's dumps of its goroutines are
 # left out.

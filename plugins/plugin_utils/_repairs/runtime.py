@@ -186,6 +186,33 @@ the images, or if there are containers that are not those of Kubernetes, this ne
 )
 
 
+def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if node.runtime is None or node.runtime.kind != "docker":
+        raise Refuse(
+            "only containers of Docker are removed: find them with crictl ps -a --pod ID, and remove them with crictl rm"
+        )
+    return Planned("remove the exited containers whose sandbox is lost")
+
+
+register(
+    StepKind(
+        "container_remove",
+        "kubelet",
+        3,
+        _plan_containers,
+        answers=("runtime.container_orphaned",),
+        scripts="container_remove.sh",
+        limit=300,
+        undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
+        doc="""Remove exited containers whose sandbox is lost.
+
+An old kubelet exits if Docker has such a container. Only containers of Kubernetes that have exited are removed, as
+the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+""",
+    )
+)
+
+
 def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     facts = facts_of(node, RuntimeFacts)
     if "runtime" in stopped_by_corruption(node):

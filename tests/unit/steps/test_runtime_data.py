@@ -311,3 +311,33 @@ def test_a_second_corrupted_database_of_docker_is_moved_in_the_same_step_but_non
 def test_an_image_that_only_an_earlier_kubelet_missed_is_not_missing(shell: list[str], is_new: str, since: str) -> None:
     pretended = f'kr_since() {{ KR_SINCE=1000; }}; kr_is_new() {{ {is_new}; }}; kr_limit() {{ echo "$*"; }}; kr_pod_errors() {{ cat; }}'
     assert probe_section(shell, f"{pretended}; kr_out said kr_needs_words").outputs["said"].text.split()[-1] == since
+
+
+def test_the_fatal_error_of_a_kubelet_is_found_before_thousands_of_goroutines(shell: list[str], tmp_path: Path) -> None:
+    fatal = (
+        "F1226 07:09:20.437391 1 kubelet.go:1367] Failed to start ContainerManager: no PodsandBox found with Id 'f8'"
+    )
+    (tmp_path / "log").write_text(
+        f"{fatal}\n" + "goroutine 1 [running]:\nk8s.io/klog.stacks(0x1, 0x2)\n\t/klog.go:1\n\n" * 500
+    )
+    journal = f'kr_limit() {{ tail -n "$9" {tmp_path}/log; }}'
+    said = probe_section(shell, f"{journal}; kr_out said kr_kubelet_words").outputs["said"].text
+    cluster = changed(LEGACY, "w1", "kubelet", active="activating", healthz="", log_tail=tuple(said.splitlines()))
+    assert [step.kind for step in plan(cluster, judge(cluster)[0])[0]] == ["container_remove", "kubelet_start"]
+
+
+def test_only_exited_containers_without_a_sandbox_are_removed(shell: list[str], tmp_path: Path) -> None:
+    machine = Machine(tmp_path, shell)
+    (tmp_path / "c2.log").write_text("last words")
+    machine.program(
+        "docker",
+        f"""case $1:$2 in
+          ps:-a) printf 'c1:s1\\nc2:s2\\nc3:\\n' ;;
+          ps:-aq) printf 'c1\\nc2\\nc3\\ns1\\n' ;;
+          inspect:*) echo {tmp_path}/$4.log ;;
+          rm:*) echo $2 >>{tmp_path}/removed ;;
+        esac""",
+    )
+    assert machine.run("container_remove.sh").changed
+    assert (tmp_path / "removed").read_text() == "c2\n"
+    assert [log.read_text() for log in (tmp_path / "vault").rglob("c2.log")] == ["last words"]

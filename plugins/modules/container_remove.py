@@ -1,0 +1,48 @@
+#!/usr/bin/python
+"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: container_remove
+short_description: Remove exited containers whose sandbox is lost
+version_added: 0.1.0
+description:
+  - An old kubelet exits if Docker has such a container. Only containers of Kubernetes that have exited are removed, as the
+    garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+options:
+  allow:
+    description:
+      - Names of irreversible changes that are allowed.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Remove exited containers whose sandbox is lost
+  kuberevive.cluster.container_remove: {}
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""
