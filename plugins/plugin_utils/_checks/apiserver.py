@@ -229,6 +229,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     on="masters",
     needs=("apiserver",),
     explained_by=(
+        "runtime.image_damaged",
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.shared_key_damaged",

@@ -215,6 +215,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     on="masters",
     needs=("controllers",),
     explained_by=(
+        "runtime.image_damaged",
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.shared_key_damaged",

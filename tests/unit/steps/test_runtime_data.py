@@ -341,3 +341,16 @@ def test_only_exited_containers_without_a_sandbox_are_removed(shell: list[str], 
     assert machine.run("container_remove.sh").changed
     assert (tmp_path / "removed").read_text() == "c2\n"
     assert [log.read_text() for log in (tmp_path / "vault").rglob("c2.log")] == ["last words"]
+
+
+def test_a_damaged_image_explains_the_backoff_of_its_component() -> None:
+    api = CURRENT.node("m2").apiserver
+    assert api
+    exited = {
+        "log_written": api.now - 60,
+        "kubelet_started": api.now - 600,
+        "restarts": 5,
+        "log_tail": ("exec format error",),
+    }
+    findings, _ = judge(changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited))
+    assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == "runtime.image_damaged@m2"
