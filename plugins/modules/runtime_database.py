@@ -8,9 +8,9 @@ module: runtime_database
 short_description: Start containerd or Docker without a corrupted database
 version_added: 0.1.0
 description:
-  - "Of containerd, everything in its directory is moved to a subdirectory. Of Docker, only the file that it cannot read: its
-    database of networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are
-    copied from another node, and a pause container must run."
+  - "Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
+    networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from
+    another node, and a pause container must run."
   - With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had
     written outside of volumes is lost.
   - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same

@@ -172,7 +172,7 @@ register(
         undo=Undoing("never", "the containers of today are in the new databases"),
         doc="""Start containerd or Docker without a corrupted database.
 
-Of containerd, everything in its directory is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
+Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
 networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from another node,
 and a pause container must run.
 

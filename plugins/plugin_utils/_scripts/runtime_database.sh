@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Moves corrupted data of KR_ARG_DAEMON (containerd or docker) into a directory within its own, KR_ARG_ROOT, and starts
-# the runtime. KR_ARG_PART: a pattern of paths there; empty: all, which means nothing without the databases.
+# the runtime. KR_ARG_PART: a pattern of paths there; empty: the directories of all plugins of containerd, which are
+# useless without the databases. Others may have files beside them.
 # KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps those of pods.
 # If it does not start, says its crash (kr_crash_words, of the probe).
@@ -62,7 +63,7 @@ if kr_shims; then
     "containers of this node are still running, and $KR_ARG_DAEMON would no longer know them: reboot the node first"
 fi
 # shellcheck disable=SC2086 # a pattern
-set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-*}
+set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
 [ -e "$1" ] || kr_refuse not_there "$1 does not exist: $KR_ARG_DAEMON has its data in another directory"
 [ -n "$KR_ARG_SHARED" ] || kr_of_kubernetes_only
 if [ "$KR_ARG_UNIT" = containerd ]; then
@@ -72,13 +73,12 @@ if [ "$KR_ARG_UNIT" = containerd ]; then
 fi
 kr_stop_daemons
 for kr_d; do
-  case $kr_d in "$KR_ARG_ROOT"/kuberevive-*) continue ;; esac
   kr_to=$kr_old_data${kr_d#"$KR_ARG_ROOT"}
   [ ! -e "$kr_to" ] || kr_fail "$kr_d was replaced in this run, and is corrupted again"
   { mkdir -p "${kr_to%/*}" && mv "$kr_d" "$kr_to"; } || kr_fail "could not move $kr_d to $kr_old_data"
 done
 kr_journal "aside $KR_ARG_ROOT $kr_old_data"
-kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-*} to $kr_old_data: delete it when everything is running"
+kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-io.containerd.*} to $kr_old_data: delete it when everything is running"
 kr_free_addresses
 kr_began=$(date +%s)
 (kr_runtime_up start) </dev/null || {

@@ -180,7 +180,7 @@ def test_an_fstab_behind_a_link_keeps_its_mode(shell: list[str], tmp_path: Path)
 
 def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list[str], tmp_path: Path) -> None:
     machine, root = Machine(tmp_path, shell), tmp_path / "containerd"
-    names = ["io.containerd.content.v1.content", "io.containerd.metadata.v1.bolt", "kuberevive-earlier"]
+    names = ["io.containerd.content.v1.content", "io.containerd.metadata.v1.bolt", "kuberevive-earlier", "mysql"]
     for name in names:
         (root / name).mkdir(parents=True)
     machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked; [ "$1" != is-active ] || echo active')
@@ -201,7 +201,7 @@ def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list
     assert (machine.run(scripts, none, **args).refused or ("",))[0] == "other_owner"
     done = machine.run(scripts, none, **args, shared="true")
     assert (done.changed, done.failure) == (True, ""), done
-    assert sorted(p.name for p in root.iterdir()) == ["kuberevive-earlier", "kuberevive-run1"]
+    assert sorted(p.name for p in root.iterdir()) == ["kuberevive-earlier", "kuberevive-run1", "mysql"]
     assert sorted(p.name for p in (root / "kuberevive-run1").iterdir()) == [
         "addresses",
         *names[:2],
