@@ -160,22 +160,22 @@ kr_kubelet_stray() {
   done
 }
 
-# kr_kubelet_words: of its last 400 lines. The goroutines that an old kubelet lists after a fatal error do not count:
-# they are thousands.
-kr_kubelet_words() {
-  kr_limit 4 journalctl -u kubelet.service -o cat --no-pager -n 6000 |
-    grep -avE '^([[:space:]]|goroutine |created by |$)|^[a-z][^ ]*\(.*\)$' | tail -n 400 | kr_kubelet_errors
-}
+kr_kubelet_words() { kr_limit 4 journalctl -u kubelet.service -o cat --no-pager -n 6000 | kr_kubelet_errors; }
 
-# kr_kubelet_errors <LOG: the lines that name an error; what it says of its flags and Go's dumps of its goroutines are
-# left out.
+# kr_kubelet_errors <LOG: of its last 400 lines, the last 30 that name an error; what it says of its flags is left out.
+# The goroutines that an old kubelet lists after a fatal error do not count: they are thousands of lines.
 # guard:            kr_kubelet_errors <FILE
 # leaves the node:  E1218 09:00:00.000000 1 run.go:74] "command failed" err="no such file: /var/lib/kubelet/config.yaml"
 # stays:            I1218 09:00:00.000000 1 flags.go:64] FLAG: --azure-client-secret="hunter2"
 # stays:            goroutine 1 [running]:\nmain.main({hunter2, 0x7})
 kr_kubelet_errors() {
-  grep -E '^[EF][0-9]{4} |^Error: |failed to run Kubelet|"command failed"|It has been 5m0s since' |
-    cut -c1-1000 | tail -n 30
+  awk '
+    /^([ \t]|goroutine |created by |$)/ || /^[a-z][^ ]*\(.*\)$/ { next }
+    { lines++ }
+    /^[EF][0-9][0-9][0-9][0-9] |^Error: |failed to run Kubelet|"command failed"|It has been 5m0s since/ {
+      said[++n] = substr($0, 1, 1000); at[n] = lines
+    }
+    END { for (i = n > 30 ? n - 29 : 1; i <= n; i++) if (at[i] > lines - 400) print said[i] }'
 }
 
 # kr_kubelet_plugins: what is registered with kubelet and is not known as a volume driver, which has
