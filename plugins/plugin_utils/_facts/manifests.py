@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 from collections.abc import Mapping
 from typing import Any
@@ -14,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_tex
 __all__ = [
     "CONTROL_PLANE",
     "ManifestUnreadable",
+    "address_pattern",
     "command_line",
     "component_of",
     "first_document",
@@ -109,3 +111,8 @@ def command_line(container: Mapping[str, Any]) -> list[str]:
 
 def _base(argument: str) -> str:
     return argument.rpartition("/")[2]
+
+
+def address_pattern(address: str) -> re.Pattern[str]:
+    """Matches that IP address in a manifest, but not as a part of a longer one."""
+    return re.compile(rf"(?<![\d.:a-f]){re.escape(address)}(?![\d.a-f])")

@@ -105,6 +105,11 @@ class PodNeeds:
         return tuple(name for name in self.plugins if name not in there) if self.programs else ()
 
     @property
+    def address_directories(self) -> list[str]:
+        """Where host-local keeps the addresses of the cluster's network, and not those of podman or another."""
+        return [each.directory for each in self.reserved if each.directory.rpartition("/")[2] == self.network]
+
+    @property
     def missing_images(self) -> tuple[str, ...]:
         """Images that could not be pulled, in the order in which the kubelet named them."""
         lines = [line for line in (*self.errors, *self.stuck) if _PULLED.search(line)]

@@ -12,7 +12,11 @@ from typing import Any
 import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+    ManifestUnreadable,
+    address_pattern,
+    pod_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
     EncryptionClient,
     NotRead,
@@ -87,7 +91,7 @@ def _image(text: str) -> str:
 def _backup(work: StepBase, of: Mapping[str, Any], tag: str) -> tuple[str, str] | None:
     """The newest that is whole, and from the time of this version and this address."""
     answer = work.pipe("manifest_backups.sh", {"path": of["path"], "conf_dir": of["conf_dir"]}, 60)
-    own = re.compile(rf"(?<![\d.:a-f]){re.escape(of['address'])}(?![\d.a-f])")
+    own = address_pattern(of["address"])
     for path in answer.values.get("backups", "").split():
         text = read(work, path, "", secret=True)
         with suppress(ManifestUnreadable):

@@ -8,7 +8,11 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+    ManifestUnreadable,
+    address_pattern,
+    pod_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
@@ -54,7 +58,7 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
                 raise ManifestUnreadable(f"the variable {entry.get('name')} in it may contain a secret")
     if "--force-new-cluster" in text:
         raise ManifestUnreadable("with --force-new-cluster, etcd would start a cluster of its own")
-    theirs = re.compile(rf"(?<![\d.:a-f]){re.escape(str(of['peer_address']))}(?![\d.a-f])")
+    theirs = address_pattern(of["peer_address"])
     lines = []
     for line in text.splitlines():
         flag = re.match(r"( *- )--([a-z-]+)=", line)

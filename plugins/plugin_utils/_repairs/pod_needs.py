@@ -169,8 +169,7 @@ def _plan_addresses(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
         raise Refuse(
             "the container runtime must list its containers first, and only containerd and Docker are supported"
         )
-    needs = facts_of(node, KubeletFacts).needs
-    full = [each.directory for each in needs.reserved if each.directory.rpartition("/")[2] == needs.network]
+    full = facts_of(node, KubeletFacts).needs.address_directories
     args = {"directories": full, "runtime": runtime.kind, "socket": runtime.socket}
     return Planned("free the IP addresses of pods that no longer exist", args)
 

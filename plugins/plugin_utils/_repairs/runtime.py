@@ -139,9 +139,7 @@ def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
         "root": facts.roots[found.crash.unit],
         "part": found.part,
         "docker_root": facts.roots.get("docker", ""),
-        "addresses": next(
-            (each.directory for each in needs.reserved if each.directory.endswith(f"/{needs.network}")), ""
-        ),
+        "addresses": next(iter(needs.address_directories), ""),
         "unit": facts.unit,
         "socket": "" if facts.shim else facts.socket,
         "runtime": facts.kind,

@@ -88,8 +88,9 @@ def damaged_images(node: Node) -> dict[str, str]:
     logs = {each.name: each.log_tail for each in (node.controllers.controllers if node.controllers else ())}
     logs |= {name: facts.log_tail for name, facts in (("etcd", node.etcd), ("kube-apiserver", node.apiserver)) if facts}
     reasons = replace(needs, errors=tuple(line for line in needs.errors if "CrashLoopBackOff" not in line))
+    started = running(node)
     for name, pod in own_manifests(node).items():
-        if name in running(node):
+        if name in started:
             continue
         if "exec format error" in (last := "".join(logs.get(name, ())[-1:])):
             found[pod.image] = last
