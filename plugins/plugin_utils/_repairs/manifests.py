@@ -59,23 +59,36 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
     manifests = []
     for component, (path, _) in lost.items():
-        source = next((m for m in cluster.masters if m.name != node.name and _file(m, component) is not None), None)
-        file = _file(source, component) if source is not None else None
         place = {"component": component, "path": path, "size": _size(node, path)}
         if len(cluster.masters) == 1:
             manifests.append({**place, **_alone(node, cluster, component, address)})
             continue
-        if source is None or file is None:
-            phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
-            raise Refuse(
-                f"no other control plane node has a manifest of {component}: create it again with kubeadm init phase {phase}"
-            )
+        source, file = _source(node, cluster, component)
         place |= {"peer": source.name, "source": file.path}
         of = {"address": address, "peer_address": _own_address(source), "name": "", "members": []}
         manifests.append({**place, **of, **(_etcd(node, address, cluster) if component == "etcd" else {})})
     names = briefly([path.rpartition("/")[2] for path, _ in lost.values()])
     how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
     return Planned(f"recreate {names} {how}", {"manifests": manifests})
+
+
+def _source(node: Node, cluster: Cluster, component: str) -> tuple[Node, FileFact]:
+    """A node of the same version, and its manifest. During an upgrade, another one would upgrade or downgrade the component."""
+    peers = [(m, file) for m in cluster.masters if m.name != node.name and (file := _file(m, component)) is not None]
+    phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
+    manually = f"create it again with kubeadm init phase {phase}"
+    if not peers:
+        raise Refuse(f"no other control plane node has a manifest of {component}: {manually}")
+    own, of = set(versions(node).values()), {m.name: set(versions(m).values()) for m, _ in peers}
+    if alike := [each for each in peers if of[each[0].name] <= own]:
+        return alike[0]
+    theirs = sorted(set().union(*of.values()))
+    if not own and len(theirs) == 1:
+        return peers[0]
+    here = f"runs {', '.join(map(tag_of, sorted(own)))}" if own else "has no manifest left that tells its version"
+    raise Refuse(
+        f"{node.name} {here}, and the nodes with a manifest of {component} run {', '.join(map(tag_of, theirs))}: {manually}"
+    )
 
 
 def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
@@ -217,9 +230,9 @@ register(
         undo=Undoing("never", "the kubelet would stop a component of the control plane"),
         doc="""Recreate static pod manifests of the control plane.
 
-Copies a missing, empty or damaged manifest from another control plane node, with the address and the name of this one. Refused for
-etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with variables that
-may contain a secret.
+Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name of this
+one. Refused for etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with
+variables that may contain a secret.
 
 On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm upgrade).
 Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest

@@ -22,10 +22,12 @@ PLACE = "/etc/kubernetes/manifests"
 ADDRESSES = {"m1": "10.77.1.11", "m2": "10.77.1.12", "m3": "10.77.1.13"}
 
 
-def emptied(*names: str) -> Cluster:
-    """A healthy cluster, but for these manifests of m2, which have zero bytes."""
+def emptied(*names: str, upgraded: tuple[str, ...] = ()) -> Cluster:
+    """A healthy cluster, but for these manifests of m2, which have zero bytes. upgraded: nodes that run the next patch release."""
 
     def change(answer: Answer) -> Answer:
+        if answer.name in upgraded:
+            answer = answer.everywhere(lambda text: text.replace(":v1.36.3", ":v1.36.4"))
         answer = answer.also("kubelet", f"val\taddress\teth0 {ADDRESSES.get(answer.name, '10.77.1.21')}")
         if answer.name != "m2":
             return answer
@@ -61,6 +63,26 @@ def test_all_of_them_come_from_one_peer() -> None:
     etcd = step.args["manifests"][1]
     assert etcd["name"] == "m2"
     assert sorted(etcd["members"]) == [f"{name}=https://{at}:2380" for name, at in ADDRESSES.items()]
+
+
+@pytest.mark.parametrize(("upgraded", "peer"), [(("m1",), "m3"), (("m2", "m3"), "m3"), (("m1", "m2"), "m1")])
+def test_during_an_upgrade_they_come_from_a_peer_of_the_same_version(upgraded: tuple[str, ...], peer: str) -> None:
+    subject = emptied("etcd", "kube-apiserver", upgraded=upgraded)
+    (step,) = [s for s in plan(subject, judge(subject)[0])[0] if s.kind == "manifest_restore"]
+    assert {m["peer"] for m in step.args["manifests"]} == {peer}
+
+
+@pytest.mark.parametrize(
+    ("upgraded", "more", "why"),
+    [
+        (("m2",), (), "m2 runs v1.36.4, and the nodes with a manifest of kube-apiserver run v1.36.3:"),
+        (("m1",), ("kube-controller-manager", "kube-scheduler"), "m2 has no manifest left that tells its version"),
+    ],
+)
+def test_no_component_changes_its_version(upgraded: tuple[str, ...], more: tuple[str, ...], why: str) -> None:
+    subject = emptied("kube-apiserver", *more, upgraded=upgraded)
+    (refusal,) = [r for r in plan(subject, judge(subject)[0])[1] if r.kind == "manifest_restore"]
+    assert why in refusal.reason
 
 
 ETCD = """\
