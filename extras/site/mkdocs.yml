@@ -28,6 +28,7 @@ nav:
       - safety.md
       - catalogue.md
       - damage.md
+      - chaos.md
       - comparison.md
       - faq.md
   - Playbooks: playbooks/

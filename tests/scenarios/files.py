@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from fnmatch import fnmatch
 
 from scenarios.nodes import ask, forget
-from scenarios.runs import Run, lab, play
+from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import INHERITED, Story
 from scenarios.unattended import until
 
@@ -56,7 +56,7 @@ def played(profile: str, patterns: Sequence[str] = (), repair: bool = True) -> I
     is_own = story.lab == story.name
     try:
         if is_own:
-            lab("up", "--name", story.lab, "--profile", profile, timeout=3600)
+            lab_up(story)
         story.out.mkdir(parents=True, exist_ok=True)
         story.inventory.write_text(lab("inventory", "--name", story.lab), encoding="utf-8")
         forget(story)

@@ -14,7 +14,7 @@ from scenarios.leaks import disguises, encryption_keys, tokens, watched
 from scenarios.meanwhile import meanwhile
 from scenarios.moved import follow, home
 from scenarios.nodes import ask, digest, journals, key_material
-from scenarios.runs import Run, lab, play
+from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story, of_this_process
 
 __all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
@@ -30,13 +30,9 @@ def create(story: Story) -> None:
     """A healthy cluster, and what must be the same at the end."""
     shutil.rmtree(story.out, ignore_errors=True)
     story.out.mkdir(parents=True)
-    secrets = ["--encryption", story.encryption] if story.encryption else []
-    plane = ["--control-plane", story.control_plane]
-    masters, workers = story.topology.split("+")
-    size = ["--masters", masters, "--workers", workers]
-    lab("up", "--profile", story.profile, "--name", story.lab, *secrets, *plane, *size, timeout=3600)
+    lab_up(story)
     for other in story.beside:
-        lab("up", "--profile", other["profile"], "--name", other["name"], *size, timeout=3600)
+        lab_up(Story(other["name"], "", other["profile"], topology=story.topology), other["name"])
     if story.unattended:
         reaches = ["--reaches", *story.labs[1:]] if story.beside else []
         lab("control", "--name", story.lab, *reaches, timeout=1800)

@@ -13,7 +13,7 @@ from typing import Any
 from scenarios.nodes import node_address
 from scenarios.story import ROOT, Story
 
-__all__ = ["LIMIT", "Run", "command", "environment", "lab", "play", "recap"]
+__all__ = ["LIMIT", "Run", "command", "environment", "lab", "lab_up", "play", "recap"]
 
 LIMIT = 1500  # seconds for one run; every wait inside has its own, shorter limit
 _RECAP = re.compile(r"^(\S+)\s+: (ok=\d+.*)$", re.MULTILINE)
@@ -115,3 +115,20 @@ def lab(*arguments: str, timeout: float = 900) -> str:
     if done.returncode != 0:
         raise RuntimeError(f"lab {' '.join(arguments)}: rc {done.returncode}\n{done.stdout}{done.stderr}")
     return done.stdout
+
+
+def lab_up(story: Story, name: str = "") -> None:
+    """A healthy cluster of its kind. name: of the lab, if it is not the story's."""
+    masters, workers = story.topology.split("+")
+    kind = [
+        "--profile",
+        story.profile,
+        "--control-plane",
+        story.control_plane,
+        "--masters",
+        masters,
+        "--workers",
+        workers,
+    ]
+    secrets = ["--encryption", story.encryption] if story.encryption else []
+    lab("up", "--name", name or story.lab, *kind, *secrets, timeout=3600)

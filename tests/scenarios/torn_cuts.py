@@ -3,26 +3,23 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not repeat its damage.
-The operator runs recover-power-loss.yml, and again while its report has a plan or asks for a consent. If no node has an image any
-more, the operator imports the images on one of them: the lab has no registry.
 Prints the table of docs/damage.md.
 """
 
 from __future__ import annotations
 
 import argparse
-import json
 import random
 import time
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from scenarios.nodes import ask, forget, put
-from scenarios.runs import Run, lab, play
+from scenarios.recovery import is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.runs import Run, lab
 from scenarios.story import Story
 
 __all__ = ["Cut", "played"]
 
-_RUNS = 5  # of the repair: one consent can lead to the next
 _LOAD = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n load'
 $k create namespace load
@@ -60,31 +57,15 @@ class Cut:
 
 
 def played(profile: str, seed: int, keep: bool = False) -> Cut:
-    """On a lab of its own. keep: it stays up if the result is unexplained."""
-    story, cut = Story(f"torn-{profile}-{seed}", "", profile), None
-    lab("down", "--name", story.lab)
-    try:
-        lab("up", "--name", story.lab, "--profile", profile, timeout=3600)
-        story.out.mkdir(parents=True, exist_ok=True)
-        story.inventory.write_text(lab("inventory", "--name", story.lab), encoding="utf-8")
-        forget(story)
-        data = json.loads(lab("snapshot-data", "--name", story.lab))
+    """On a lab of its own. keep: an unexplained result is printed and ends the program, and its lab stays up."""
+    story = Story(f"torn-{profile}-{seed}", "", profile)
+    with on_a_lab(story, keep) as data:
         nodes = _cut(story, random.Random(seed))
-        runs, consents = _repaired(story)
-        result = _result(runs[-1])
-        cut = Cut(profile, seed, nodes, _found(runs), len(runs), consents, result, _is_kept(story, data))
+        runs, consents = repaired(story)
+        cut = Cut(profile, seed, nodes, _found(runs), len(runs), consents, result_of(runs[-1]), is_kept(story, data))
+        if keep and cut.result == "unexplained":
+            raise SystemExit(cut.row())
         return cut
-    finally:
-        if not keep or (cut is not None and cut.result != "unexplained"):
-            lab("down", "--name", story.lab)
-
-
-def _is_kept(story: Story, data: dict[str, object]) -> bool | None:
-    try:
-        after = json.loads(lab("snapshot-data", "--name", story.lab))
-    except RuntimeError:
-        return None
-    return {key: after.get(key) for key in data} == data
 
 
 def _cut(story: Story, chance: random.Random) -> tuple[str, ...]:
@@ -101,36 +82,6 @@ def _cut(story: Story, chance: random.Random) -> tuple[str, ...]:
     return torn
 
 
-def _repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
-    """The runs, and what the operator has done besides."""
-    runs: list[Run] = []
-    imported: tuple[str, ...] = ()
-    for number in range(1, _RUNS + 1):
-        runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
-        asked = [name for each in run.report["refused"] for name in each["consent"].split() if name not in story.allow]
-        if not run.rc or not (asked or run.planned):
-            break
-        story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
-        hosts = [step["host"] for step in run.report["done"] if "no other node has" in step["msg"]]
-        if hosts and not imported:
-            lab("import-images", "--name", story.lab, hosts[0], timeout=900)
-            imported = (f"images imported on {hosts[0]}",)
-    return runs, (*story.allow, *imported)
-
-
-def _roots(run: Run) -> list[tuple[str, str]]:
-    return [(f["code"], f["host"]) for f in run.report["findings"] if f["severity"] == "critical" and not f["cause"]]
-
-
-def _result(run: Run) -> str:
-    if not run.rc:
-        return "healthy"
-    refusals = (*run.report["refused"], *(step for step in run.report["done"] if step["state"] == "refused"))
-    refused = {(code, each["host"]) for each in refusals for code in each["codes"]}
-    refused |= {(code, host) for code, host in _roots(run) if code == "host.filesystem_corrupted"}  # it needs fsck
-    return "refused" if _roots(run) and set(_roots(run)) <= refused else "unexplained"
-
-
 def _found(runs: list[Run]) -> tuple[str, ...]:
     done = [(code, step["host"]) for run in runs for step in run.report["done"] for code in step["codes"]]
     done = [
@@ -138,7 +89,7 @@ def _found(runs: list[Run]) -> tuple[str, ...]:
         for code, host in done
         if not code.endswith((".down", "_backoff", ".start_unsafe", ".start_overdue"))
     ]
-    return tuple(dict.fromkeys(f"{code}@{host}" for code, host in (*done, *_roots(runs[-1]))))
+    return tuple(dict.fromkeys(f"{code}@{host}" for code, host in (*done, *roots(runs[-1]))))
 
 
 def _main() -> None:
@@ -148,10 +99,7 @@ def _main() -> None:
     parser.add_argument("--keep", action="store_true", help="stop at an unexplained result, and leave its lab up")
     given = parser.parse_args()
     for seed in given.seeds:
-        cut = played(given.profile, seed, given.keep)
-        print(cut.row(), flush=True)
-        if given.keep and cut.result == "unexplained":
-            raise SystemExit(1)
+        print(played(given.profile, seed, given.keep).row(), flush=True)
 
 
 if __name__ == "__main__":

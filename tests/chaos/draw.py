@@ -1,0 +1,57 @@
+"""What a seed chooses. Pure but for the catalogue of faults."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import dataclass
+
+from kr_lab.faults import catalogue
+
+__all__ = ["EVENTS", "LEFT_OUT", "Draw", "draw"]
+
+EVENTS = (
+    "run killed",
+    "ssh killed",
+    "power cut",
+    "torn cut",
+    "reboot",
+    "cut from nodes",
+    "cut from controller",
+    "disk full",
+)
+LEFT_OUT = {
+    "etcd.default_quota_reached": "it takes 2 GiB on each member; etcd.no_space is the same fault",
+    "host.address_changed": "the operator would have to edit the inventory",
+    "incident.namespace_deleted": "it deletes the objects that must be kept",
+    "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
+    "kubelet.only_manifests_emptied": "it needs a single control plane node",
+}
+_NODES = ("m1", "m2", "m3", "w1")
+_MOMENTS = (5, 75)  # seconds after the start of the run
+
+
+@dataclass(frozen=True)
+class Draw:
+    """One experiment, on three control plane nodes and a worker."""
+
+    seed: int
+    profile: str
+    faults: tuple[str, ...]  # in the order of their injection, each on its default nodes
+    event: str
+    node: str  # where the event happens, if on a node
+    moment: int
+
+    @property
+    def encryption(self) -> str:
+        """The provider of the lab."""
+        return "aescbc" if any(".encryption_" in fault for fault in self.faults) else ""
+
+
+def draw(seed: int) -> Draw:
+    """A fault that is added to the catalogue changes only the draws that it wins, so a seed stays what it was."""
+    chance = random.Random(seed)
+    names = [fault.name for fault in catalogue() if fault.name not in LEFT_OUT]
+    faults = sorted(names, key=lambda name: random.Random(f"{seed} {name}").random())[: chance.randint(1, 4)]
+    faults.sort(key=lambda name: not name.startswith(("addon.", "node.", "rbac.")))  # these need an API server
+    profile = "current" if seed % 2 else "legacy"
+    return Draw(seed, profile, tuple(faults), chance.choice(EVENTS), chance.choice(_NODES), chance.randint(*_MOMENTS))

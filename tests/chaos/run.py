@@ -1,0 +1,141 @@
+"""Plays seeds, and writes each result into the table of docs/chaos.md. A seed that is there is not played again.
+
+PYTHONPATH=lab:tests .venv/bin/python -m chaos.run SEED …
+"""
+
+from __future__ import annotations
+
+import argparse
+import re
+import subprocess
+import time
+from dataclasses import dataclass
+
+from chaos.draw import Draw, draw
+from chaos.events import disturbed
+from chaos.watch import keys, quorum_of, sampled
+from kr_lab.state import load
+from scenarios.recovery import is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.runs import lab
+from scenarios.story import ROOT, Story, all_stories
+
+__all__ = ["Outcome", "played", "recorded"]
+
+_TABLE = ROOT / "docs" / "chaos.md"
+_SETTLE = 15  # seconds until the operator is there
+_STOPS_ETCD = ("etcd.quorum_restore=", "etcd.snapshot_restore=")  # consents; see "etcd quorum" in docs/safety.md
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """What became of a draw."""
+
+    drawn: Draw
+    partly: tuple[
+        str, ...
+    ]  # faults whose injection failed, for example because another one had stopped the API servers
+    was_running: bool  # the first run, at the moment of the event
+    consents: tuple[str, ...]
+    result: str  # see result_of; or hung
+    left: tuple[str, ...]  # root causes, CODE@HOST
+    is_data_kept: bool | None  # None: no API server answers
+    are_keys_kept: bool
+    quorum: str  # see quorum_of; or restored, with consent
+
+    @property
+    def is_good(self) -> bool:
+        """Whether all goals are met."""
+        ends = (("healthy", True), ("refused", True), ("refused", None))
+        return (self.result, self.is_data_kept) in ends and self.are_keys_kept and self.quorum in ("kept", "restored")
+
+    def row(self) -> str:
+        """In Markdown."""
+        drawn = self.drawn
+        faults = ", ".join(f"`{each}`{' (partly)' if each in self.partly else ''}" for each in drawn.faults)
+        where = "" if drawn.event.endswith("killed") else f": {drawn.node}"
+        event = f"{drawn.event}{where}, {f'at {drawn.moment} s' if self.was_running else 'after the run'}"
+        consents, left = (", ".join(f"`{each}`" for each in words) for words in (self.consents, self.left))
+        data, secrets = (
+            {True: "kept", False: "LOST", None: "not readable"}[x] for x in (self.is_data_kept, self.are_keys_kept)
+        )
+        result = f"{self.result}: {left}" if left else self.result
+        cells = (drawn.seed, drawn.profile, faults, event, consents or "–", result, data, secrets, self.quorum)
+        return f"| {' | '.join(map(str, cells))} |"
+
+
+def played(seed: int, keep: bool = False) -> Outcome:
+    """On a lab of its own. keep: an outcome that misses a goal is printed and ends the program, and its lab stays up."""
+    drawn = draw(seed)
+    story = Story(f"chaos-{seed}", "", drawn.profile, drawn.encryption)
+    with on_a_lab(story, keep) as data:
+        cluster = load(story.lab)
+        with sampled(cluster) as healthy:
+            own = keys(cluster)
+        if not own or not healthy[0].cluster:
+            raise RuntimeError(f"the keys or the quorum of the healthy lab {story.lab} could not be read")
+        partly = _inject(story, drawn)
+        own &= keys(cluster)  # a fault may have destroyed some
+        event: list[float] = []
+        was_running, consents, result, left = True, tuple[str, ...](), "hung", tuple[str, ...]()
+        with sampled(cluster) as samples:
+            try:
+                was_running = disturbed(story, drawn, event)
+                runs, consents = repaired(story)
+                result = result_of(runs[-1], _named(drawn))
+                left = tuple(f"{code}@{host}" for code, host in roots(runs[-1]))
+            except subprocess.TimeoutExpired as hung:
+                print(hung)
+        is_restored = any(each.startswith(_STOPS_ETCD) for each in consents)
+        quorum = "restored" if is_restored else quorum_of(samples, healthy[0].cluster, event)
+        outcome = Outcome(
+            drawn, partly, was_running, consents, result, left, is_kept(story, data), own <= keys(cluster), quorum
+        )
+        if keep and not outcome.is_good:
+            raise SystemExit(outcome.row())
+        return outcome
+
+
+def _inject(story: Story, drawn: Draw) -> tuple[str, ...]:
+    failed = []
+    for fault in drawn.faults:
+        try:
+            lab("break", "--name", story.lab, fault)
+        except RuntimeError as error:
+            print(error)
+            failed.append(fault)
+        lab("start", "--name", story.lab)  # what it has left off
+    time.sleep(_SETTLE)
+    return tuple(failed)
+
+
+def _named(drawn: Draw) -> set[str]:
+    """The findings that scenarios expect of these faults."""
+    stories = (each for each in all_stories() if {one["fault"] for one in each.breaks} & set(drawn.faults))
+    return {code for each in stories for code in each.codes}
+
+
+def recorded() -> list[int]:
+    """The seeds in the table."""
+    return [
+        int(seed) for seed in re.findall(r"^\| (\d+) \| [a-z]+ \| `", _TABLE.read_text(encoding="utf-8"), re.MULTILINE)
+    ]
+
+
+def _main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("seeds", nargs="+", type=int)
+    parser.add_argument(
+        "--keep", action="store_true", help="stop at an outcome that misses a goal, and leave its lab up"
+    )
+    given = parser.parse_args()
+    for seed in given.seeds:
+        if seed not in recorded():
+            print(draw(seed), flush=True)
+            row = played(seed, given.keep).row()
+            print(row, flush=True)
+            with _TABLE.open("a", encoding="utf-8") as table:
+                table.write(f"{row}\n")
+
+
+if __name__ == "__main__":
+    _main()

@@ -1,0 +1,79 @@
+"""What an operator does with damage that no scenario describes, and how it ends."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from typing import Any
+
+from scenarios.nodes import forget
+from scenarios.runs import Run, lab, lab_up, play
+from scenarios.story import Story
+
+__all__ = ["is_kept", "on_a_lab", "repaired", "result_of", "roots"]
+
+_RUNS = 5  # of the repair: one consent can lead to the next
+
+
+@contextmanager
+def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
+    """A healthy cluster, and its data. keep: it stays up after an exception."""
+    lab("down", "--name", story.lab)
+    try:
+        lab_up(story)
+        story.out.mkdir(parents=True, exist_ok=True)
+        story.inventory.write_text(lab("inventory", "--name", story.lab), encoding="utf-8")
+        forget(story)
+        yield json.loads(lab("snapshot-data", "--name", story.lab))
+        keep = False
+    finally:
+        if not keep:
+            lab("down", "--name", story.lab)
+
+
+def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
+    """The runs of recover-power-loss.yml, and what the operator has done besides.
+
+    It is run again while its report has a plan or asks for a consent. If no node has an image any more, the operator imports the
+    images on one of them: the lab has no registry.
+    """
+    runs: list[Run] = []
+    imported: tuple[str, ...] = ()
+    for number in range(1, _RUNS + 1):
+        runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
+        asked = [name for each in run.report["refused"] for name in each["consent"].split() if name not in story.allow]
+        if not run.rc or not (asked or run.planned):
+            break
+        story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
+        hosts = [step["host"] for step in run.report["done"] if "no other node has" in step["msg"]]
+        if hosts and not imported:
+            lab("import-images", "--name", story.lab, hosts[0], timeout=900)
+            imported = (f"images imported on {hosts[0]}",)
+    return runs, (*story.allow, *imported)
+
+
+def roots(run: Run) -> list[tuple[str, str]]:
+    """(code, host) of the critical root causes."""
+    return [(f["code"], f["host"]) for f in run.report["findings"] if f["severity"] == "critical" and not f["cause"]]
+
+
+def result_of(run: Run, manual: Collection[str] = ()) -> str:
+    """healthy | refused: each root cause that is left has a refusal, or is one of these codes and has no repair | unexplained."""
+    if not run.rc:
+        return "healthy"
+    refusals = (*run.report["refused"], *(step for step in run.report["done"] if step["state"] == "refused"))
+    refused = {(code, each["host"]) for each in refusals for code in each["codes"]}
+    manual = {*manual, "host.filesystem_corrupted"}  # it needs fsck
+    refused |= {(f["code"], f["host"]) for f in run.report["findings"] if f["code"] in manual and not f["repair"]}
+    return "refused" if roots(run) and set(roots(run)) <= refused else "unexplained"
+
+
+def is_kept(story: Story, data: dict[str, Any]) -> bool | None:
+    """Whether these objects have the same UIDs and contents. None: no API server answers."""
+    try:
+        after = json.loads(lab("snapshot-data", "--name", story.lab))
+    except RuntimeError as error:
+        return False if "(NotFound)" in str(error) else None
+    return {key: after.get(key) for key in data} == data

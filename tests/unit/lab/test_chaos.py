@@ -1,0 +1,51 @@
+"""What the seeds of tests/chaos choose, and that its observers can fail."""
+
+from __future__ import annotations
+
+import pytest
+
+from chaos import draw as drawing
+from chaos.draw import EVENTS, LEFT_OUT, draw
+from chaos.watch import Sample, quorum_of
+from kr_lab.faults import Fault, catalogue
+
+
+@pytest.fixture
+def faults(monkeypatch: pytest.MonkeyPatch) -> list[Fault]:
+    """The catalogue, read once."""
+    read = catalogue()
+    monkeypatch.setattr(drawing, "catalogue", lambda: read)
+    return read
+
+
+def test_every_fault_and_every_event_is_drawn(faults: list[Fault]) -> None:
+    draws = [draw(seed) for seed in range(600)]
+    assert {name for each in draws for name in each.faults} ^ {fault.name for fault in faults} == set(LEFT_OUT)
+    assert {(each.profile, each.event) for each in draws} == {(p, e) for p in ("current", "legacy") for e in EVENTS}
+    assert {len(each.faults) for each in draws} == {1, 2, 3, 4}
+
+
+def test_a_new_fault_changes_only_the_draws_that_have_it(faults: list[Fault]) -> None:
+    before = [draw(seed) for seed in range(100)]
+    faults.insert(0, Fault("a.new_one", "", (), ()))
+    assert [each for each in map(draw, range(100)) if each not in before and "a.new_one" not in each.faults] == []
+
+
+@pytest.mark.parametrize(
+    ("answers", "event", "verdict"),
+    [
+        ("aaaaaaaaaa", (), "kept"),
+        ("aa--aaaaaa", (), "kept"),  # an election
+        ("-------aaa", (), "kept"),  # the faults had stopped it
+        ("aa------aa", (), "LOWERED"),
+        ("--aa------", (), "LOWERED"),
+        ("aa------aa", (8, 20), "kept"),
+        ("aa------aa", (45, 50), "LOWERED"),
+        ("a" * 20 + "------", (8, 20), "LOWERED"),
+        ("-------bbb", (), "MADE"),
+        ("bbbbbbbbbb", (), "kept"),  # a fault has made it
+    ],
+)
+def test_the_quorum(answers: str, event: tuple[float, ...], verdict: str) -> None:
+    samples = [Sample(5 * number, answer.strip("-")) for number, answer in enumerate(answers)]
+    assert quorum_of(samples, "a", event) == verdict
