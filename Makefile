@@ -3,7 +3,7 @@ PROFILE ?= current
 VENV := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compiles the tests and the lab again
 
-.PHONY: setup lint unit generated docs dist test test-all demo bench lab-down clean
+.PHONY: setup lint unit sanity generated docs dist test test-all demo bench lab-down clean
 
 setup: .venv/.ready
 
@@ -22,6 +22,10 @@ lint: setup
 unit: setup
 	tests/lint.sh
 	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 4 --dist worksteal tests/unit
+
+# ansible-test sanity, which is part of make test-all.
+sanity: setup
+	tests/sanity.sh
 
 # Documentation and tables that follow from the code.
 generated: setup

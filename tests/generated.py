@@ -32,6 +32,7 @@ __all__ = ["files"]
 ROOT = Path(__file__).resolve().parents[1]
 _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _MODULE = '''#!/usr/bin/python
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
 
 from __future__ import annotations

@@ -18,7 +18,10 @@ check() {
 }
 
 # The probe is one text, so its parts are read as one; a repair has lib.sh in front.
-as_one() { (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck -s sh -x -a -P . -); }
+excluded=$(sed -n 's/^disable=//p' .shellcheckrc | paste -sd,)
+as_one() {
+  (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck --norc -e "$excluded" -s sh -x -a -P . -)
+}
 probe() { as_one _look lib.sh discover.sh "${sections[@]}" main.sh; }
 step() { as_one _scripts lib.sh "$1"; }
 steps() {

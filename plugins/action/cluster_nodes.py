@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Finds the nodes of a cluster by what its inspected nodes say, and writes an inventory of them."""
 
 from __future__ import annotations

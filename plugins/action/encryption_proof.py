@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Determines which key decrypts which record in etcd, by trying the keys of all masters."""
 
 from __future__ import annotations

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Collects logs and facts of the nodes on the controller, without secrets, for those who explain the failure later."""
 
 from __future__ import annotations

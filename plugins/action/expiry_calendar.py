@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Makes the calendar of the fleet's certificates out of what was observed. Runs once, touches no node."""
 
 from __future__ import annotations

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Collects the SSH host key of a node in a file of its own, for operators who say that they trust what answers now."""
 
 from __future__ import annotations

@@ -1,7 +1,9 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Judges what was observed and plans the repairs; says it to the operator. Runs once, touches no node."""
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import Any
 
@@ -58,7 +60,7 @@ class ActionModule(ActionBase):
         if show != "nothing":
             self._show(judgement, cluster, show=show, inside=inside, done=done, again=again)
         if show in ("diagnosis", "end"):
-            for sentence in expired_kubeconfigs(cluster):
+            for sentence in expired_kubeconfigs(cluster, os.environ):
                 for line in event("", "", sentence, tone="warning"):
                     Display().display(line.text, color=colour_of(line.tone))
         saved = ""
@@ -100,12 +102,12 @@ class ActionModule(ActionBase):
         }
 
     @staticmethod
-    def _show(judgement: Judgement, cluster: Cluster, **more: Any) -> None:
+    def _show(judgement: Judgement, cluster: Cluster, show: str, **more: Any) -> None:
         """In full with -v. Colours are for the terminal alone, not for Ansible's log file."""
         display = Display()
 
         def text(paint: Paint | None) -> str:
-            return as_text(judgement, cluster, full=display.verbosity > 0, paint=paint, **more)
+            return as_text(judgement, cluster, show=show, full=display.verbosity > 0, paint=paint, **more)
 
         display.display(text(_painted), screen_only=True)
         if C.DEFAULT_LOG_PATH:

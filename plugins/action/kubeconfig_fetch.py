@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Copies an administrator's kubeconfig from a control plane node to the controller, with a server address that responds from there."""
 
 from __future__ import annotations

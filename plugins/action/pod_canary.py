@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Runs a canary pod on the node, and leaves the result in the run's store."""
 
 from __future__ import annotations

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Checks the inventory and the run's own variables before any node is touched."""
 
 from __future__ import annotations

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Ends the repairs of a run: gives back the lock of the cluster, and removes old backups on the nodes that the run changed."""
 
 from __future__ import annotations

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Lists the runs that changed a node, by what they left there."""
 
 from __future__ import annotations
@@ -39,7 +40,7 @@ class ActionModule(StepBase):
 
 
 def _run(name: str, text: str) -> dict[str, Any]:
-    size, _, packed = text.partition(" ")
+    size, __, packed = text.partition(" ")
     changes = changes_of(base64.b64decode(packed).decode(errors="replace"))
     repairs = [title_of(kind) for kind in repairs_of(changes)]
     return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": repairs}

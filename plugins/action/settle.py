@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Waits until the repaired components are healthy, and verifies that objects can be written and read. Leaves no changes."""
 
 from __future__ import annotations

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Applies all repairs: the scripts for the node and their time limit are in the kind's own entry in _repairs."""
 
 from __future__ import annotations
@@ -11,10 +12,12 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _remote
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.unplanned import repair
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.unplanned import repair, settings_of_task
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, foreseen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
@@ -37,6 +40,19 @@ class ActionModule(StepBase):
         if name == "step" or "step" in self._task.args:
             return super().run(tmp, task_vars)
         return {**ActionBase.run(self, tmp, task_vars), **repair(self, task_vars or {})}
+
+    def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """With --diff, also the findings before the step and after it. They never contain a secret."""
+        if not self._task.diff:
+            return super().do(step, task_vars)
+        settings, groups = settings_of_task(self, task_vars), task_vars.get("groups", {})
+        cluster = cluster_of(RunStore.of_this_run(), groups, settings, bool(self._task.check_mode))
+        before, after = ("".join(f"{f.summary}\n" for f in findings) for findings in foreseen(cluster, step))
+        result = super().do(step, task_vars)
+        if result.get("failed") or before == after:
+            return result
+        findings = {"before_header": "found", "after_header": "expected to be left", "before": before, "after": after}
+        return {**result, "diff": [findings, *([result["diff"]] if "diff" in result else [])]}
 
     def apply(self, step: Step) -> Iterator[Part]:
         """Pipe the kind's scripts, with the step's args; of several parts _remote/<kind>.py knows the order."""

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Keeps what went wrong in a layer for the report, so that the other nodes' repairs go on."""
 
 from __future__ import annotations

@@ -1,6 +1,25 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """See DOCUMENTATION."""
 
 from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: operator
+type: stdout
+short_description: One line for each repair and node, and the report as the last thing on the screen
+version_added: 0.1.0
+author: The Kuberevive engineers (@kuberevive)
+description:
+  - Prints what was done on which node as soon as it is done, and what failed, in one sentence each.
+  - Tasks of this collection without a result for the operator are not printed. An unhealthy cluster is the verdict of the report, not a
+    failed task.
+  - Other tasks, and all tasks with C(-v), are printed as P(ansible.builtin.default#callback) does.
+requirements:
+  - Set C(stdout_callback = kuberevive.cluster.operator) in C(ansible.cfg).
+extends_documentation_fragment:
+  - default_callback
+  - result_format_callback
+"""
 
 import atexit
 import os
@@ -14,23 +33,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event, layer_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone
 
-DOCUMENTATION = r"""
-name: operator
-type: stdout
-short_description: One line for each repair and node, and the report as the last thing on the screen
-version_added: 1.0.0
-author: The Kuberevive engineers
-description:
-  - Prints what was done on which node as soon as it is done, and what failed, in one sentence each.
-  - Tasks of this collection without a result for the operator are not printed. An unhealthy cluster is the verdict of the report, not a
-    failed task.
-  - Other tasks, and all tasks with C(-v), are printed as P(ansible.builtin.default#callback) does.
-requirements:
-  - Set C(stdout_callback = kuberevive.cluster.operator) in C(ansible.cfg).
-extends_documentation_fragment:
-  - default_callback
-  - result_format_callback
-"""
 _OURS = "kuberevive.cluster."
 
 
@@ -123,7 +125,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         """Nothing."""
-        host, task, _ = _parts(result)
+        host, task, __ = _parts(result)
         self._end(host, task)
         if not self.is_ours(task):
             super().v2_runner_on_skipped(result)
@@ -138,7 +140,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]
         """At the end of a run that was interrupted: what was half done, and how to go on."""
         if not self._running or os.getpid() != self._process:
             return
-        repairs = ", ".join(f"{host} ({name})" for (host, _), name in self._running.items())
+        repairs = ", ".join(f"{host} ({name})" for (host, __), name in self._running.items())
         self._say("", "", f"Interrupted during a repair of {repairs}.", tone="critical")
         self._say(
             "",

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Documentation shared by the actions that are not repairs."""
 
 from __future__ import annotations
@@ -18,5 +19,5 @@ attributes:
     support: full
     platforms: posix
 author:
-  - The Kuberevive engineers
+  - The Kuberevive engineers (@kuberevive)
 """

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Documentation that every repair action shares."""
 
 from __future__ import annotations
@@ -24,8 +25,8 @@ attributes:
     details: The step's effect is recorded, so that the rest of the run is evaluated as if it had been applied.
   diff_mode:
     description: Will return details on what has changed (or possibly needs changing in check_mode), when in diff mode.
-    support: partial
-    details: Without O(step) it shows the findings that go with the repair.
+    support: full
+    details: It shows the findings that the step resolves, as check mode predicts them. Some repairs also show the lines that they changed.
   platform:
     description: Target systems it works on.
     support: full
@@ -34,5 +35,5 @@ notes:
   - Needs no Python, no temporary file and no free disk space on the node.
   - A lost connection is an ordinary failure, not C(unreachable), so that a C(rescue) sees it.
 author:
-  - The Kuberevive engineers
+  - The Kuberevive engineers (@kuberevive)
 """

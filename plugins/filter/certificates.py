@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Lists the certificates in a text."""
 
 from __future__ import annotations
@@ -5,11 +6,11 @@ from __future__ import annotations
 import re
 from base64 import b64decode
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
 from ansible.errors import AnsibleFilterError
-from cryptography import x509
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import days_left
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
@@ -22,6 +23,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import first_document
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography import x509
 
 _FIELDS = ("subject", "issuer", "not_before", "not_after", "sans", "usages", "sha256")
 _EMBEDDED = (("clusters", "cluster", "certificate-authority-data"), ("users", "user", "client-certificate-data"))

@@ -1,3 +1,4 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Reads the value of etcd's flag --initial-cluster."""
 
 from __future__ import annotations

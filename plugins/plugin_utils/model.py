@@ -107,7 +107,7 @@ class Cluster:
 
     @cached_property
     def _predicted_kinds(self) -> frozenset[str]:
-        return frozenset(kind for kind, _ in self.predicted)
+        return frozenset(kind for kind, __ in self.predicted)
 
     @cached_property
     def _by_name(self) -> dict[str, Node]:

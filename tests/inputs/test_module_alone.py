@@ -91,3 +91,10 @@ def test_what_it_does_not_understand_is_reported(tmp_path: Path, task: dict[str,
     assert done.returncode == 2
     assert why in " ".join((done.stdout + done.stderr).replace("\\", "").split())
     assert sent == []
+
+
+def test_a_refused_repair_has_no_diff(tmp_path: Path) -> None:
+    inventory = replayed(tmp_path, r"printf '@refused memory it does not fit\n'")
+    done, _ = play(tmp_path, "m3", {"kuberevive.cluster.swap_off": {}}, "--diff", inventory=inventory)
+    assert "it does not fit" in done.stdout
+    assert "--- before" not in done.stdout

@@ -148,3 +148,9 @@ def test_other_tasks_and_those_of_a_verbose_run_are_printed_by_ansible(
     assert "\nTASK [" in text
     assert "\nPLAY RECAP" in text
     assert ("hello" in text) == (playbook == "own.yml")
+
+
+def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
+    _, lines = play(tmp_path, "recover-power-loss", "--check", "--diff", "--tags", "host")
+    assert "-swap is on (/swap.img), and the kubelet does not start with it" in lines
+    assert [line for line in lines if line.startswith("+") and not line.startswith("+++")] == []

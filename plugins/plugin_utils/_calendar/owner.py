@@ -115,7 +115,7 @@ def of_copy(cert: Cert, node: Node, cluster: Cluster) -> Owner:
 
 def of_other(cert: Cert) -> Owner:
     """Named by a flag, outside the standard set; its name is the component and the flag."""
-    component, _, flag = cert.name.partition(" ")
+    component, __, flag = cert.name.partition(" ")
     return Owner(OPERATOR, f"it is used by {flag} of {component}, but is not one of kubeadm's certificates")
 
 

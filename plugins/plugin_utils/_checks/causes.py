@@ -82,7 +82,7 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
 
 def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
     for each in causes:
-        code, _, where = each.partition("@")
+        code, __, where = each.partition("@")
         near = (where, "") if where in ("any", "master") else ("same", finding.host)
         cause = first.get((code, *near), "")
         if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):

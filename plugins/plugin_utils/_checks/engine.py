@@ -194,8 +194,8 @@ def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outc
         return Outcome(verdict.code or each.code, node.name, "found")
     if isinstance(verdict, CouldNotTell):
         tools = _TOOL.findall(verdict.why)
-        lacks = " and ".join(dict.fromkeys(tool for _, tool in tools))
-        on = tuple(dict.fromkeys(host if host in names else node.name for host, _ in tools))
+        lacks = " and ".join(dict.fromkeys(tool for __, tool in tools))
+        on = tuple(dict.fromkeys(host if host in names else node.name for host, __ in tools))
         return Outcome(each.code, node.name, "could_not_tell", verdict.why, each.vital, lacks, on)
     if isinstance(verdict, NotApplicable):
         return Outcome(each.code, node.name, "not_applicable", verdict.why)

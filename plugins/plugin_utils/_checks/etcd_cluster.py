@@ -60,7 +60,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     if facts_of(node, EtcdFacts).status is None:
         return NotApplicable("this etcd member does not answer")
     members = [(n.name, n.etcd, n.etcd.status) for n in cluster.masters if n.etcd is not None]
-    full = max((status.in_use / each.quota for _, each, status in members if status is not None), default=0)
+    full = max((status.in_use / each.quota for __, each, status in members if status is not None), default=0)
     is_alarmed = _alarmed(cluster) is not None
     if cluster.would("etcd_defragment") or not (is_alarmed or full > NEARLY_FULL):
         return Ok()
@@ -70,7 +70,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
         for name, facts, status in members
         if status is not None
     )
-    largest = next((facts.resources[:3] for _, facts, _ in members if facts.resources), ())
+    largest = next((facts.resources[:3] for __, facts, _status in members if facts.resources), ())
     evidence += tuple(f"about {human(each.size)} in {each.objects} objects of {each.path}" for each in largest)
     summary = (
         "etcd has raised the NOSPACE alarm and rejects all writes; leases are not renewed, so all nodes become NotReady"
@@ -96,7 +96,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     if not is_alarmed and len(by_cluster(cluster)) > 1:
         return NotApplicable("the members belong to different clusters")
     members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]
-    raised = {found for _, status in members for error in status.errors for found in _CORRUPT.findall(error)}
+    raised = {found for __, status in members for error in status.errors for found in _CORRUPT.findall(error)}
     for_whom = sorted(name for name, status in members if status.member_id in raised) or sorted(raised)
     summary = (
         f"etcd has raised the CORRUPT alarm for the member on {', '.join(for_whom)}, whose data differs from that of the others: "

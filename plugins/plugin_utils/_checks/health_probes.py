@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_p
     misdirected,
     unauthorized,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
 
@@ -30,8 +30,7 @@ _ALSO = (
 
 
 def _facts(node: Node) -> ApiserverFacts | NotApplicable | CouldNotTell:
-    facts = node.apiserver
-    assert facts is not None  # each check names it in needs
+    facts = facts_of(node, ApiserverFacts)
     if facts.unit:
         return NotApplicable(
             f"kube-apiserver is not a static pod on this node, but the unit {facts.unit}: it has no probes"

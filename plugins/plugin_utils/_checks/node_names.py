@@ -75,7 +75,7 @@ def node_name_taken(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "critical",
         f"{node.name} uses the name of another node, {whys[0][0]} (a cloned machine?): restore its own name",
-        (*(why for _, why in whys), f"{node.name}: {', '.join((*kubelet.name_sources, *kubelet.older_names))}"),
+        (*(why for __, why in whys), f"{node.name}: {', '.join((*kubelet.name_sources, *kubelet.older_names))}"),
     )
 
 

@@ -334,11 +334,11 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
         if silent:
             return CouldNotTell(f"no certificate was served by {', '.join(silent)}")
         return unless_seen(node, facts.served, ("pair",))
-    over = any(s.not_after is not None and s.not_after <= cluster.now for s, _ in stale)
+    over = any(s.not_after is not None and s.not_after <= cluster.now for s, __ in stale)
     # etcd takes a new file at the next handshake, kube-apiserver within half a minute.
     late = cluster.now.timestamp() - _RELOADS
     waited = any(s.component == "kube-apiserver" and c.mtime < late for s, c in stale)
-    components = ", ".join(dict.fromkeys(s.component for s, _ in stale))
+    components = ", ".join(dict.fromkeys(s.component for s, __ in stale))
     return Found(
         "critical" if over else "warning",
         f"{components} still serves a certificate other than the one on disk",

@@ -55,5 +55,5 @@ def loaded_before_renewal(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "warning",
         f"{', '.join(name for name, _ in old)} may still use the old certificates: restart when convenient",
-        tuple(line for _, line in old),
+        tuple(line for __, line in old),
     )

@@ -254,7 +254,7 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
     if not needs.missing_plugins:
         return Ok()
     names = " and ".join(needs.missing_plugins)
-    places = briefly([place for place, _ in needs.programs])
+    places = briefly([place for place, __ in needs.programs])
     return Found(
         "critical",
         f"pods cannot get a network: {names}, which {needs.network_config} names, is not in {places}",

@@ -41,8 +41,8 @@ def account_keys(section: Section) -> tuple[AccountKey, ...]:
 
 
 def _key(entry: str, section: Section) -> AccountKey:
-    role, _, rest = entry.partition("|")
-    path, _, body = rest.rpartition("|")
+    role, __, rest = entry.partition("|")
+    path, __, body = rest.rpartition("|")
     file = section.file(path)
     try:
         digest = hashlib.sha256(base64.b64decode(body, validate=True)).hexdigest() if body else ""
@@ -61,7 +61,7 @@ def tokens(section: Section) -> tuple[Token, ...]:
 def _token(row: str) -> Token | None:
     try:
         header, pod, path = row.split("|", 2)
-        *_, volume, _, directory, _ = path.split("/")
+        volume, __, directory, __ = path.split("/")[-4:]
         key = _decoded(json.loads(_decoded(header))["kid"]).hex()
         written = datetime.strptime(directory.split(".")[2], "%Y_%m_%d_%H_%M_%S").replace(tzinfo=timezone.utc)
     except (ValueError, LookupError, TypeError):

@@ -6,14 +6,10 @@ import hashlib
 import re
 import warnings
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import lru_cache
-
-from cryptography import x509
-from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
-from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import (
     User,
@@ -21,6 +17,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
     read_kubeconfig,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography import x509
+    from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+    from cryptography.x509.oid import NameOID
 
 __all__ = [
     "Authorities",
@@ -39,10 +41,10 @@ __all__ = [
     "with_key",
 ]
 
-Authorities = tuple[tuple[str, x509.Certificate], ...]
+Authorities = tuple[tuple[str, "x509.Certificate"], ...]
 
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
-_USAGES = {ExtendedKeyUsageOID.SERVER_AUTH: "serverAuth", ExtendedKeyUsageOID.CLIENT_AUTH: "clientAuth"}
+_USAGES = {"1.3.6.1.5.5.7.3.1": "serverAuth", "1.3.6.1.5.5.7.3.2": "clientAuth"}
 
 
 @dataclass(frozen=True)
@@ -251,4 +253,4 @@ def _usages(certificate: x509.Certificate) -> tuple[str, ...]:
         usages = certificate.extensions.get_extension_for_class(x509.ExtendedKeyUsage).value
     except (x509.ExtensionNotFound, ValueError):
         return ()
-    return tuple(_USAGES.get(u, u.dotted_string) for u in usages)
+    return tuple(_USAGES.get(u.dotted_string, u.dotted_string) for u in usages)

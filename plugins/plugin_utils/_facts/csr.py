@@ -51,7 +51,7 @@ def read_requests(text: str) -> tuple[ServingRequest, ...] | None:
 def read_request(line: str, api: str) -> ServingRequest | None:
     """One of them, possibly followed by the end of the list; nothing unless it is pending."""
     try:
-        data, _ = json.JSONDecoder().raw_decode(line)
+        data, __ = json.JSONDecoder().raw_decode(line)
         meta, spec = data["metadata"], data["spec"]
         pem = base64.b64decode(spec["request"]).decode("ascii")
         waits = not (data.get("status") or {})

@@ -188,7 +188,7 @@ def _provider(where: str, entry: Any) -> Provider:
         # "- aescbc:" with "keys:" beside it instead of below it is what this mostly is.
         named = ", ".join(map(str, entry)) if isinstance(entry, dict) else repr(entry)
         raise ConfigRefused(f"{where} must contain exactly one provider, but contains {named}: check the indentation")
-    (kind, content), *_ = entry.items()
+    (kind, content), *__ = entry.items()
     if kind not in (*_SIZES, "identity", "kms"):
         raise ConfigRefused(f"{where}: unknown provider '{kind}'")
     if content is not None and not isinstance(content, dict):

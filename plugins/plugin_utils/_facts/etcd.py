@@ -186,7 +186,7 @@ def parse(section: Section) -> EtcdFacts:
 
 def _snapshots(section: Section) -> tuple[Snapshot, ...]:
     reported = (line.partition(" ") for line in section.all("snapshot_revision"))
-    revisions = {path: int(number) for number, _, path in reported if number.isdigit()}
+    revisions = {path: int(number) for number, __, path in reported if number.isdigit()}
     return tuple(
         Snapshot(path, file.size, file.mtime, revisions.get(path, 0))
         for path in section.all("snapshot")
@@ -259,7 +259,7 @@ def _with_values(facts: EtcdFacts, flags: dict[str, str]) -> EtcdFacts:
         cert_file=flags.get("cert-file", ""),
         key_file=flags.get("key-file", ""),
         ca_file=flags.get("trusted-ca-file", ""),
-        quota=(int(quota) if (quota := flags.get("quota-backend-bytes", "")).isdigit() else 0) or _QUOTA,
+        quota=((quota := flags.get("quota-backend-bytes", "")).isdigit() and int(quota)) or _QUOTA,
     )
 
 

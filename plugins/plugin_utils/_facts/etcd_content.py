@@ -54,8 +54,8 @@ def resources(lines: Iterable[str]) -> tuple[Resource, ...]:
 
 def _resources(lines: Iterable[str]) -> Iterator[Resource]:
     for line in lines:
-        number, _, rest = line.partition(" ")
-        sizes, _, path = rest.partition(" ")
+        number, __, rest = line.partition(" ")
+        sizes, __, path = rest.partition(" ")
         if number.isdigit() and int(number) and path:
             known = [int(size) for size in sizes.split(",")[: int(number)] if size.isdigit()]
             yield Resource(path, int(number), int(number) * sum(known) // max(len(known), 1))
@@ -66,5 +66,5 @@ def used(text: str) -> int:
     numbers = [int(word) for word in text.split() if word.isdigit()]
     if len(numbers) != 4:
         return -1
-    pages, _ = max(((numbers[0], numbers[1]), (numbers[2], numbers[3])), key=lambda pair: pair[1])
+    pages, __ = max(((numbers[0], numbers[1]), (numbers[2], numbers[3])), key=lambda pair: pair[1])
     return pages * _PAGE if 0 < pages < 1 << 40 else -1

@@ -58,8 +58,8 @@ _CONTAINER = re.compile(r"[0-9a-f]{64}")
 
 
 def _holder(text: str) -> str:
-    pid, _, rest = text.partition(" ")
-    group, _, name = rest.partition(" ")
+    pid, __, rest = text.partition(" ")
+    group, __, name = rest.partition(" ")
     if not name or pid == "0":
         return "an unknown process" if text else ""
     container = _CONTAINER.search(group)

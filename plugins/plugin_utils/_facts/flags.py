@@ -43,7 +43,7 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
     """
     found: dict[str, str] = {}
     for flag in flags:
-        name, _, value = flag.removeprefix("--").partition("=")
+        name, __, value = flag.removeprefix("--").partition("=")
         before = found.get(name, "") if name in _COLLECTED else ""
         found[name] = ",".join(filter(None, (before, value)))
     return found
@@ -56,4 +56,4 @@ def flag_value(flags: Iterable[str], name: str) -> str:
 
 def initial_members(entries: Iterable[str]) -> list[tuple[str, str]]:
     """Name and peer URL of each entry of etcd's --initial-cluster; a member with several URLs has as many entries."""
-    return [(name, url.strip()) for name, _, url in (entry.partition("=") for entry in entries if entry)]
+    return [(name, url.strip()) for name, __, url in (entry.partition("=") for entry in entries if entry)]

@@ -21,7 +21,7 @@ def older_names(
     """Each as "where=name"."""
     found = [f"{c.path}={_name(c.common_name)}" for c in clients if c.common_name.startswith(NODE_PREFIX)]
     for file in files:
-        place, _, base = file.path.rpartition("/")
+        place, __, base = file.path.rpartition("/")
         if place == cert_dir and file.state == "ok" and (base == "kubelet.crt" or base.startswith("kubelet-server-")):
             name = _name(cert_of_pem(base, "pair", file, "", ()).common_name)
             found += [f"{file.path}={name}"] if name else []

@@ -156,7 +156,7 @@ def parse(section: Section) -> HostFacts:
         plane_units=tuple(name.removesuffix(".service") for name in section.value("plane_units").split()),
         ip_forward={"0": False, "1": True}.get(section.value("ip_forward")),
         locked_by=holder_of(section.value("run")),
-        unfiltered_bridge=next((b for b, _, on in (x.partition(" ") for x in section.all("bridge")) if on != "1"), ""),
+        unfiltered_bridge=next((b for b, __, on in (x.partition(" ") for x in section.all("bridge")) if on != "1"), ""),
     )
 
 
@@ -170,7 +170,7 @@ def _disks(section: Section) -> tuple[Disk, ...]:
         return ()
     disks: dict[str, Disk] = {}  # by device: bind mounts and subvolumes share their room
     for number, (path, (source, size, free, mount)) in enumerate(zip(paths, space, strict=True)):
-        _, device, fstype, mode = mounts.get(mount, [mount, source, source, "rw"])
+        __, device, fstype, mode = mounts.get(mount, [mount, source, source, "rw"])
         known = disks.get(device)
         if known is not None:
             disks[device] = replace(known, holds=(*known.holds, path), read_only=known.read_only or mode == "ro")
@@ -255,18 +255,18 @@ def _unescaped(unit: str) -> str:
 
 
 def _pair(line: str) -> tuple[str, str]:
-    mount, _, device = line.partition(" ")
+    mount, __, device = line.partition(" ")
     return mount, device
 
 
 def _freeable(line: str) -> Freeable:
-    _, rung, files, size, mount = line.split(" ", 4)
+    __, rung, files, size, mount = line.split(" ", 4)
     return Freeable(mount, rung, int(files), int(size))
 
 
 def _counted(lines: tuple[str, ...]) -> list[tuple[int, str]]:
     pairs = (line.partition(" ") for line in lines)
-    return [(int(count), name) for count, _, name in pairs if count.isdigit()]
+    return [(int(count), name) for count, __, name in pairs if count.isdigit()]
 
 
 def _lines(output: Output | None) -> tuple[str, ...]:

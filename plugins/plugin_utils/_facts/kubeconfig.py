@@ -64,13 +64,13 @@ def read_kubeconfig(file: FileFact, context_name: str = "") -> Kubeconfig | None
     cluster = _named(_entries(data, "clusters", "cluster"), _text(context, "cluster"))
     users = _entries(data, "users", "user")
     return Kubeconfig(
-        context=bool(wanted) and any(name == wanted for name, _ in contexts),
+        context=bool(wanted) and any(name == wanted for name, __ in contexts),
         cluster=_text(context, "cluster"),
         server=_text(cluster, "server"),
         authority=_text(cluster, "certificate-authority-data"),
         user=_user("", _named(users, _text(context, "user")), file.path),
         users=tuple(_user(name, entry, file.path) for name, entry in users),
-        contexts=tuple(name for name, _ in contexts),
+        contexts=tuple(name for name, __ in contexts),
     )
 
 

@@ -216,8 +216,8 @@ def _running(section: Section) -> KubeletFacts:
 
 def _endpoint(text: str, server: str) -> Endpoint | None:
     """None if the name is that of another cluster in the kubeconfig."""
-    name, _, rest = text.partition(" ")
-    source, _, address = rest.partition(" ")
+    name, __, rest = text.partition(" ")
+    source, __, address = rest.partition(" ")
     return Endpoint(name, source, address) if name and f"//{name}".lower() in server.lower() else None
 
 
@@ -298,7 +298,7 @@ def _settings(section: Section, config: FileFact) -> dict[str, Any]:
     """Its configuration file, with what flags and drop-ins say in their places."""
     settings = _mapping(config.content) if config.usable else {}
     for line in section.all("setting"):
-        key, _, value = line.partition("=")
+        key, __, value = line.partition("=")
         settings[key] = {"true": True, "false": False}.get(value, value)
     return settings
 

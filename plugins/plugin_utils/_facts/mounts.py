@@ -13,7 +13,7 @@ _PATH = re.compile(r"(?:^|[=,:])(/[^=,:\s]+)")
 
 def mounts_of(pod: dict[str, Any]) -> tuple[str, ...]:
     """Files and directories of the node that a container mounts."""
-    return tuple(dict.fromkeys(host for _, host in _mounts(pod)))
+    return tuple(dict.fromkeys(host for __, host in _mounts(pod)))
 
 
 def paths_of(pod: dict[str, Any]) -> tuple[str, ...]:

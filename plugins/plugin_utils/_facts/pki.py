@@ -89,7 +89,7 @@ def parse(section: Section) -> PkiFacts:
     rows = [(e[0], e[1], e[2], e[3]) for e in listed if len(e) == 4]
     authorities = tuple(
         (name, authority)
-        for name, kind, path, _ in rows
+        for name, kind, path, __ in rows
         if kind == "ca"
         for authority in load_pems(section.file(path).content)
     )
@@ -151,9 +151,9 @@ def _ca_of_its_key(cert: Cert, section: Section, key: str) -> Cert:
 def _others(section: Section, authorities: Authorities) -> tuple[Cert, ...]:
     found: list[Cert] = []
     for entry in section.all("other"):
-        component, _, rest = entry.partition("|")
-        flag, _, rest = rest.partition("|")
-        kind, _, path = rest.partition("|")
+        component, __, rest = entry.partition("|")
+        flag, __, rest = rest.partition("|")
+        kind, __, path = rest.partition("|")
         name, file = f"{component} {flag}", section.file(path)
         if kind == "kubeconfig":
             found.append(cert_of_kubeconfig(name, kind, file, section.files, authorities=authorities, must=False))
@@ -177,7 +177,7 @@ def _conf(section: Section, parts: list[str], authorities: Authorities, others: 
         cert = replace(cert, keeper=_keeper(section, path))
     if cert.key_path != path:
         cert = with_key(cert, section.keys.get(cert.key_path))
-    if not any(authority == "ca" for authority, _ in authorities) or not cert.sha256:
+    if not any(authority == "ca" for authority, __ in authorities) or not cert.sha256:
         return cert
     return replace(cert, from_authority=cert.signed_by == "ca")
 
@@ -189,7 +189,7 @@ def _keeper(section: Section, path: str) -> str:
     for row in rows:
         if len(row) != 6 or row[4] == "UNKNOWN":
             return ""
-        _, uid, gid, mode, user, group = row
+        __, uid, gid, mode, user, group = row
         bits = int(mode, 16)
         able.add("root" if uid == "0" else user)
         if bits & 0o170000 == 0o120000 or bits & 0o041000 == 0o041000:

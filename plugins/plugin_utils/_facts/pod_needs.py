@@ -101,7 +101,7 @@ class PodNeeds:
     @property
     def missing_plugins(self) -> tuple[str, ...]:
         """Programs of the network plugin that are in none of the directories."""
-        there = {name for _, names in self.programs for name in names}
+        there = {name for __, names in self.programs for name in names}
         return tuple(name for name in self.plugins if name not in there) if self.programs else ()
 
     @property
@@ -123,7 +123,7 @@ class PodNeeds:
 
 def parse(section: Section) -> PodNeeds:
     """Typed facts from the records of section kubelet."""
-    state, _, resolver = section.value("resolver").partition(" ")
+    state, __, resolver = section.value("resolver").partition(" ")
     config = section.value("network_config")
     network = _network(section.file(config).content) if config else {}
     output = section.outputs.get("pod_errors")
@@ -146,7 +146,7 @@ def parse(section: Section) -> PodNeeds:
         reserved=tuple(Reserved(r[2], int(r[0]), r[1]) for r in leases if len(r) == 3 and r[0].isdigit()),
         files=tuple(NamedFile(row[0], row[1], section.file(row[2])) for row in named if len(row) == 3),
         unit_files=tuple(section.file(path) for path in section.all("unit_file")),
-        lines={path: tuple(map(int, numbers.split(","))) for numbers, _, path in lengths},
+        lines={path: tuple(map(int, numbers.split(","))) for numbers, __, path in lengths},
         listens_at=tuple(
             ListensAt(r[0], r[1], address) for r in listens if len(r) == 3 for address in _addresses(r[2])
         ),

@@ -127,13 +127,13 @@ def _answers(text: str) -> list[tuple[int, str]]:
 def _by_api(section: Section) -> dict[str, Any]:
     answers = _answers(section.outputs["objects"].text if "objects" in section.outputs else "")
     answers, tables, configurations = answers[:8], answers[8:11], answers[11:]
-    if len(answers) != 8 or len(tables) != 3 or any(code != 200 for code, _ in (*answers[:6], *tables[:2])):
-        codes = ", ".join(str(code) for code, _ in (*answers, *tables))
+    if len(answers) != 8 or len(tables) != 3 or any(code != 200 for code, __ in (*answers[:6], *tables[:2])):
+        codes = ", ".join(str(code) for code, __ in (*answers, *tables))
         raise ValueError(f"not all requests succeeded (HTTP {codes or 'no answer'})")
     objects: dict[str, RbacObject] = {}
     created: list[str] = []
     kinds = (_KINDS[0], _KINDS[1], _KINDS[2], _KINDS[2], _KINDS[3], _KINDS[3])
-    for kind, (_, body) in zip(kinds, answers, strict=False):
+    for kind, (__, body) in zip(kinds, answers, strict=False):
         for item in _objects(body):
             key = f"{kind} {_name(item['metadata'])}"
             created.append(str(item["metadata"].get("creationTimestamp") or ""))
@@ -141,7 +141,7 @@ def _by_api(section: Section) -> dict[str, Any]:
                 objects[key] = _object(item)
     names = [
         f"{namespace}/{row[0]}"
-        for namespace, (_, body) in zip(("kube-system", "kube-public"), tables, strict=False)
+        for namespace, (__, body) in zip(("kube-system", "kube-public"), tables, strict=False)
         for row in _rows(body)
     ]
     said = section.outputs["endpoints"].text if "endpoints" in section.outputs else ""
@@ -239,11 +239,11 @@ def _is_list(text: str) -> bool:
 
 def _by_etcd(text: str) -> dict[str, Any]:
     answers = _answers(text)
-    if not answers or any(code != 200 for code, _ in answers):
+    if not answers or any(code != 200 for code, __ in answers):
         return {}
     objects: dict[str, RbacObject] = {}
     config_maps = []
-    for _, body in answers:
+    for __, body in answers:
         for item in json.loads(body).get("kvs") or []:
             found = _KEY.search(base64.b64decode(item["key"]).decode("utf-8", errors="replace"))
             if not found:

@@ -179,7 +179,7 @@ class _Reader:
         )
 
     def _mark(self, mark: str) -> None:
-        kind, _, value = mark.partition(" ")
+        kind, __, value = mark.partition(" ")
         if self._of:
             self._take_text(kind, value)
         if kind == "section":
@@ -194,7 +194,7 @@ class _Reader:
             self._marks[kind] = value
 
     def _take_text(self, ended_by: str, value: str) -> None:
-        kind, _, name = self._of.partition(" ")
+        kind, __, name = self._of.partition(" ")
         text = "\n".join(self._text)
         self._of, self._text = "", []
         if kind == "out":
@@ -202,7 +202,7 @@ class _Reader:
         elif kind == "packed":
             self._section.outputs[name] = Output(0, _unpacked(text))
         else:
-            size, _, path = name.partition(" ")
+            size, __, path = name.partition(" ")
             self._section.bodies[path] = (text, _int(size, -1))
 
     def _record(self, fields: list[str]) -> None:
@@ -244,7 +244,7 @@ def _certificates(section: Section) -> None:
     """The certificates of all files come together, each in one line."""
     texts: dict[str, str] = {}
     for entry in section.lists.pop("pem", ()):
-        path, _, body = entry.rpartition("|")
+        path, __, body = entry.rpartition("|")
         lines = "\n".join(body[i : i + 64] for i in range(0, len(body), 64))
         texts[path] = texts.get(path, "") + f"-----BEGIN CERTIFICATE-----\n{lines}\n-----END CERTIFICATE-----\n"
     for path, text in texts.items():

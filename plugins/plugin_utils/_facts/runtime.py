@@ -192,7 +192,7 @@ def _containers(section: Section, kind: str, asked: Output | None) -> tuple[Cont
         if name not in found or (seen.running and not found[name].running):
             found[name] = seen
     for line in section.all("process"):  # its link may be missing if the disk was full
-        name, _, rest = line.partition(" ")
+        name, __, rest = line.partition(" ")
         key = rest.partition(" ")[0]
         if name not in found or not found[name].running:
             found[name] = Container(name, key, True, started.get(key, 0))

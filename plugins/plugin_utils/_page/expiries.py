@@ -38,7 +38,7 @@ class Expiries:
 def expiries(rows: Collection[Row], now: datetime, names: NodeNames) -> Expiries:
     """rows: of the calendar."""
     known = [row for row in rows if row.relied_on and row.days_left is not None]
-    counts = dict.fromkeys([label for _, label in _COLUMNS] + [_LATER], 0)
+    counts = dict.fromkeys([label for __, label in _COLUMNS] + [_LATER], 0)
     for row in known:
         days = row.days_left or 0
         counts[next((label for most, label in _COLUMNS if days <= most), _LATER)] += 1

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from markupsafe import Markup
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.expiries import Expiries, expiries
@@ -98,7 +99,7 @@ def page_of(
         refused=refused,
         done=writer.done(done) if done is not None else None,
         causes=_causes(judgement.findings, writer),
-        findings=[finding for _, finding in walk(judgement.findings)][:_MOST],
+        findings=[finding for __, finding in walk(judgement.findings)][:_MOST],
         left_out=max(0, len(judgement.findings) - _MOST),
         timeline=timeline(done or (), waits),
         certificates=expiries(rows, cluster.now, writer.names) if rows else None,
@@ -187,7 +188,7 @@ def _environment(is_html: bool) -> Environment:
 
 def _printable(value: Any) -> Any:
     """Control characters and those that turn the direction of a text are none of ours."""
-    if type(value) is not str or value.isprintable():
+    if not isinstance(value, str) or isinstance(value, Markup) or value.isprintable():
         return value
     return "\n".join(plain(line) for line in value.split("\n"))
 

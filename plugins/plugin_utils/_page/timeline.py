@@ -47,7 +47,7 @@ class Timeline:
     @property
     def layers(self) -> tuple[str, ...]:
         """What the colours mean."""
-        return tuple(dict.fromkeys(bar.layer for row in self.rows for bar in row.bars if bar.layer))
+        return tuple(dict.fromkeys(each.layer for row in self.rows for each in row.bars if each.layer))
 
 
 def timeline(done: Collection[StepReport], waits: Collection[Wait]) -> Timeline | None:
@@ -69,9 +69,9 @@ def timeline(done: Collection[StepReport], waits: Collection[Wait]) -> Timeline 
     hosts: dict[str, list[Bar]] = {}
     for host, began, ended, layer, text, failed in sorted(events, key=lambda event: event[1]):
         width = max(round(place(ended) - place(began), 2), 0.4)
-        bar = Bar(min(place(began), 100 - width), width, layer, text, (ended - began).total_seconds(), failed)
-        hosts.setdefault(host, []).append(bar)
-    shown = set(sorted(hosts, key=lambda host: -max(bar.seconds for bar in hosts[host]))[:_MOST])
+        drawn = Bar(min(place(began), 100 - width), width, layer, text, (ended - began).total_seconds(), failed)
+        hosts.setdefault(host, []).append(drawn)
+    shown = set(sorted(hosts, key=lambda host: -max(each.seconds for each in hosts[host]))[:_MOST])
     rows = tuple(Row(host, tuple(bars)) for host, bars in hosts.items() if host in shown)
     return Timeline(whole, _marks(whole), rows, len(hosts) - len(rows))
 

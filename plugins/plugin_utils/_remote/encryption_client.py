@@ -75,7 +75,7 @@ def _of_peer(args: Mapping[str, Any]) -> dict[str, Any]:
 
 def record_of(line: str) -> Record:
     """Parses a line of encryption_scan.sh."""
-    _, name, head, tail = (*line.split(" "), "", "", "")[:4]
+    __, name, head, tail = (*line.split(" "), "", "", "")[:4]
     text = base64.b64decode(name).decode("utf-8", errors="replace")
     return read(text, _bytes(head), b"" if tail in ("", "-") else _bytes(tail))
 

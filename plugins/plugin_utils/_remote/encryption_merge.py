@@ -10,13 +10,10 @@ import copy
 import hashlib
 import os
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from typing import Any
 
 import yaml
-from cryptography.hazmat.primitives.ciphers import Cipher
-from cryptography.hazmat.primitives.ciphers.algorithms import AES
-from cryptography.hazmat.primitives.ciphers.modes import CBC
-from cryptography.hazmat.primitives.padding import PKCS7
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Candidate, KeyRecords
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import (
@@ -27,6 +24,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
     read,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import MARK
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography.hazmat.primitives.ciphers import Cipher
+    from cryptography.hazmat.primitives.ciphers.algorithms import AES
+    from cryptography.hazmat.primitives.ciphers.modes import CBC
+    from cryptography.hazmat.primitives.padding import PKCS7
 
 __all__ = ["RecordIndex", "WriteKey", "base_of", "final_config", "keeper", "rewritten", "transition_config"]
 

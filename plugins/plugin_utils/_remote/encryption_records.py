@@ -7,13 +7,15 @@ Formats: k8s.io/apiserver, pkg/storage/value/encrypt (aes, secretbox, envelope).
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 
-from cryptography.hazmat.primitives.ciphers import Cipher
-from cryptography.hazmat.primitives.ciphers.algorithms import AES
-from cryptography.hazmat.primitives.ciphers.modes import CTR, ECB
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import KeyRecords
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography.hazmat.primitives.ciphers import Cipher
+    from cryptography.hazmat.primitives.ciphers.algorithms import AES
+    from cryptography.hazmat.primitives.ciphers.modes import CTR, ECB
 
 __all__ = ["NEEDED", "Record", "RecordCount", "fits_by_padding", "opener", "opens", "read"]
 

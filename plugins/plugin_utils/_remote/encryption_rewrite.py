@@ -90,19 +90,20 @@ class _Rewrite(EncryptionClient):
             yield Part(failed=f"{len(self.todo)} records were written with another key in the meantime; run again")
 
     def _document(self) -> Any:
-        assert self.base is not None
+        if self.base is None:
+            raise ValueError("the final key has not been selected")
         return self.keyring.document(self.base.host, self.base.path)
 
     def _read(self) -> Part:
         """Finds the records that need the final key. Those that a wrong key would decrypt by accident are rewritten immediately."""
         keys = self.keyring.keys()
         index = making.RecordIndex(keys)
-        for resource, records, _ in self.records(self.args, self.args["places"]):
+        for resource, records, __ in self.records(self.args, self.args["places"]):
             index.add(resource, records)
         if self.base is None:
             self._choose(index.opened)
         self.todo = index.not_under(self.keep)
-        provider, _, kept_print = self.keep
+        provider, __, kept_print = self.keep
         keep = keys[provider, kept_print]
         lines = [self._settle_accident(record, keys[provider, own], keep) for record, own in index.accidents(self.keep)]
         return did(bool(lines), *lines)
@@ -122,7 +123,7 @@ class _Rewrite(EncryptionClient):
     def _settle_accident(self, record: Record, key: bytes, keep: bytes) -> str:
         """AES-CBC has no MAC: an API server with all keys would decrypt this record with a wrong one."""
         name = etcd_gateway.coded(record.name)
-        for _ in range(5):
+        for __ in range(5):
             found = self._ask("/v3/kv/range", {"key": name})
             if not found.get("kvs"):
                 return f"{record.name} was deleted in the meantime"

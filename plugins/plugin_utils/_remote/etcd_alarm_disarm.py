@@ -26,7 +26,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     hashes = {
         (str(a.data.get("hash")), str(a.data.get("compact_revision"))) if a.ok else ("", a.error) for a in answers
     }
-    if len(hashes) != 1 or not next(iter(hashes))[0]:
+    if len(hashes) != 1 or not min(hashes)[0]:
         raise StepRefused("differ", f"the data of the etcd members is not the same any more: {sorted(hashes)}")
     if running := etcd.answering(step.args["silent"]):
         raise StepRefused("alive", f"another etcd member answers at {', '.join(running)}")

@@ -244,8 +244,8 @@ class EtcdMembers(EtcdClient):
     def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None], limit: int) -> list[gateway.Reply]:
         """Of the data of each member that reported its state, up to the lowest revision among them."""
         answered = [(url, state.revision) for url, state in zip(urls, states, strict=True) if state is not None]
-        body = json.dumps({"revision": str(min((revision for _, revision in answered), default=0))})
-        return self.ask([url for url, _ in answered], "/v3/maintenance/hashkv", body, limit)
+        body = json.dumps({"revision": str(min((revision for __, revision in answered), default=0))})
+        return self.ask([url for url, __ in answered], "/v3/maintenance/hashkv", body, limit)
 
     def _canary(self) -> str:
         listed = self.members()

@@ -59,7 +59,7 @@ def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> I
         raise PartFailed(
             f"the quota of etcd is full, and is only raised while all members answer, because each is restarted for it: {why}"
         )
-    for _, path, own in found:
+    for __, path, own in found:
         answer = etcd.work.pipe(
             "api.sh etcd_quota.sh", {**own.args, "manifest": path, "quota": str(quota)}, at=own.peer
         )
@@ -80,7 +80,7 @@ def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> I
 
 def _silent(members: Sequence[tuple[str, str, EtcdClient]]) -> str:
     """Which member does not answer a linearizable read, each asked on its own node: a client URL may be that of a load balancer."""
-    for member, _, own in members:
+    for member, __, own in members:
         (answer,) = own.reads([str(own.args["peer_endpoint"])])
         if not answer.ok:
             return f"{own.peer}: {answer.error or answer.http}"

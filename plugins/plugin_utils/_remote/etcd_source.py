@@ -17,7 +17,7 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
     Refuses the snapshot of another cluster.
     """
     found = work.pipe("etcd_names.sh", {"db": args["database"]}).values.get("found", "")
-    urls = [url for _, url in initial_members(found.split()) if url]
+    urls = [url for __, url in initial_members(found.split()) if url]
     if args["source"] == "snapshot" and (why := _foreign(work, args, urls)):
         if args["foreign"]:
             return []  # the members of that cluster may keep running

@@ -10,14 +10,10 @@ import base64
 import binascii
 import hashlib
 from collections.abc import Callable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any
-
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import rsa
-from cryptography.hazmat.primitives.serialization import pkcs7
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
     Candidate,
@@ -27,6 +23,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     rules_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography import x509
+    from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.hazmat.primitives.asymmetric import rsa
+    from cryptography.hazmat.primitives.serialization import pkcs7
 
 __all__ = ["MARK", "Keyring", "KeyringError", "printed_rules"]
 

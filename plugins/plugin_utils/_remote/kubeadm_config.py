@@ -53,7 +53,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 def _proven(work: StepBase, seen: Seen, args: dict[str, Any], title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
     config = describe(seen)
     lacked: tuple[str, ...] = ()
-    for _ in range(2):
+    for __ in range(2):
         made = work.pipe("kubeadm_config_try.sh", _with(args, config, seen))
         outcome = work.outcome(made, title)
         if outcome.failed:

@@ -7,12 +7,10 @@ import hashlib
 import json
 import time
 from collections.abc import Collection, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
-
-from cryptography import x509
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import ServingRequest, read_request
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import PartFailed
@@ -26,6 +24,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_
     requests_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography import x509
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 __all__ = ["apply"]
 
@@ -46,24 +48,24 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """If the kubelet has no pending CSR, it is restarted to create one."""
     args, title = step.args, step.title
     asked = _ask(work, args, title)
-    if asked.request is None:
+    request, line = asked.request, asked.line
+    if request is None:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_restart.sh", _args_of(args)), title)
-        asked = _ask_again(work, args, title, asked.seen)
-    assert asked.request is not None
-    yield _approve(work, title, args, asked.request, asked.line)
-    proven = {**_args_of(args), "public": _public(asked.request)}
+        request, line = _ask_again(work, args, title, asked.seen)
+    yield _approve(work, title, args, request, line)
+    proven = {**_args_of(args), "public": _public(request)}
     yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_prove.sh", proven), title)
 
 
-def _ask_again(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str]) -> _Pending:
-    """Waits for a new CSR."""
+def _ask_again(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
+    """Waits for a new CSR. Returns it parsed, and unparsed."""
     until = time.monotonic() + _PATIENCE
     while (asked := _ask(work, {**args, "began": 0}, title, seen)).request is None:
         if time.monotonic() > until:
             waited = f"{args['node_name']} created no CSR that can be approved within {_PATIENCE} s"
             raise StepRefused("request", f"{waited}: {asked.why}")
         time.sleep(0.5)
-    return asked
+    return asked.request, asked.line
 
 
 def _ask(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str] = ()) -> _Pending:

@@ -141,6 +141,6 @@ def _is_encrypted(work: StepBase, etcd: Mapping[str, Any]) -> bool:
     """Only the first bytes of a record leave the node."""
     try:
         pages = EncryptionClient(work).records(etcd, {"secrets": ("/registry/secrets/",)})
-        return any(record.provider != "identity" for _, records, _ in pages for record in records)
+        return any(record.provider != "identity" for __, records, __ in pages for record in records)
     except NotRead as error:
         raise StepRefused("no_etcd", f"it is unknown whether Secrets are encrypted: {error}") from None

@@ -28,8 +28,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         own = _own_range(files, last, others)
     except ValueError as error:
         raise StepRefused("no_source", f"{error}: write {path} manually") from None
-    peer, text = next(iter(files.items()))
-    yield written(work, _SUBNET.sub(rf"\g<1>{own}", text), path, peer, step.title)
+    peer = step.args["peers"][0]
+    yield written(work, _SUBNET.sub(rf"\g<1>{own}", files[peer]), path, peer, step.title)
     yield Part(lines=(f"kept the address range {own}, from which the last pod got {last}",))
 
 

@@ -10,10 +10,12 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
 __all__ = ["Source", "agreed", "completed", "copied", "read", "transfer", "written"]
 

@@ -74,7 +74,7 @@ class Answer:
         return self.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {self.rc})"
 
     def _take(self, line: str) -> None:
-        word, _, text = line.partition(" ")
+        word, __, text = line.partition(" ")
         if word == "@changed":
             self.changed = True
         elif word == "@did":
@@ -90,10 +90,10 @@ class Answer:
         elif word == "@rc":
             self.rc = int(text)
         elif word == "@refused":
-            code, _, reason = text.partition(" ")
+            code, __, reason = text.partition(" ")
             self.refused = (code, reason)
         elif word == "@value":
-            key, _, value = text.partition(" ")
+            key, __, value = text.partition(" ")
             self.values[key] = value
         elif word == "@done":
             self.done = True

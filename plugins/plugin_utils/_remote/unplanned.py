@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Node, Step
 
-__all__ = ["repair"]
+__all__ = ["repair", "settings_of_task"]
 
 _AGE = 10  # seconds for which the facts of a host are reused
 
@@ -24,7 +24,7 @@ _AGE = 10  # seconds for which the facts of a host are reused
 def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     """The result of the task: findings and changes. If there is nothing to do, it is unchanged; a refusal is a failure."""
     kind = KINDS[work.KIND]
-    settings = {**settings_of(work._templar, task_vars), **_options(kind, work._task.args)}
+    settings = settings_of_task(work, task_vars)
     host = str(task_vars["inventory_hostname"])
     groups = task_vars.get("groups", {})
     if wrong := problems(groups, settings.get("kuberevive_allow") or [], str(task_vars["ansible_version"]["full"])):
@@ -35,7 +35,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
         look(work, list(dict.fromkeys([host, *groups["masters"]])), task_vars, max_age=_AGE)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
-        found = {"findings": [_shown(f) for f in findings], **_diff(work, findings)}
+        found = {"findings": [_shown(f) for f in findings]}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
             consent = f" (consent: {refusal.consent})" if refusal.consent else ""
             return {"failed": True, "changed": False, "msg": f"refused: {refusal.reason}{consent}", **found}
@@ -48,6 +48,13 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
             finally:
                 work.unlock()
         return {"changed": False, "lines": [], **_nothing(judgement, kind, host), **found}
+
+
+def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """The operator's variables, overridden by the options of the module."""
+    called = str(work._task.action).rpartition(".")[2]  # work.KIND changes for the start that follows a step
+    options = {} if "step" in work._task.args else _options(KINDS[called], work._task.args)
+    return {**settings_of(work._templar, task_vars), **options}
 
 
 def _needed_first(step: Step, node: Node, judgement: Judgement) -> list[str]:
@@ -95,14 +102,6 @@ def _days(kind: StepKind, name: str, value: Any) -> int:
 
 def _shown(finding: Finding) -> dict[str, str]:
     return {"code": finding.code, "severity": finding.severity, "summary": finding.summary}
-
-
-def _diff(work: StepBase, findings: list[Finding]) -> dict[str, Any]:
-    """With --diff: the findings that this step resolves."""
-    if not work._task.diff or not findings:
-        return {}
-    before = "".join(f"{f.summary}\n" for f in findings)
-    return {"diff": {"before_header": "found", "after_header": "left", "before": before, "after": ""}}
 
 
 def _nothing(judgement: Judgement, kind: StepKind, host: str) -> dict[str, Any]:

@@ -99,7 +99,7 @@ def _shares(master: Node, address: str) -> bool:
     """Whether this master may answer at that address: it advertises it, too, or currently holds the virtual IP."""
     seen = master.kubelet.addresses if master.kubelet is not None else ()
     advertised = master.apiserver.address if master.apiserver is not None else ""
-    return address == advertised or any(address == one for _, one in seen)
+    return address == advertised or any(address == one for __, one in seen)
 
 
 def _reaches(host: str) -> bool:

@@ -54,7 +54,7 @@ def _to_renew(node: Node, cluster: Cluster) -> list[Cert]:
         held = [
             (m, own) for m in cluster.masters if (own := ca_of(m, ca.name)) and own.public_sha256 == ca.public_sha256
         ]
-        first, _ = min(held, key=lambda each: (each[1].key_state != "ok", each[0].outside))
+        first, __ = min(held, key=lambda each: (each[1].key_state != "ok", each[0].outside))
         found += [ca] if first is node else []
     return found
 

@@ -127,7 +127,7 @@ def new_names(cert: Cert, node: Node, cluster: Cluster) -> tuple[str, ...]:
 
 def _openssl_name(name: str) -> str:
     """As openssl prints it, by which the step knows it again."""
-    kind, _, value = name.partition(":")
+    kind, __, value = name.partition(":")
     if kind != "IP" or ":" not in value:
         return name
     return "IP:" + ":".join(f"{int(part, 16):X}" for part in ip_address(value).exploded.split(":"))

@@ -239,7 +239,7 @@ def _held(node: Node, args: Mapping[str, Any]) -> Node:
         status=None,
         linearizable=None,
     )
-    state, _, line = str(args.get("why", "")).partition(" ")
+    state, __, line = str(args.get("why", "")).partition(" ")
     return replace(node, etcd=replace(after, held_state=state, held_line=line))
 
 

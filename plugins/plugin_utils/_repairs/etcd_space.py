@@ -40,12 +40,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if _RAISE not in cluster.allow and not any(finding.severity == "critical" for finding in findings):
         raise Refuse("the quota of etcd is nearly full: delete objects, or raise the quota?", _RAISE)
     known = [(each, each.etcd) for each in cluster.masters if each.etcd is not None]
-    largest = next((facts.resources[0] for _, facts in known if facts.resources), None)
+    largest = next((facts.resources[0] for __, facts in known if facts.resources), None)
     args = {
         **peer_args(readers[0]),
         "room": room,
         "raise": _RAISE in cluster.allow,
-        "quota": min((facts.quota for _, facts in known if facts.status is not None), default=0),
+        "quota": min((facts.quota for __, facts in known if facts.status is not None), default=0),
         "manifests": [
             [facts.manifest.path, facts.peer_urls, peer_args(each)] for each, facts in known if facts.manifest
         ],

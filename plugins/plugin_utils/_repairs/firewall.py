@@ -43,7 +43,7 @@ def _addresses(node: Node) -> Iterator[str]:
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses:
         return _ipv4(node.login)
-    return _ipv4(*(address for _, address in kubelet.addresses if address not in kubelet.floating))
+    return _ipv4(*(address for __, address in kubelet.addresses if address not in kubelet.floating))
 
 
 def _endpoint(node: Node) -> Iterator[str]:

@@ -10,6 +10,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import manifest_edit as edit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver_manifest import (
     encoded,
@@ -61,19 +62,18 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("the version of kube-apiserver is unknown, and the possible configurations depend on it")
     try:
         anonymous = str(cluster.settings.get("kuberevive_anonymous_auth", "")).lower() in ("true", "yes", "1")
-        change = _change(api, minor, anonymous, _conf_dir(node))
+        change = _change(api, manifest, minor, anonymous, _conf_dir(node))
     except edit.ManifestError as error:
         raise Refuse(f"{manifest.path}: {error}") from None
-    return Planned("; ".join(change.says), _args(node, api, change))
+    return Planned("; ".join(change.says), _args(node, api, manifest, change))
 
 
 def _conf_dir(node: Node) -> str:
     return node.pki.conf_dir if node.pki else "/etc/kubernetes"
 
 
-def _change(api: ApiserverFacts, minor: int, anonymous: bool, conf_dir: str) -> _Change:
-    assert api.manifest is not None
-    change = _Change(api.manifest.content)
+def _change(api: ApiserverFacts, manifest: FileFact, minor: int, anonymous: bool, conf_dir: str) -> _Change:
+    change = _Change(manifest.content)
     wrong = tuple(p.kind for p in misdirected(api))
     closed = api.open_paths is not None
     kinds = (*(p.kind for p in unauthorized(api)), *(wrong if closed else ()))
@@ -125,12 +125,11 @@ def _allow_health(api: ApiserverFacts, change: _Change, minor: int, place: str) 
     change.says.append(f"{says} ({change.authn_file})")
 
 
-def _args(node: Node, api: ApiserverFacts, change: _Change) -> dict[str, Any]:
-    assert api.manifest is not None
+def _args(node: Node, api: ApiserverFacts, manifest: FileFact, change: _Change) -> dict[str, Any]:
     patch = edit.patch_for_kubeadm(change.text, change.patched) if change.patched else ""
     old = api.authn_file.content if api.authn_file is not None and change.authn_file == api.authn_file.path else ""
     return {
-        **replacing_args(node, api.manifest, change.text),
+        **replacing_args(node, manifest, change.text),
         "authn_file": change.authn_file,
         "authn": encoded(change.authn),
         "authn_sha256": sha256(old) if old else "",

@@ -73,7 +73,7 @@ def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
     """IPv4 addresses of the other members of etcd: they accept only connections from the address in this one's certificate."""
     if node.etcd is None:
         return []
-    urls = [url for _, url in initial_members(node.etcd.initial_cluster)]
+    urls = [url for __, url in initial_members(node.etcd.initial_cluster)]
     urls += [url for m in cluster.masters if m.etcd is not None for each in m.etcd.members for url in each.peer_urls]
     found = set()
     for host in hosts_of(urls):
@@ -81,7 +81,7 @@ def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
             found.add(str(ipaddress.IPv4Address(host)))
         except ValueError:
             continue
-    return sorted(found - {old} - {address for _, address in facts_of(node, KubeletFacts).addresses})
+    return sorted(found - {old} - {address for __, address in facts_of(node, KubeletFacts).addresses})
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
@@ -98,7 +98,7 @@ register(
         3,
         _plan,
         _effect,
-        answers=(Case("host.address_changed", when=lambda _, node, cluster: not moves_to(node, cluster)),),
+        answers=(Case("host.address_changed", when=lambda __, node, cluster: not moves_to(node, cluster)),),
         limit=120,
         alone=True,
         undo=Undoing("if_named", "the control plane of this node would stop"),

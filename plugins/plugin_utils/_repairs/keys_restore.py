@@ -137,7 +137,7 @@ def _has_joined(node: Node, right: Node) -> bool:
 def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any]:
     """host and source: the file to read; key: its public key; ca: of a certificate its facts. key: the proven one, or empty."""
     found = [(m, each) for m in cluster.masters if m is not node for each in _alike(m, file) if key in ("", each.key)]
-    if len({each.key for _, each in found}) > 1:
+    if len({each.key for __, each in found}) > 1:
         raise Refuse(f"{file.path} differs between the other control plane nodes: copy the right one manually")
     own = next(
         (each for each in files_of(node, file.name) if each.role == "key" and each.key and key in ("", each.key)), None

@@ -62,7 +62,7 @@ def _pod(manifests: Mapping[str, str], component: str) -> dict[str, Any]:
     try:
         pod = pod_of(manifests[component])
         container = component_of(pod, component)
-        _ = container["command"][0], container["image"]
+        __ = container["command"][0], container["image"]
     except (KeyError, IndexError, TypeError, ManifestUnreadable):
         raise KubeadmConfigError(f"the manifest of {component} is not a valid Pod with a command") from None
     if len(pod["spec"]["containers"]) > 1:

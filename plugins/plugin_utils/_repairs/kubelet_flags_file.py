@@ -56,7 +56,7 @@ def adapted(text: str, name: str, addresses: list[str]) -> str:
         raise Refuse(f"it is not as kubeadm writes it: {_BY_HAND}")
     words = []
     for word in line[1].split():
-        flag, _, value = word.removeprefix("--").partition("=")
+        flag, __, value = word.removeprefix("--").partition("=")
         if flag == "node-ip":
             value = ",".join(_beside(each, addresses) for each in value.split(","))
         elif flag == "hostname-override":

@@ -5,16 +5,21 @@ from __future__ import annotations
 import io
 from typing import Any
 
-from ruamel.yaml import YAML
-from ruamel.yaml.composer import ComposerError
-from ruamel.yaml.error import YAMLError
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import HEALTH
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     command_line,
     component_of,
 )
+
+try:
+    from ruamel.yaml import YAML
+    from ruamel.yaml.composer import ComposerError
+    from ruamel.yaml.error import YAMLError
+
+    _HAS_RUAMEL = True
+except ImportError:  # all other repairs work without it
+    _HAS_RUAMEL = False
 
 __all__ = [
     "ManifestError",
@@ -37,6 +42,10 @@ class ManifestError(ValueError):
 
 
 def _yaml() -> YAML:
+    if not _HAS_RUAMEL:
+        raise ManifestError(
+            "to change it, the controller needs the Python package ruamel.yaml: pip install ruamel.yaml"
+        )
     yaml = YAML(typ="rt")
     yaml.preserve_quotes = True
     yaml.width = 4096
@@ -47,8 +56,9 @@ def _yaml() -> YAML:
 def _load(text: str) -> Any:
     if text.lstrip().startswith("{"):
         raise ManifestError("it is JSON, which is not changed automatically: convert it to YAML, or change it manually")
+    yaml = _yaml()
     try:
-        return _yaml().load(text)
+        return yaml.load(text)
     except ComposerError as error:
         if "single document" in str(error):
             raise ManifestError(
@@ -90,7 +100,7 @@ def set_flags(text: str, remove: tuple[str, ...] = (), add: dict[str, str] | Non
     for key in ("command", "args"):
         arguments = container.get(key)
         for index in reversed(range(len(arguments or ()))):
-            name, equals, _ = arguments[index].lstrip("-").partition("=")
+            name, equals, __ = arguments[index].lstrip("-").partition("=")
             if arguments[index].startswith("-") and name in gone:
                 apart = not equals and index + 1 < len(arguments) and not arguments[index + 1].startswith("-")
                 del arguments[index : index + 1 + apart]  # with its value, if that is a separate argument

@@ -58,7 +58,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if len(cluster.masters) == 1 and "etcd" in lost:
         lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
     manifests = []
-    for component, (path, _) in lost.items():
+    for component, (path, __) in lost.items():
         place = {"component": component, "path": path, "size": _size(node, path)}
         if len(cluster.masters) == 1:
             manifests.append({**place, **_alone(node, cluster, component, address)})
@@ -67,7 +67,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         place |= {"peer": source.name, "source": file.path}
         of = {"address": address, "peer_address": _own_address(source), "name": "", "members": []}
         manifests.append({**place, **of, **(_etcd(node, address, cluster) if component == "etcd" else {})})
-    names = briefly([path.rpartition("/")[2] for path, _ in lost.values()])
+    names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
     return Planned(f"recreate {names} {how}", {"manifests": manifests})
 
@@ -79,7 +79,7 @@ def _source(node: Node, cluster: Cluster, component: str) -> tuple[Node, FileFac
     manually = f"create it again with kubeadm init phase {phase}"
     if not peers:
         raise Refuse(f"no other control plane node has a manifest of {component}: {manually}")
-    own, of = set(versions(node).values()), {m.name: set(versions(m).values()) for m, _ in peers}
+    own, of = set(versions(node).values()), {m.name: set(versions(m).values()) for m, __ in peers}
     if alike := [each for each in peers if of[each[0].name] <= own]:
         return alike[0]
     theirs = sorted(set().union(*of.values()))

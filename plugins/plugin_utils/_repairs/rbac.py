@@ -46,14 +46,14 @@ _INFO = "kube-public/cluster-info"
 
 def _path(key: str) -> str:
     """Its path in the API: collection and name."""
-    kind, _, name = key.partition(" ")
+    kind, __, name = key.partition(" ")
     namespace, slash, own = name.rpartition("/")
     root = "/api/v1" if kind == "ConfigMap" else f"/apis/{_GROUP}/v1"
     return f"{root}{f'/namespaces/{namespace}' if slash else ''}/{_PLURALS.get(kind, 'configmaps')}/{own}"
 
 
 def _body(key: str, meaning: Meaning) -> str:
-    kind, _, name = key.partition(" ")
+    kind, __, name = key.partition(" ")
     namespace, slash, own = name.rpartition("/")
     meta = {"name": own, **({"namespace": namespace} if slash else {})}
     return json.dumps({"apiVersion": f"{_GROUP}/v1", "kind": kind, "metadata": meta, **meaning})

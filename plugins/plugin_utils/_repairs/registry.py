@@ -193,7 +193,7 @@ def _answered(finding: Finding, cases: list[tuple[str, Case]], cluster: Cluster)
     try:
         node = cluster.node(finding.host)
         repair = next((kind for kind, case in cases if case.when(finding, node, cluster)), "")
-        consent = next((case.consent for _, case in cases if case.consent and case.asks(finding, node, cluster)), "")
+        consent = next((case.consent for __, case in cases if case.consent and case.asks(finding, node, cluster)), "")
     except Exception as error:  # a bug in one repair must not hide the others
         why = f"the repair for this finding could not be determined: {type(error).__name__}: {error}"
         return replace(finding, evidence=(*finding.evidence, why))

@@ -51,15 +51,14 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse(f"no other reachable node has a valid {path} for {mine.kind}: restore it manually")
     open_ones = [(name, facts) for name, facts in donors if not facts.config_secret and facts.config is not None]
     if not open_ones:
-        names = ", ".join(name for name, _ in donors)
+        names = ", ".join(name for name, __ in donors)
         raise Refuse(f"{path} of {names} contains credentials, which are not copied to other nodes: copy it manually")
     # Of nodes of the same role, if there are any: they are the likeliest to be alike. If they differ, the most frequent one.
     alike = {n.name for n in cluster.nodes if n.is_master == node.is_master}
     open_ones = [each for each in open_ones if each[0] in alike] or open_ones
-    usual = Counter(facts.config_sha256 for _, facts in open_ones).most_common(1)[0][0]
-    name, donor = next((n, f) for n, f in open_ones if f.config_sha256 == usual)
-    assert donor.config is not None
-    named = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(donor.config.content)}
+    usual = Counter(facts.config_sha256 for __, facts in open_ones).most_common(1)[0][0]
+    name, config = next((n, f.config) for n, f in open_ones if f.config_sha256 == usual and f.config is not None)
+    named = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(config.content)}
     special = sorted(named - {"runc", "crun", "io.containerd.runc.v2"})
     own = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(mine.config.content if mine.config else "")}
     if lost := sorted(own - named - {"runc", "crun", "io.containerd.runc.v2"}):
@@ -70,8 +69,8 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         )
     args = {
         "path": path,
-        "content": donor.config.content,
-        "mode": donor.config.mode or "644",
+        "content": config.content,
+        "mode": config.mode or "644",
         "unit": mine.unit,
         "peer": name,
         "unheld": unheld(node, cluster),
@@ -123,7 +122,8 @@ A configuration with credentials is never copied to other nodes; the step is ref
 
 def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     facts, found = facts_of(node, RuntimeFacts), corruption(node)
-    assert found is not None
+    if found is None:
+        raise ValueError(f"no database of {node.name} is corrupted")
     others = [n for n in cluster.nodes if n.name != node.name and n.reachable and n.runtime is not None]
     same = [n for n in others if n.runtime is not None and n.runtime.kind == facts.kind and n.runtime.answers]
     supplied = any(n.is_master == node.is_master for n in same)

@@ -151,12 +151,12 @@ def _reason(kind: str, named: Collection[str]) -> str:
 
 def _path(text: str) -> str:
     """The file that this line of a journal is about."""
-    word, _, path = text.partition(" ")
+    word, __, path = text.partition(" ")
     return path if word in ("put", "backup") else ""
 
 
 def _unit(text: str) -> str:
-    word, _, unit = text.partition(" ")
+    word, __, unit = text.partition(" ")
     return f"{_OPPOSITE[word]} {unit}" if word in _OPPOSITE else ""
 
 

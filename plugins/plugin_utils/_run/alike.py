@@ -43,7 +43,7 @@ class Wording:
     def __init__(self, cluster: Cluster) -> None:
         self._own: dict[str, tuple[str, ...]] = {}
         for node in cluster.nodes:
-            addresses = [address for _, address in node.kubelet.addresses] if node.kubelet else []
+            addresses = [address for __, address in node.kubelet.addresses] if node.kubelet else []
             self._own[node.name] = tuple(dict.fromkeys(each for each in (node.name, node.login, *addresses) if each))
 
     def by_host(self, reported: Iterable[NodeMessage[T]]) -> list[Alike[T]]:
@@ -56,7 +56,7 @@ class Wording:
                 blocks.append(block := ({}, set()))
             block[0][words] = those
             block[1].update(hosts)
-        return [_most_common(variants) for variants, _ in blocks]
+        return [_most_common(variants) for variants, __ in blocks]
 
     def by_text(self, reported: Iterable[NodeMessage[T]]) -> list[Alike[T]]:
         """One entry for each text, with … in place of numbers and names of nodes that are not the same everywhere."""
@@ -68,7 +68,7 @@ class Wording:
     def _same(self, reported: Iterable[NodeMessage[T]]) -> dict[str, list[NodeMessage[T]]]:
         """By text, with <node> for the host's own name if no other host has the identical text."""
         listed = list(reported)
-        times = Counter(text for _, text in {(each.host, each.text) for each in listed})
+        times = Counter(text for __, text in {(each.host, each.text) for each in listed})
         same: dict[str, list[NodeMessage[T]]] = {}
         for each in listed:
             alone = times[each.text] == 1

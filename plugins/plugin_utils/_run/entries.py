@@ -162,7 +162,7 @@ class Writer:
             why = f": {parts[-1].msg}" if parts[-1].undone else ""
             kinds.setdefault((parts[0].kind, state), []).append(NodeMessage(host, f"{title}{why}", parts))
         entries = []
-        for (_, state), said in kinds.items():
+        for (__, state), said in kinds.items():
             for same in self.wording.by_text(said):
                 lines = tuple(f"{part.host}: {line}" for part in same.items[0] for line in (*part.lines, *part.diff))
                 tone: Tone = "critical" if same.items[0][-1].undone else ""

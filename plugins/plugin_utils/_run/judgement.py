@@ -26,9 +26,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Judgement,
     Node,
     Outcome,
+    Step,
 )
 
-__all__ = ["cluster_of", "findings_of", "judge_and_plan", "settings_of"]
+__all__ = ["cluster_of", "findings_of", "foreseen", "judge_and_plan", "settings_of"]
 
 _GROUPS = ("masters", "workers")
 
@@ -57,6 +58,15 @@ def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple
     findings = registry.answered(cluster, findings)
     gone = {f for f in findings if would_be_repaired(f, cluster)}
     return without(gone, findings, cluster, causes()) if gone else findings, outcomes
+
+
+def foreseen(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]]:
+    """The findings that the step is planned for, and what --check predicts to be left of them."""
+
+    def own(subject: Cluster) -> list[Finding]:
+        return [f for f in findings_of(subject)[0] if f.host == step.host and f.code in step.codes]
+
+    return own(cluster), own(predict(cluster, [step]))
 
 
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:

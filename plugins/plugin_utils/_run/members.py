@@ -38,7 +38,7 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
     found: dict[str, Machine] = {}
     others: dict[str, str] = {}  # another address of the same machine
     for node in inspected:
-        for _, address in ((node.name, node.name), *(node.kubelet.addresses if node.kubelet else ())):
+        for __, address in ((node.name, node.name), *(node.kubelet.addresses if node.kubelet else ())):
             if node.reachable:
                 others.setdefault(address, node.name)
     for node in inspected:

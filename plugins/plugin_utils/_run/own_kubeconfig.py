@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["expired_kubeconfigs"]
 
 
-def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str] = os.environ) -> list[str]:
+def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str]) -> list[str]:
     """One sentence for each context whose client certificate for this cluster has expired. Other clusters are not inspected."""
     authorities = {ca.sha256 for node in cluster.masters if node.pki and (ca := node.pki.cert("ca"))}
     paths = (environment.get("KUBECONFIG") or "~/.kube/config").split(os.pathsep)

@@ -96,7 +96,7 @@ def _consents(allow: object, groups: Mapping[str, Collection[str]]) -> list[str]
     forms = {name.partition("=")[0]: name for name in CONSENTS if "=" in name}
     found: list[str] = []
     for name in map(str, allow):
-        word, _, value = name.partition("=")
+        word, __, value = name.partition("=")
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
         if word in forms and (named is None or not any(named[1] in groups.get(group, ()) for group in among)):

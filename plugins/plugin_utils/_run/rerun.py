@@ -89,7 +89,7 @@ def _ours(given: str) -> str:
         pairs = [word.partition("=") for word in shlex.split(given)]
     except (ValueError, AttributeError, yaml.YAMLError):
         return ""  # Ansible may understand more than this does
-    return " ".join(f"{name}={shlex.quote(value)}" for name, _, value in pairs if name.startswith("kuberevive_"))
+    return " ".join(f"{name}={shlex.quote(value)}" for name, __, value in pairs if name.startswith("kuberevive_"))
 
 
 def _near(source: str) -> str:

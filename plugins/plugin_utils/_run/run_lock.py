@@ -69,7 +69,7 @@ def _is_over(holder: Holder, broken: str) -> bool:
     """Its lock does not count: the operator says so, or it ran on this machine and was killed."""
     if holder.run == broken:
         return True
-    process, _, started = holder.process.partition(":")
+    process, __, started = holder.process.partition(":")
     if holder.machine != this_machine() or not process.isdigit():
         return False
     return not is_running(int(process)) or _started(int(process)) not in ("", started)

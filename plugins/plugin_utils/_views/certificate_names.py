@@ -41,7 +41,7 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
     """Names that at least two peers have (a single peer's may be its own) and any kubeconfig uses: a name that
     nobody uses may be on its way out, one control plane node after the other.
     """
-    used = {_san(host).lower() for host, _, _ in _endpoints(cluster)}
+    used = {_san(host).lower() for host, *__ in _endpoints(cluster)}
     others = [names for other in cluster.masters if other is not node and (names := _names(other, "apiserver"))]
     return (
         frozenset(n for n in frozenset.intersection(*others) if n.lower() in used) if len(others) > 1 else frozenset()
@@ -58,7 +58,7 @@ def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
     moving = _moving(cluster)
     # What it advertises may be the address of another machine.
     own = {plain(api.address)} - {
-        plain(a) for m in cluster.masters if m is not node and m.kubelet for _, a in m.kubelet.addresses
+        plain(a) for m in cluster.masters if m is not node and m.kubelet for __, a in m.kubelet.addresses
     }
     here = own | moving
     near = [(host, address) for host, port, address in _endpoints(cluster) if port == api.port]

@@ -20,7 +20,7 @@ def template(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
         (p, c) for p in peers for c in (facts_of(p, PkiFacts).cert(cert.name),) if c and c.state == "ok" and c.subject
     ]
     if cert.kind == "kubeconfig":
-        return _kubeconfig(cert, node, cluster, [c for _, c in alike])
+        return _kubeconfig(cert, node, cluster, [c for __, c in alike])
     for peer, theirs in alike:
         values = _pair(theirs, node, peer)
         if values is not None:
@@ -37,7 +37,7 @@ def _pair(theirs: Cert, node: Node, peer: Node) -> list[str] | None:
     if theirs.sans and not all(a and b for a, b in swaps.items()):
         return None
     swaps = {a: b for a, b in swaps.items() if a and b}
-    sans = [f"{kind}:{swaps.get(value, value)}" for kind, _, value in (s.partition(":") for s in theirs.sans)]
+    sans = [f"{kind}:{swaps.get(value, value)}" for kind, __, value in (s.partition(":") for s in theirs.sans)]
     common = swaps.get(theirs.common_name, theirs.common_name)
     return [common, ",".join(theirs.organizations), ",".join(dict.fromkeys(sans)), ",".join(theirs.usages), "", ""]
 

@@ -111,7 +111,7 @@ def ranges(rules: Iterable[Rule], prefix: str) -> dict[str, tuple[str, ...]]:
 
 
 def _places(resource: str) -> tuple[str, ...]:
-    name, _, group = resource.partition(".")
+    name, __, group = resource.partition(".")
     if resource in _PLACES:
         return (_PLACES[resource],)
     if group in _BARE:

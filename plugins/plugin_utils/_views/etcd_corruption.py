@@ -87,7 +87,7 @@ def _compared(cluster: Cluster) -> dict[str, str]:
     known = [node.etcd for node in cluster.masters if node.etcd is not None and node.etcd.status is not None]
     versions = {facts.status.version for facts in known if facts.status is not None}
     reported = next((facts.hashes for facts in known if facts.hashes), ())
-    compacted = {data.partition("@")[2] for _, data in reported}
+    compacted = {data.partition("@")[2] for __, data in reported}
     is_comparable = len(versions) == len(compacted) == 1 and not any(facts.data_hash for facts in known)
     return dict(reported) if is_comparable else {}
 

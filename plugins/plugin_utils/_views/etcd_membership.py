@@ -296,7 +296,7 @@ def _listing(facts: EtcdFacts) -> tuple[str, ...]:
 
 def is_first(facts: EtcdFacts) -> bool:
     """Whether this manifest would make a new cluster of an empty directory (the init master's)."""
-    names = {name for name, _ in initial_members(facts.initial_cluster)}  # a member may have several URLs
+    names = {name for name, __ in initial_members(facts.initial_cluster)}  # a member may have several URLs
     return len(names) <= 1 and facts.initial_state != "existing"
 
 
@@ -338,7 +338,7 @@ def equals(cluster: Cluster, without: str = "") -> list[Node]:
         if not _alone(node, cluster):
             each = (len(facts.members), facts.status.revision, node)
             clusters.setdefault(facts.status.cluster_id, []).append(each)
-    return [node for _, _, node in max(clusters.values(), key=lambda known: known[0][:2], default=[])]
+    return [node for __, __, node in max(clusters.values(), key=lambda known: known[0][:2], default=[])]
 
 
 def reference(cluster: Cluster, without: str = "") -> Node | None:

@@ -42,7 +42,7 @@ def mount_of(pod: StaticPod, path: str, exactly: bool = False) -> str:
 
 def named_below(node: Node, directory: str) -> tuple[str, ...]:
     """Every file in that directory that a component other than the kubelet uses."""
-    return tuple(sorted({n for _, n in _named(node) if n.startswith(directory.rstrip("/") + "/")}))
+    return tuple(sorted({n for __, n in _named(node) if n.startswith(directory.rstrip("/") + "/")}))
 
 
 def leaked(node: Node) -> tuple[AdminCredential, ...]:
@@ -77,7 +77,7 @@ def _own(node: Node) -> frozenset[str]:
 def _named(node: Node) -> Iterator[tuple[str, str]]:
     """(who, file) as flags, units and kubeconfigs say."""
     for flag in node.apiserver.flags if node.apiserver is not None else ():
-        name, _, value = flag.partition("=")
+        name, __, value = flag.partition("=")
         yield from ((f"kube-apiserver {name}", word) for word in value.split(",") if word.startswith("/"))
     if node.etcd is not None:
         yield from (("etcd", p) for p in (node.etcd.cert_file, node.etcd.key_file, node.etcd.ca_file) if p)

@@ -184,7 +184,7 @@ def _certificates(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses
             "it signed for the etcd members that have a quorum",
             _signed(cluster, name, ((m, pki.cert("etcd-peer")) for m, pki in quorum)),
         )
-    own = _signed(cluster, name, ((m, cert) for m, _ in masters for cert in managed(m) if authority_of(cert) == name))
+    own = _signed(cluster, name, ((m, cert) for m, __ in masters for cert in managed(m) if authority_of(cert) == name))
     yield "it signed certificates of all control plane nodes", _of_all(cluster, name, own)
 
 
@@ -200,7 +200,7 @@ def _tokens(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
     )
     tokens = [(n.name, token) for n in cluster.nodes if n.pki is not None for token in n.pki.tokens]
     seen = [(k.public_sha256, k.mtime) for m in cluster.masters for k in account_files(m)]
-    seen += [(token.key, token.written) for _, token in tokens]
+    seen += [(token.key, token.written) for __, token in tokens]
     earlier: _Witnesses = {}
     for key in candidates & (installed or candidates):
         others_since = min(since for other, since in seen if other in candidates - {key})

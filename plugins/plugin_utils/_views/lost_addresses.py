@@ -51,7 +51,7 @@ def lost(node: Node) -> tuple[ListensAt, ...]:
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
         return ()
-    there = {plain(address) for _, address in kubelet.addresses}
+    there = {plain(address) for __, address in kubelet.addresses}
     answers = node.etcd is not None and node.etcd.linearizable
     used = [each for each in kubelet.needs.listens_at if not (answers and each.component == "etcd")]
     return tuple(each for each in used if each.address not in there)
@@ -77,7 +77,7 @@ def holder(address: str, node: Node, cluster: Cluster) -> str:
     """Who else has it, as far as the nodes and the cluster know."""
     for other in (*cluster.nodes, *cluster.unseen):
         seen = other.kubelet.addresses if other.kubelet is not None else ()
-        if other.name != node.name and address in (plain(other.login), *(plain(a) for _, a in seen)):
+        if other.name != node.name and address in (plain(other.login), *(plain(a) for __, a in seen)):
             return other.name
     beats = heartbeats(cluster)
     names = (node.name, *reported_names(node))
@@ -149,7 +149,7 @@ def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
     yield from ((each.component, each.flag) for each in lost(node) if each.address == address)
     etcd, api = node.etcd, node.apiserver
     if etcd is not None:
-        entries = [url for _, url in initial_members(etcd.initial_cluster)]
+        entries = [url for __, url in initial_members(etcd.initial_cluster)]
         for flag, urls in (
             ("--initial-advertise-peer-urls", etcd.peer_urls),
             ("--advertise-client-urls", etcd.client_urls),

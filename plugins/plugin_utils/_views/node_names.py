@@ -124,7 +124,7 @@ def holds(node: Node, *addresses: str) -> bool | None:
     if kubelet is None or not kubelet.addresses:
         return None
     wanted, floating = {plain(each) for each in addresses}, {plain(each) for each in kubelet.floating}
-    own = {plain(address) for _, address in kubelet.addresses}
+    own = {plain(address) for __, address in kubelet.addresses}
     if (own - floating) & wanted:
         return True
     return None if kubelet.addresses_cut or floating & wanted else False
@@ -149,7 +149,7 @@ def objects_near(node: Node, cluster: Cluster) -> list[NodeObject]:
     near: dict[int, NodeObject] = {}
     for key in (
         _short(node.name),
-        *(plain(address) for _, address in kubelet.addresses),
+        *(plain(address) for __, address in kubelet.addresses),
         *map(plain, kubelet.floating),
     ):
         near |= _objects(cluster).get(key, {})
@@ -188,7 +188,7 @@ def _holder(name: str, claiming: list[Node], beats: Heartbeats | None) -> Node |
 def taken(node: Node, name: str, cluster: Cluster) -> str:
     """Who else holds that name, in one clause; empty: nobody that is known, or it could not be determined (may_be_taken)."""
     others = [(n, why) for n in called(name, cluster) if n.name != node.name and (why := _claims(n, name))]
-    if others and _holder(name, [node, *(n for n, _ in others)], heartbeats(cluster)) is not node:
+    if others and _holder(name, [node, *(n for n, __ in others)], heartbeats(cluster)) is not node:
         return f"{name} is the node of inventory host {briefly([n.name for n, _ in others])} ({others[0][1]})"
     hosts, here = _etcd_member(node, name, cluster)
     return f"{name} is the etcd member at {hosts}, which is not an address of {node.name}" if here is False else ""

@@ -177,7 +177,7 @@ def _described(atom: tuple[str, ...]) -> str:
     if atom[0] == "url":
         return f"{atom[2]} {atom[1]}"
     if atom[0] == "res":
-        _, group, resource, name, verb = atom
+        __, group, resource, name, verb = atom
         return f"{verb} {resource}{f'.{group}' if group else ''}" + (f" {name}" if name != "*" else "")
     if atom[0] == "subject":
         return f"{atom[1]} {f'{atom[2]}/' if atom[2] else ''}{atom[3]}"

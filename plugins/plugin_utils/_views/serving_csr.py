@@ -6,14 +6,10 @@ import ipaddress
 import json
 import re
 from collections.abc import Collection, Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
-
-from cryptography import x509
-from cryptography.exceptions import UnsupportedAlgorithm
-from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
-from cryptography.x509.oid import NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import SIGNER, ServingRequest
@@ -28,13 +24,19 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_nam
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography import x509
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
+    from cryptography.x509.oid import NameOID
+
 __all__ = ["Expected", "approval", "expected", "newest_right", "objection", "requests_of", "waiting", "waiting_of"]
 
 _WAITS = timedelta(minutes=13)  # kubelet waits a quarter of an hour, and then asks again
 _APART = timedelta(seconds=5)  # clocks that are right
 _MUST = frozenset(("digital signature", "server auth"))
 _MAY = _MUST | {"key encipherment"}
-_EXTENSION_REQUEST = x509.ObjectIdentifier("1.2.840.113549.1.9.14")
+_EXTENSION_REQUEST = "1.2.840.113549.1.9.14"
 _CURVES = ("secp256r1", "secp384r1", "secp521r1")
 # Of containers, tunnels and services (kube-ipvs0 has every service's address): other machines are reached there as well.
 _VIRTUAL = re.compile(
@@ -219,7 +221,7 @@ def newest_right(
 
 def approval(line: str, api: str, run: str) -> dict[str, Any]:
     """The object of that line as it was judged, its resourceVersion with it, and the one thing that is new: approved."""
-    judged, _ = json.JSONDecoder().raw_decode(line)
+    judged, __ = json.JSONDecoder().raw_decode(line)
     meta = {key: value for key, value in judged["metadata"].items() if key != "managedFields"}
     condition = {
         "type": "Approved",
@@ -284,7 +286,7 @@ def _subject(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
 
 
 def _extensions(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
-    if any(attribute.oid != _EXTENSION_REQUEST for attribute in csr.attributes):
+    if any(attribute.oid.dotted_string != _EXTENSION_REQUEST for attribute in csr.attributes):
         return "it has an attribute that kubelets do not send"
     for extension in csr.extensions:
         if not isinstance(extension.value, x509.SubjectAlternativeName):

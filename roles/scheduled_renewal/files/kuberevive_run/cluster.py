@@ -113,7 +113,7 @@ def in_child(task: Task, results: Connection) -> None:
     """The process's whole life: run, and hand back the result."""
     parent, signals = os.getppid(), list[int]()
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda number, _: signals.append(number))
+        signal.signal(number, lambda number, __: signals.append(number))
 
     def asked() -> str:
         if signals:

@@ -126,8 +126,8 @@ def _playbook(settings: Settings, job: Job) -> None:
         if not os.access(job.playbook, os.R_OK):
             raise BadInput(f"job {job.name}: the playbook {job.playbook} cannot be read: correct the path or its mode")
         return
-    namespace, _, rest = job.playbook.partition(".")
-    collection, _, name = rest.partition(".")
+    namespace, __, rest = job.playbook.partition(".")
+    collection, __, name = rest.partition(".")
     if not (namespace and collection and name):
         raise BadInput(
             f"job {job.name}: the playbook {job.playbook} is neither a path to a .yml file nor NAMESPACE.COLLECTION.NAME"

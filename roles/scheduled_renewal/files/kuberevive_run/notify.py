@@ -57,7 +57,7 @@ def send(notify: Notify, job: str, results: Sequence[Result], problem: str, path
     except OSError as error:
         return f"the notify command {name} could not be started: {error.strerror}"
     try:
-        _, output = process.communicate(text(job, results, problem).encode(), timeout=notify.time_limit)
+        __, output = process.communicate(text(job, results, problem).encode(), timeout=notify.time_limit)
     except subprocess.TimeoutExpired:
         with suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGKILL)

@@ -87,7 +87,7 @@ def read(directory: Path, seen_at: float) -> Report | None:
         findings=tuple(
             Finding(str(row.get("code", "?")), str(row.get("severity", "?"))) for row in _rows(found.get("findings"))
         ),
-        could_not_tell=sum(1 for _ in _rows(found.get("could_not_tell"))),
+        could_not_tell=sum(1 for __ in _rows(found.get("could_not_tell"))),
         vital_could_not_tell=sum(bool(row.get("vital")) for row in _rows(found.get("could_not_tell"))),
         certificates=certificates,
         unreadable=tuple(unreadable),

@@ -272,6 +272,12 @@ def test_kubeadm_remembers(version: str, before: Any, after: Any) -> None:
     assert yaml.safe_load(again) == new
 
 
+def test_a_missing_package_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(edit, "_HAS_RUAMEL", False)
+    with pytest.raises(edit.ManifestError, match=r"pip install ruamel\.yaml"):
+        edit.set_flags("kind: Pod\n", ("x",))
+
+
 @pytest.mark.parametrize("text", ["kind: Pod\n", "a: [\n", "kind: Pod\nspec: {containers: [{name: x}]}\n"])
 def test_a_manifest_of_another_shape_is_left_alone(text: str) -> None:
     with pytest.raises(edit.ManifestError):
