@@ -57,9 +57,11 @@
     - kubelet.serving_csr_unknown_node
     - kubelet.version_too_new
     - node.missing
+    - pki.account_key_lost
     - pki.ca_expired
     - pki.kubeconfig_server_silent
     - pki.loaded_before_renewal
+    - pki.other_cert_damaged
     - pki.signer_untrusted
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
   codes:

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import foreign_copies, outdated_copies
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import signers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import (
     ACCOUNTS,
     CAS,
@@ -30,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_k
     damaged,
     files_of,
     rejected_tokens,
+    unknown_tokens,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -174,3 +176,37 @@ def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
     evidence = tuple(f"{token.pod}: {advice if token.stored else 'a projected token'}" for token in tokens)
     summary = f"{counted(pods, 'pod has a token', 'pods have tokens')} signed with a wrong key: {briefly(pods)}"
     return Found("warning", summary, evidence, refs=("P07",))
+
+
+@check("pki.account_key_lost", needs=("pki",))
+def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
+    """Pods of kube-system have tokens of a service account key that no control plane node has any more: sa.key was replaced. An API
+    server that has not been restarted since still uses the old key, and a restarted one rejects these tokens.
+
+    Repair: reported only: restore the key from a backup. If it was replaced on purpose, restart the control plane, and then these pods.
+    """
+    tokens = unknown_tokens(node, cluster)
+    if not tokens:
+        return Ok()
+    pods = list(dict.fromkeys(token.pod for token in tokens))
+    summary = f"no control plane node has the service account key that signed the tokens of {briefly(pods)}"
+    advice = "restore sa.key and sa.pub from a backup; if they were replaced on purpose, restart the control plane, then these pods"
+    return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice), refs=("P07",))
+
+
+@check("pki.other_cert_damaged", on="masters", needs=("pki",))
+def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
+    """A certificate or kubeconfig that a flag of the control plane names, and that kubeadm has not made, is empty or damaged, for
+    example that of `--tls-sni-cert-key`. The component does not start again.
+
+    Repair: reported only: it must come from a backup, or from its issuer.
+    """
+    named = {each.file.path for each in node.kubelet.needs.files} if node.kubelet is not None else set()
+    others = facts_of(node, PkiFacts).others
+    certs = [c for c in others if c.state in ("empty", "nul", "unparsable") and c.path not in named]
+    if not certs:
+        return Ok()
+    summary = f"{briefly(list(dict.fromkeys(c.path for c in certs)))} cannot be used: restore it from a backup, or from its issuer"
+    return Found(
+        "critical", summary, tuple(f"{c.name}: {c.path} {FILE_PROBLEMS[c.state]}" for c in certs), refs=("H20",)
+    )

@@ -32,11 +32,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity
     ACCOUNTS,
     CAS,
     KEYS_FROM,
-    account_files,
     ca_of,
     dispute,
     has_other,
     keys_of,
+    takes_several,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import SharedFile, damaged, files_of
@@ -117,6 +117,8 @@ def _proven(node: Node, cluster: Cluster, name: str) -> str:
             raise Refuse(
                 f"{node.name} may belong to another cluster than {right[0].name}: check the inventory first", consent
             )
+        if silent := [m.name for m in cluster.masters if m.pki is None]:
+            raise Refuse(f"the keys of {briefly(silent)} could not be read, and may be those of {node.name}", consent)
         if len(alike) > 1:
             raise Refuse(
                 f"{' and '.join(alike)} have the same other keys, so somebody may have begun to replace them", consent
@@ -143,9 +145,7 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
         (each for each in files_of(node, file.name) if each.role == "key" and each.key and key in ("", each.key)), None
     )
     # A peer's file with several keys is not in found, and the public half of this node's key cannot stand in for it.
-    has_several = any(
-        k.state == "ok" and not k.public_sha256 for m in cluster.masters for k in account_files(m, "takes")
-    )
+    has_several = any(map(takes_several, cluster.masters))
     if not found and file.role == "public" and own and len(files_of(node, ACCOUNTS)) == 2 and not has_several:
         found = [(node, own)]  # it is the public half of that
     if found:
@@ -243,7 +243,8 @@ has the public key that was judged to be right. A node that has no CA key, and n
 Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key.
 
 If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the same
-wrong key, or if the node may belong to another cluster, the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused
+wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,
+the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused
 during a rotation.
 
 Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.

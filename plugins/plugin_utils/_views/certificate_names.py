@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import ipaddress
+from contextlib import suppress
 from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
@@ -19,7 +22,7 @@ def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
     if node.pki is None:
         return {}
     wanted = {
-        "apiserver": _of_all_others(node, cluster) | _dialled(node, cluster),
+        "apiserver": _of_all_others(node, cluster) | _of_any_other(node, cluster) | _dialled(node, cluster),
         "etcd-server": _advertised(node, cluster, "etcd-server"),
         "etcd-peer": _advertised(node, cluster, "etcd-peer"),
     }
@@ -46,6 +49,23 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
     return (
         frozenset(n for n in frozenset.intersection(*others) if n.lower() in used) if len(others) > 1 else frozenset()
     )
+
+
+def _of_any_other(node: Node, cluster: Cluster) -> frozenset[str]:
+    """Names that a peer has, and that lead to any API server: those that pods use, and those of load balancers."""
+    ranges = flag_value(node.apiserver.flags, "service-cluster-ip-range") if node.apiserver is not None else ""
+    shared = {"DNS:kubernetes.default.svc", *_balancers(cluster)}
+    with suppress(ValueError):
+        shared.add(f"IP:{ipaddress.ip_network(ranges.partition(',')[0], strict=False)[1]}")
+    return frozenset(name for m in cluster.masters if m is not node for name in _names(m, "apiserver") & shared)
+
+
+@once
+def _balancers(cluster: Cluster) -> frozenset[str]:
+    """Names that kubelets use, and that do not lead to one control plane node."""
+    endpoints = {n.kubelet.endpoint for n in cluster.nodes if n.kubelet is not None}
+    resolved = (each for each in endpoints if each is not None and each.address)
+    return frozenset(_san(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
 
 
 def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:

@@ -19,7 +19,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["ACCOUNTS", "CAS", "KEYS_FROM", "Proof", "account_files", "ca_of", "dispute", "has_other", "keys_of"]
+__all__ = [
+    "ACCOUNTS",
+    "CAS",
+    "KEYS_FROM",
+    "Proof",
+    "account_files",
+    "ca_of",
+    "dispute",
+    "has_other",
+    "keys_of",
+    "takes_several",
+]
 
 CAS = ("ca", "front-proxy-ca", "etcd-ca")
 ACCOUNTS = "sa"
@@ -56,6 +67,11 @@ def keys_of(node: Node, name: str) -> frozenset[str]:
     return ca_keys(node, name)
 
 
+def takes_several(node: Node) -> bool:
+    """Whether a file of its API server has several service account keys, as during a rotation. Which ones is unknown."""
+    return any(k.state == "ok" and not k.public_sha256 for k in account_files(node, "takes"))
+
+
 def has_other(node: Node, name: str, key: str) -> bool:
     """Whether the node signs with another key, or does not accept that one."""
     if name != ACCOUNTS:
@@ -77,6 +93,8 @@ def dispute(cluster: Cluster, name: str) -> Proof | None:
         return None
     if both := [n.name for n in cluster.nodes if any(len(keys & candidates) > 1 for keys in _accepted(n, name))]:
         return Proof("", f"the old and the new key are both accepted by {briefly(both)}", is_rotation=True)
+    if name == ACCOUNTS and (several := [m.name for m in cluster.masters if takes_several(m)]):
+        return Proof("", f"several keys are accepted by {briefly(several)}", is_rotation=True)
     proof = Proof("", "nothing was found that only one of them has signed")
     for what, witnesses in _evidence(cluster, name):
         found = {key: hosts for key, hosts in witnesses.items() if hosts and key in candidates}

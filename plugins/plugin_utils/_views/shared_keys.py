@@ -18,7 +18,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
 
-__all__ = ["SharedFile", "damaged", "files_of", "has_not_loaded", "rejected_tokens", "retired", "with_loaded"]
+__all__ = [
+    "SharedFile",
+    "damaged",
+    "files_of",
+    "has_not_loaded",
+    "rejected_tokens",
+    "retired",
+    "unknown_tokens",
+    "with_loaded",
+]
 
 
 @dataclass(frozen=True)
@@ -85,6 +94,20 @@ def retired(cluster: Cluster) -> frozenset[str]:
 def rejected_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:
     """Tokens of its pods that such a key has signed. Those of other unknown keys may be for another cluster."""
     return tuple(token for token in (node.pki.tokens if node.pki is not None else ()) if token.key in retired(cluster))
+
+
+def unknown_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:
+    """Tokens of its pods in kube-system whose key is in no file of a control plane node. None unless all these files were read."""
+    known = _account_keys(cluster)
+    tokens = node.pki.tokens if node.pki is not None and known else ()
+    return tuple(token for token in tokens if token.pod.startswith("kube-system/") and token.key not in known)
+
+
+@once
+def _account_keys(cluster: Cluster) -> frozenset[str]:
+    keys = frozenset(k.public_sha256 for m in cluster.masters for k in account_files(m))
+    is_complete = "" not in keys and all(account_files(m, "takes") for m in cluster.masters)
+    return keys | retired(cluster) if keys and is_complete else frozenset()
 
 
 def has_not_loaded(*components: str) -> Callable[[Finding, Node, Cluster], bool]:

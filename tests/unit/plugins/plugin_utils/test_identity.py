@@ -324,3 +324,27 @@ def test_a_node_of_another_cluster_in_the_inventory_keeps_its_keys() -> None:
     found, steps, refused = decided(M1, M2, OTHER.master("m3"), W1)
     assert ("pki.ca_differs@m3" in found, steps) == (True, {})
     assert refused["keys_restore@m3"].reason == "m3 may belong to another cluster than m1: check the inventory first"
+
+
+def test_no_key_is_replaced_while_a_control_plane_node_is_silent() -> None:
+    """It may have the new key, too: then m3 is from an old backup."""
+    nodes = (NEW_KEY.master("m1"), Node("m2", ("masters",)), M3, W1)
+    _, steps, refused = decided(*nodes)
+    assert (steps, refused["keys_restore@m1"].consent) == ({}, "pki.keys_from=m3")
+    assert list(decided(*nodes, allow="pki.keys_from=m3")[1]) == ["keys_restore@m1"]
+
+
+def test_a_rotation_with_both_keys_in_one_file_is_not_undone() -> None:
+    _, steps, refused = decided(accounts(M1, "b", ""), M2, M3, W1)
+    assert (steps, "rotation of sa is unfinished" in refused["keys_restore@m1"].reason) == ({}, True)
+
+
+def test_a_key_that_only_the_tokens_of_kube_system_remember_is_reported() -> None:
+    m1, w1 = NEW_KEY.master("m1"), with_pki(W1, tokens=(replace(OURS.token(CREATED), pod="kube-system/coredns-1"),))
+    assert list(decided(m1, w1)[0]) == ["pki.account_key_lost@w1"]
+    assert decided(M1, w1)[0] == decided(m1, W1)[0] == decided(m1, Node("m2", ("masters",)), w1)[0] == {}
+
+
+def test_a_damaged_certificate_of_another_issuer_is_reported() -> None:
+    cert = replace(OTHER.ca(), name="kube-apiserver --tls-sni-cert-key", path="/etc/tls/api.crt", state="empty")
+    assert list(decided(with_pki(M1, others=(cert,)))[0]) == ["pki.other_cert_damaged@m1"]

@@ -7,9 +7,10 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
+from builders.captured import changed as with_facts
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
@@ -101,6 +102,24 @@ def test_a_name_that_clients_use_is_added(cert: str, name: str) -> None:
     assert step.args["rows"][0].split("|")[8] == name
     after = KINDS["certs_renew"].after(cluster.node("m2"), step.args)
     assert judge(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
+
+
+@pytest.mark.parametrize("name", ["DNS:api.lab.internal", "IP:10.96.0.1", "DNS:kubernetes.default.svc"])
+def test_one_peer_with_a_name_of_the_whole_cluster_is_enough(name: str) -> None:
+    endpoint = Endpoint("api.lab.internal", "hosts", "10.77.1.10")
+    cluster = with_facts(captured("current", "healthy"), "w1", "kubelet", endpoint=endpoint)
+
+    def without(node: Node) -> Node:
+        facts = facts_of(node, PkiFacts)
+        return replace(
+            node,
+            pki=replace(
+                facts, certs=tuple(replace(c, sans=tuple(s for s in c.sans if s != name)) for c in facts.certs)
+            ),
+        )
+
+    nodes = tuple(without(n) if n.name in ("m2", "m3") else n for n in cluster.nodes)
+    assert [f.id for f in judge(replace(cluster, nodes=nodes))[0]] == ["pki.names_missing@m2", "pki.names_missing@m3"]
 
 
 def test_a_name_that_no_kubeconfig_uses_may_be_on_its_way_out() -> None:
