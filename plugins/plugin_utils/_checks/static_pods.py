@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_p
     own_manifests,
     shadows,
     tag_of,
+    upgraded,
     versions,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -44,22 +45,23 @@ def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
 @check("kubelet.upgrade_unfinished", on="masters", needs=("kubelet",))
 def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     """The manifests of a control plane node have different versions, because `kubeadm upgrade` was interrupted. Critical if the image of
-    the new version is not on the node.
+    the new version is not on the node. One that has only reached etcd is found by comparison with other control plane nodes.
 
     Repair: `upgrade_undo`, with consent, if the new version has never started; otherwise reported with the command that finishes it.
     """
-    found = versions(node)
-    if len(set(found.values())) < 2:
+    found = upgraded(node, cluster)
+    if not found:
         return Ok()
-    old, new = (tag_of(pick(found.values())) for pick in (min, max))
-    command = f"kubeadm upgrade apply {new}" + (
+    old, new = max(found.values())
+    what, version = (f"etcd on {node.name}", "VERSION") if "etcd" in found else (node.name, new)
+    command = f"kubeadm upgrade apply {version}" + (
         ", or kubeadm upgrade node if another node has finished" * (len(cluster.masters) > 1)
     )
     return Found(
-        "critical" if not_started(node) else "warning",
-        f"an upgrade of {node.name} from {old} to {new} is unfinished",
+        "critical" if not_started(node, cluster) else "warning",
+        f"an upgrade of {what} from {old} to {new} is unfinished",
         (
-            *(f"{pod.path}: {pod.image}" for name, pod in own_manifests(node).items() if name in found),
+            *(f"{pod.path}: {pod.image}" for pod in own_manifests(node).values()),
             f"to finish it: {command}",
         ),
         refs=("K14",),

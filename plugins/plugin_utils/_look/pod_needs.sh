@@ -88,19 +88,39 @@ kr_needs_files() {
     authorization-policy-file egress-selector-config-file tracing-config-file oidc-ca-file config \
     audit-webhook-config-file authentication-token-webhook-config-file authorization-webhook-config-file \
     token-auth-file cloud-config client-ca-file requestheader-client-ca-file etcd-cafile trusted-ca-file \
-    peer-trusted-ca-file root-ca-file; do
+    peer-trusted-ca-file root-ca-file kubelet-certificate-authority; do
     kr_pick "$2" "$kr_flag"
-    case $KR_PICK in /*) ;; *) continue ;; esac
-    kr_f=$KR_PICK
-    # A static pod may see a file under another path than the node, or have it in its image.
-    [ -f "$kr_f" ] || [ ! -f "$3" ] || kr_f=$(kr_mounted "$3" "$KR_PICK")
-    # Part of a mounted directory (subPath), or a path within the container that a unit starts.
-    if [ "$kr_f" != "$KR_PICK" ] && [ -d "$kr_f" ]; then continue; fi
-    [ -f "$3" ] || [ -d "${kr_f%/*}" ] || continue
-    [ -n "$kr_f" ] || continue
-    kr_val named_file "$1|--$kr_flag|$kr_f"
-    case $KR_STATS$NL in *"$NL$kr_f$NL"*) ;; *) kr_stat "$kr_f" ;; esac
-    case $kr_flag in *ca-file | *cafile | token-auth-file) ;; *) kr_needs_lines "$kr_f" ;; esac
+    kr_needs_file "$1" "--$kr_flag" "$KR_PICK" "$3" || continue
+    [ "$kr_flag" != admission-control-config-file ] || kr_needs_admission "$kr_f" "$3"
+  done
+}
+
+# kr_needs_file COMPONENT FLAG PATH MANIFEST: into kr_f its path on the node; fails if it has none there.
+kr_needs_file() {
+  case $3 in /*) kr_f=$3 ;; *) return 1 ;; esac
+  # A static pod may see a file under another path than the node, or have it in its image.
+  [ -f "$kr_f" ] || [ ! -f "$4" ] || kr_f=$(kr_mounted "$4" "$3")
+  # Part of a mounted directory (subPath), or a path within the container that a unit starts.
+  if [ "$kr_f" != "$3" ] && [ -d "$kr_f" ]; then return 1; fi
+  [ -f "$4" ] || [ -d "${kr_f%/*}" ] || return 1
+  [ -n "$kr_f" ] || return 1
+  kr_val named_file "$1|$2|$kr_f"
+  case $KR_STATS$NL in *"$NL$kr_f$NL"*) ;; *) kr_stat "$kr_f" ;; esac
+  case $2 in *ca-file | *cafile | *-authority | --token-auth-file) ;; *) kr_needs_lines "$kr_f" ;; esac
+}
+
+# kr_needs_admission FILE MANIFEST: the files that the admission configuration names by their full paths.
+kr_needs_admission() {
+  [ -f "$1" ] || return 0
+  kr_named=''
+  while read -r kr_l || [ -n "$kr_l" ]; do
+    kr_l=${kr_l#- } kr_l=${kr_l%% \#*}
+    kr_v=${kr_l#*: } kr_v=${kr_v#[\"\']} kr_v=${kr_v%[\"\']}
+    case $kr_v in *[!A-Za-z0-9/._-]*) continue ;; esac
+    case $kr_l in 'path: '* | 'kubeConfigFile: '*) kr_named="$kr_named ${kr_l%%:*}=$kr_v" ;; esac
+  done 2>/dev/null <"$1"
+  for kr_entry in $kr_named; do
+    kr_needs_file kube-apiserver "admission ${kr_entry%%=*}" "${kr_entry#*=}" "$2" || :
   done
 }
 
@@ -264,6 +284,7 @@ kr_stuck_words() {
     -e "cni plugin not initialized|no IP addresses available in range set" \
     -e "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named" \
     -e "blob not found|failed to stat parent|layer does not exist" \
+    -e "/io.containerd.snapshotter.v1.[a-z-]+/snapshots/[0-9]+: file exists" \
     -e "readlink [a-z/]+/overlay2/l: invalid argument|failed to reserve sandbox name|is already in use by container" \
     -e "too many open files|no space left on device" | sort -u | head -n 6
 }

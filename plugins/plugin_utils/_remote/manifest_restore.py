@@ -5,12 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any
+from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     address_pattern,
+    command_line,
     pod_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
@@ -22,12 +24,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["adapted", "apply"]
 
 _OPEN = re.compile(r"(https?|no|all)_proxy|GO[A-Z]+|TZ", re.IGNORECASE)  # variables whose values are no secrets
+_LISTENS = re.compile(r"""--(?:[a-z-]*(?:advertise|listen)[a-z-]*|bind-address)=([^\s"']*)""")
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """etcd comes last: what it refuses must not keep the others from being restored."""
     for each in sorted(step.args["manifests"], key=lambda m: m["component"] == "etcd"):
-        content, source = (_of_peer(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
+        content, source = (_of_peers(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
         args = {
             "size": each["size"],
             "path": each["path"],
@@ -37,6 +40,32 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             "content": coded(content),
         }
         yield work.outcome(work.pipe("manifest_restore.sh", args), step.title)
+
+
+def _of_peers(work: StepBase, of: Mapping[str, Any]) -> str:
+    """If they differ, for example in encryption, it is unknown which of them this node was like."""
+    content = _of_peer(work, of)
+    for other in of["others"]:
+        if differing := _settings(content) ^ _settings(_of_peer(work, {**of, **other})):
+            names = ", ".join(sorted({each.partition("=")[0] for each in differing}))
+            raise StepRefused(
+                "differ", f"{of['source']} of {of['peer']} and {other['peer']} differ in {names}: restore it manually"
+            )
+    return content
+
+
+def _settings(text: str) -> set[str]:
+    """NAME=VALUE, except for what differs between any two nodes. Some installers have moved to another registry in between."""
+    container = pod_of(text)["spec"]["containers"][0]
+    flags = {flag for flag in command_line(container) if not flag.startswith("--etcd-servers=")}
+    return {*flags, f"image={container['image'].rpartition('/')[2]}"}
+
+
+def _foreign_hosts(content: str, address: str) -> list[str]:
+    """Where it would listen, or what it would advertise, except for that address and for those that every node has."""
+    values = (value for found in _LISTENS.findall(content) for value in found.split(","))
+    hosts = {(urlsplit(value).hostname or "") if "//" in value else value for value in values}
+    return sorted(hosts - {address, "localhost", "127.0.0.1", "::1", "0.0.0.0", "::", ""})
 
 
 def _of_peer(work: StepBase, of: Mapping[str, Any]) -> str:
@@ -75,5 +104,7 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
     content = "\n".join(lines) + "\n"
     if of["members"] and "--initial-cluster-state=existing" not in content:
         raise ManifestUnreadable("its --initial-cluster is not on a line of its own")
+    if foreign := _foreign_hosts(content, str(of["address"])):
+        raise ManifestUnreadable(f"it is unknown what this node has in the place of {', '.join(foreign)}")
     pod_of(content)
     return content

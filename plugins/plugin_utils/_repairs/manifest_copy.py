@@ -22,12 +22,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import (
     Shadow,
-    not_started,
     own_manifests,
     running,
     shadows,
-    tag_of,
-    versions,
+    upgraded,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -106,13 +104,13 @@ If the component runs from the copy, this needs the consent C(kubelet.manifest_s
 
 
 def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    own, found = own_manifests(node), versions(node)
-    old = tag_of(min(found.values()))
+    own, found = own_manifests(node), upgraded(node, cluster)
     rows = [
-        f"{own[name].image}|{own[name].image.rpartition(':')[0]}:{old}|{own[name].path}" for name in not_started(node)
+        f"{own[name].image}|{own[name].image.rpartition(f':{new}')[0]}:{old}|{own[name].path}"
+        for name, (old, new) in found.items()
     ]
     conf_dir = node.pki.conf_dir if node.pki is not None else "/etc/kubernetes"
-    title = f"restore the manifest of {' and '.join(not_started(node))} {old} from the backup of kubeadm"
+    title = f"restore the manifest of {' and '.join(found)} {min(found.values())[0]} from the backup of kubeadm"
     if "kubelet.upgrade_undo" not in cluster.allow:
         raise Refuse(
             f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
@@ -139,7 +137,8 @@ register(
         doc="""Restore the manifests from before an interrupted upgrade.
 
 Only for components whose new image is not on the node, so that the new version has never run there. The manifests come from the newest
-C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is not changed.
+C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade has got no further,
+and all other members have the old version.
 
 Needs the consent C(kubelet.upgrade_undo).
 """,

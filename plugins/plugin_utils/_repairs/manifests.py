@@ -63,28 +63,30 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         if len(cluster.masters) == 1:
             manifests.append({**place, **_alone(node, cluster, component, address)})
             continue
-        source, file = _source(node, cluster, component)
-        place |= {"peer": source.name, "source": file.path}
-        of = {"address": address, "peer_address": _own_address(source), "name": "", "members": []}
+        first, *others = (
+            {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)}
+            for peer, file in _sources(node, cluster, component)
+        )
+        of = {**first, "others": others, "address": address, "name": "", "members": []}
         manifests.append({**place, **of, **(_etcd(node, address, cluster) if component == "etcd" else {})})
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
     return Planned(f"recreate {names} {how}", {"manifests": manifests})
 
 
-def _source(node: Node, cluster: Cluster, component: str) -> tuple[Node, FileFact]:
-    """A node of the same version, and its manifest. During an upgrade, another one would upgrade or downgrade the component."""
+def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
+    """The nodes of the same version, with their manifests. During an upgrade, another one would upgrade or downgrade the component."""
     peers = [(m, file) for m in cluster.masters if m.name != node.name and (file := _file(m, component)) is not None]
     phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
     manually = f"create it again with kubeadm init phase {phase}"
     if not peers:
         raise Refuse(f"no other control plane node has a manifest of {component}: {manually}")
     own, of = set(versions(node).values()), {m.name: set(versions(m).values()) for m, __ in peers}
-    if alike := [each for each in peers if of[each[0].name] <= own]:
-        return alike[0]
+    if alike := [each for each in peers if of[each[0].name] and of[each[0].name] <= own]:
+        return alike
     theirs = sorted(set().union(*of.values()))
-    if not own and len(theirs) == 1:
-        return peers[0]
+    if not theirs or (not own and len(theirs) == 1):
+        return peers
     here = f"runs {', '.join(map(tag_of, sorted(own)))}" if own else "has no manifest left that tells its version"
     raise Refuse(
         f"{node.name} {here}, and the nodes with a manifest of {component} run {', '.join(map(tag_of, theirs))}: {manually}"
@@ -231,7 +233,8 @@ register(
         doc="""Recreate static pod manifests of the control plane.
 
 Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name of this
-one. Refused for etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with
+one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for
+etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with
 variables that may contain a secret.
 
 On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm upgrade).

@@ -41,6 +41,7 @@ _SECRET = frozenset(
         "--authorization-webhook-config-file",
         "--token-auth-file",
         "--cloud-config",
+        "admission kubeConfigFile",
     )
 )
 
@@ -83,7 +84,7 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """With the image of an unfinished upgrade, the node would go on with it, which is the operator's decision."""
-    return not not_started(node)
+    return not not_started(node, cluster)
 
 
 def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import CONTROL_PLANE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
-__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "tag_of", "versions"]
+__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "tag_of", "upgraded", "versions"]
 
 # What editors, package managers and Ansible call their backups.
 STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
@@ -39,17 +39,41 @@ def shadows(node: Node) -> tuple[Shadow, ...]:
         copies = sorted((pod for pod in pods if pod.pod == own.pod and pod is not own), key=lambda pod: pod.path)
         if not copies or copies[-1].path < own.path:
             continue
-        if (copies[-1].digest != own.digest and STRAY.search(copies[-1].path)) or (
-            name == "kube-apiserver" and has_exited
-        ):
+        is_backup = STRAY.search(copies[-1].path) or copies[-1].path.startswith(own.path.removesuffix(".yaml"))
+        if (copies[-1].digest != own.digest and is_backup) or (name == "kube-apiserver" and has_exited):
             found.append(Shadow(name, own, tuple(copies)))
     return tuple(found)
 
 
 def versions(node: Node) -> dict[str, tuple[int, ...]]:
     """Of the components that kubeadm upgrades to one version, by the tags of their images."""
-    tags = {name: re.search(r":v(\d+)\.(\d+)\.(\d+)$", pod.image) for name, pod in own_manifests(node).items()}
-    return {name: tuple(map(int, tag.groups())) for name, tag in tags.items() if tag and name != "etcd"}
+    found = {name: _version(pod) for name, pod in own_manifests(node).items() if name != "etcd"}
+    return {name: version for name, version in found.items() if version}
+
+
+def _tag(pod: StaticPod) -> str:
+    return pod.image.rpartition("/")[2].partition("@")[0].partition(":")[2]
+
+
+def _version(pod: StaticPod) -> tuple[int, ...]:
+    """Without the suffix of a vendor. Empty: the tag is no version."""
+    found = re.match(r"v?(\d+)\.(\d+)\.(\d+)", _tag(pod))
+    return tuple(map(int, found.groups())) if found else ()
+
+
+def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
+    """Component -> the old and the new tag of its image, if an upgrade of this node has got no further than that.
+
+    kubeadm begins with etcd, which has versions of its own: it counts if all other control plane nodes differ in just that.
+    """
+    own, found = own_manifests(node), versions(node)
+    if len(set(found.values())) > 1:
+        old = own[min(found, key=found.__getitem__)]
+        return {name: (_tag(old), _tag(own[name])) for name, version in found.items() if version > _version(old)}
+    peers = [m for m in cluster.masters if m is not node]
+    members = [own_manifests(m).get("etcd") for m in peers if set(versions(m).values()) == set(found.values())]
+    older = [pod for pod in members if pod and "etcd" in own and () < _version(pod) < _version(own["etcd"])]
+    return {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if older and len(older) == len(peers) else {}
 
 
 def tag_of(version: tuple[int, ...]) -> str:
@@ -57,10 +81,9 @@ def tag_of(version: tuple[int, ...]) -> str:
     return "v" + ".".join(map(str, version))
 
 
-def not_started(node: Node) -> tuple[str, ...]:
-    """The components with a newer version than the others, if the kubelet cannot get the image of any of them."""
-    found, own = versions(node), own_manifests(node)
-    newer = tuple(name for name, version in found.items() if version > min(found.values()))
+def not_started(node: Node, cluster: Cluster) -> tuple[str, ...]:
+    """The upgraded components, if the kubelet cannot get the image of any of them."""
+    newer, own = tuple(upgraded(node, cluster)), own_manifests(node)
     missing = node.kubelet.needs.missing_images if node.kubelet is not None else ()
     return newer if all(own[name].image in missing for name in newer) else ()
 

@@ -80,6 +80,20 @@ def test_files_that_flags_name_are_told_with_their_state(shell: list[str], tmp_p
     }
 
 
+def test_files_that_the_admission_configuration_names(shell: list[str], tmp_path: Path) -> None:
+    (tmp_path / "empty").touch()
+    (tmp_path / "admission").write_text(
+        f"plugins:\n- name: EventRateLimit\n  path: {tmp_path}/lost # CIS 1.2.9\n- path: relative.yaml\n"
+        f"- configuration:\n    password: /hunter2\n    kubeConfigFile: '{tmp_path}/empty'"
+    )
+    found = needs(shell, f'kr_needs_files kube-apiserver "--admission-control-config-file={tmp_path}/admission" ""')
+    assert [(each.flag, Path(each.file.path).name, each.file.state) for each in found.files] == [
+        ("--admission-control-config-file", "admission", "ok"),
+        ("admission path", "lost", "missing"),
+        ("admission kubeConfigFile", "empty", "empty"),
+    ]
+
+
 MANIFEST = """\
 spec:
   containers:

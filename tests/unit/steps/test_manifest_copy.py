@@ -152,6 +152,29 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
     assert [step.kind for step in plan(cluster, findings)[0]] == planned
 
 
+@pytest.mark.parametrize(
+    ("component", "old", "new", "suffix"),
+    [("etcd", "3.6.8-0", "3.7.1-0", ""), ("kube-scheduler", "v1.36.3-eks-1", "v1.36.4-eks-1", "-eks-1")],
+)
+def test_an_upgrade_of_etcd_or_of_a_vendors_images_is_undone(component: str, old: str, new: str, suffix: str) -> None:
+    cluster, image = captured("current", "healthy"), f"registry.k8s.io/{component}:{new}"
+    pods = tuple(
+        replace(p, image=image if component in p.path else p.image + suffix)
+        for p in facts_of(cluster.node("m2"), KubeletFacts).pods
+    )
+    needs = PodNeeds(errors=(f'Back-off pulling image "{image}": ImagePullBackOff',))
+    cluster = replace(
+        changed(cluster, "m2", "kubelet", pods=pods, needs=needs), allow=frozenset(["kubelet.upgrade_undo"])
+    )
+    (step,), _ = plan(cluster, judge(cluster)[0])
+    assert step.args["rows"] == [f"{image}|registry.k8s.io/{component}:{old}|{FOLDER}/{component}.yaml"]
+
+
+@pytest.mark.parametrize("ending", [".yaml.bak2", ".yaml.20240101", ".yaml-backup", "_bak.yaml"])
+def test_any_name_that_begins_with_that_of_the_manifest_is_a_backup(ending: str) -> None:
+    assert [f.id for f in judge(with_copy("etcd", f"etcd{ending}"))[0]] == ["kubelet.manifest_shadowed@m2"]
+
+
 def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
     cluster = captured("current", "healthy")
     pods = facts_of(cluster.node("m2"), KubeletFacts).pods

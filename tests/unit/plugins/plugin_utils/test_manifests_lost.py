@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+from contextlib import nullcontext
 from dataclasses import replace
 from typing import Any
 
@@ -15,6 +16,7 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import manifest_restore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step
 
@@ -106,6 +108,7 @@ OF = {
     "path": f"{PLACE}/etcd.yaml",
     "source": f"{PLACE}/etcd.yaml",
     "peer": "m1",
+    "others": [],
     "peer_address": "10.77.1.11",
     "address": "10.77.1.12",
     "name": "m2",
@@ -128,7 +131,7 @@ def test_only_name_and_address_differ_and_etcd_never_begins_anew() -> None:
 
 
 def test_of_a_component_without_members_nothing_else_changes() -> None:
-    text = ETCD.replace("10.77.1.11:2380\n", "10.77.1.110:2380\n", 1)
+    text = f"{ETCD}    - --discovery=https://10.77.1.110:2380\n"
     other = manifest_restore.adapted(
         text.replace("    - --initial-cluster=m1=https://10.77.1.11:2380\n", ""), {**OF, "members": []}
     )
@@ -149,11 +152,24 @@ def test_of_a_component_without_members_nothing_else_changes() -> None:
         ),
         (lambda text: text.replace("--name=m1", "--force-new-cluster"), "start a cluster of its own"),
         (lambda text: "", "not a Pod"),
+        (lambda text: text.replace("127.0.0.1", "m1.corp"), "in the place of m1.corp"),
+        (lambda text: text.replace("127.0.0.1", "[fd00::1]"), "in the place of fd00::1"),
     ],
 )
 def test_a_manifest_that_cannot_be_used_is_refused(change: Any, why: str) -> None:
     with pytest.raises(ManifestUnreadable, match=why):
         manifest_restore.adapted(change(ETCD), OF)
+
+
+@pytest.mark.parametrize("more", ["", "    - --quota-backend-bytes=8589934592\n"])
+def test_all_peers_must_agree(more: str) -> None:
+    texts = {"m1": ETCD, "m3": ETCD.replace("1.11", "1.13").replace("m1", "m3") + more}
+    pieces = {host: f"@value piece {base64.b64encode(text.encode()).decode()}\n@done\n" for host, text in texts.items()}
+    work = Work(lambda script, args, host: pieces[host] if script == "file_copy" else "", "m2")
+    others = [{"peer": "m3", "source": OF["source"], "peer_address": "10.77.1.13"}]
+    parts = manifest_restore.apply(work, planned("manifest_restore", {"manifests": [{**OF, "others": others}]}, "m2"))
+    with pytest.raises(StepRefused, match="m1 and m3 differ in --quota-backend-bytes: ") if more else nullcontext():
+        assert len(list(parts)) == 1
 
 
 def test_etcd_comes_last() -> None:
