@@ -9,8 +9,9 @@ module: runtime_config
 short_description: Restore the configuration of the container runtime from another node
 version_added: 0.1.0
 description:
-  - Replaces an empty or invalid configuration with that of a node with the same container runtime. Restarts the runtime if it
-    uses the invalid one. If no other node has one, a CRI plugin that is turned off is turned on in the same file.
+  - Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the
+    same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. If no other node has one, a CRI plugin
+    that is turned off is turned on in the same file.
   - The old file is backed up on the node.
   - A configuration with credentials is never copied to other nodes; the step is refused.
 options:

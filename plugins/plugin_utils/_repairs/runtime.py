@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
@@ -23,12 +22,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
     config_donors,
     is_masked,
     is_restorable,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import corruption
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import (
+    corruption,
+    orphaned_snapshot,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["RUNTIME_CONFIG", "RUNTIME_START"]
@@ -53,11 +56,13 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     if not open_ones:
         names = ", ".join(name for name, __ in donors)
         raise Refuse(f"{path} of {names} contains credentials, which are not copied to other nodes: copy it manually")
-    # Of nodes of the same role, if there are any: they are the likeliest to be alike. If they differ, the most frequent one.
+    # Of nodes of the same role, if there are any: they are the likeliest to be alike.
     alike = {n.name for n in cluster.nodes if n.is_master == node.is_master}
     open_ones = [each for each in open_ones if each[0] in alike] or open_ones
-    usual = Counter(facts.config_sha256 for __, facts in open_ones).most_common(1)[0][0]
-    name, config = next((n, f.config) for n, f in open_ones if f.config_sha256 == usual and f.config is not None)
+    variants = {facts.config_sha256: name for name, facts in reversed(open_ones)}
+    if len(variants) > 1:  # perhaps in the data directory, or the address range
+        raise Refuse(f"{path} differs between {briefly(sorted(variants.values()))}: copy the right one manually")
+    name, config = next((n, f.config) for n, f in open_ones if f.config is not None)
     named = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(config.content)}
     special = sorted(named - {"runc", "crun", "io.containerd.runc.v2"})
     own = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(mine.config.content if mine.config else "")}
@@ -109,8 +114,9 @@ RUNTIME_CONFIG = register(
         undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
         doc="""Restore the configuration of the container runtime from another node.
 
-Replaces an empty or invalid configuration with that of a node with the same container runtime. Restarts the runtime if
-it uses the invalid one. If no other node has one, a CRI plugin that is turned off is turned on in the same file.
+Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the same role.
+Refused if theirs differ. Restarts the runtime if it uses the invalid one. If no other node has one, a CRI plugin that is turned off
+is turned on in the same file.
 
 The old file is backed up on the node.
 
@@ -179,6 +185,34 @@ of volumes is lost.
 
 Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same role has
 the images, or if there are containers that are not those of Kubernetes, this needs the consent C(runtime.database_corrupted).
+""",
+    )
+)
+
+
+def _plan_snapshots(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    error = orphaned_snapshot(node)
+    args = {"do": "unblock", "runtime": "containerd", "socket": facts_of(node, RuntimeFacts).socket}
+    return Planned(
+        "move away the snapshots that containerd does not know",
+        {**args, "snapshotter": error[1] if error else "", "unheld": unheld(node, cluster)},
+    )
+
+
+register(
+    StepKind(
+        "snapshot_move",
+        "runtime",
+        25,
+        _plan_snapshots,
+        answers=("runtime.snapshots_orphaned",),
+        scripts="image.sh",
+        undo=Undoing("never", "containerd would not create containers any more"),
+        doc="""Move away snapshot directories that containerd does not know.
+
+containerd numbers its snapshots. If its database has lost the last changes, the directory of the next number exists already, and every
+new container fails. The step asks containerd for a snapshot, and moves the directory that it names and those with higher numbers to the
+backup directory. Refused if one of them is mounted.
 """,
     )
 )

@@ -5,6 +5,7 @@
 # load    the images in KR_ARG_FILE into the store
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
+# unblock moves away the directories that keep KR_ARG_SNAPSHOTTER from making a snapshot
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
@@ -86,9 +87,39 @@ kr_import() {
   esac >/dev/null
 }
 
+# kr_orphans ERROR: fails unless containerd has just said that the directory of its next snapshot exists. Then it knows
+# neither that one nor a later one. That one is moved last: until then, containerd makes no snapshot.
+kr_orphans() {
+  kr_first=$(printf '%s\n' "$1" |
+    sed -n 's|.* \(/[^ ]*/io.containerd.snapshotter.v1.[a-z-]*/snapshots/[0-9][0-9]*\): file exists.*|\1|p' | tail -n 1)
+  [ -d "$kr_first" ] || return 1
+  kr_numbers=$(ls "${kr_first%/*}" | awk -v first="${kr_first##*/}" '/^[0-9]+$/ && $0 + 0 >= first + 0' | sort -rn)
+  for kr_number in $kr_numbers; do
+    ! grep -qF "${kr_first%/*}/$kr_number/" /proc/mounts ||
+      kr_refuse in_use "${kr_first%/*}/$kr_number is mounted, although containerd does not know it: reboot the node"
+  done
+  for kr_number in $kr_numbers; do kr_move_away "${kr_first%/*}/$kr_number"; done
+  kr_did "moved away $kr_first and later snapshots, which containerd does not know"
+}
+
+kr_unblock() {
+  set -- snapshots --snapshotter "$KR_ARG_SNAPSHOTTER"
+  kr_ctr 30 "$@" rm kuberevive-trial >/dev/null 2>&1 || :
+  kr_said=$(kr_ctr 30 "$@" prepare kuberevive-trial 2>&1) ||
+    { kr_orphans "$kr_said" && kr_said=$(kr_ctr 30 "$@" prepare kuberevive-trial 2>&1); } ||
+    kr_fail "containerd creates no snapshot: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  kr_ctr 30 "$@" rm kuberevive-trial >/dev/null 2>&1 || :
+  kr_note "containerd creates snapshots"
+}
+
 kr_load() {
-  kr_said=$(kr_import 2>&1) ||
-    kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  kr_tries=3
+  until kr_said=$(kr_import 2>&1); do
+    kr_tries=$((kr_tries - 1))
+    # After a power loss, an import has ended with a short read, and the next one got past it.
+    [ "$kr_tries" -gt 0 ] && case $kr_said in *'short read'*) ;; *) kr_orphans "$kr_said" ;; esac ||
+      kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  done
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
   [ "$KR_ARG_RUNTIME" = docker ] ||

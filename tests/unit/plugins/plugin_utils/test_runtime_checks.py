@@ -144,11 +144,14 @@ def lost(**change: object) -> RuntimeFacts:
     return replace(FINE, config=config, config_problem="it is empty", **change)  # type: ignore[arg-type]  # fields by name
 
 
-def test_a_lost_configuration_comes_from_what_most_peers_have() -> None:
+def test_a_lost_configuration_comes_from_peers_that_agree() -> None:
     other = replace(FINE, config=replace(CONFIG, content="version = 2\n"), config_sha256="other")
     nodes = (node(lost()), node(other, "m1", "masters"), node(FINE, "m2", "masters"), node(FINE, "m3", "masters"))
     got = found(*nodes)
     assert [f.code for f in got] == ["runtime.config_empty"]
+    steps, (refusal,) = plan(Cluster(nodes, NOW), tuple(got))
+    assert (steps, refusal.reason) == ((), f"{CONFIG.path} differs between m1, m2: copy the right one manually")
+    nodes = (nodes[0], *nodes[2:4], node(FINE, "m4", "masters"))
     steps, _ = plan(Cluster(nodes, NOW), tuple(got))
     assert steps[0].args["peer"] == "m2"
     assert steps[0].args["content"] == TOML

@@ -1,0 +1,50 @@
+#!/usr/bin/python
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: snapshot_move
+short_description: Move away snapshot directories that containerd does not know
+version_added: 0.1.0
+description:
+  - containerd numbers its snapshots. If its database has lost the last changes, the directory of the next number exists already,
+    and every new container fails. The step asks containerd for a snapshot, and moves the directory that it names and those with
+    higher numbers to the backup directory. Refused if one of them is mounted.
+options:
+  allow:
+    description:
+      - Names of irreversible changes that are allowed.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Move away snapshot directories that containerd does not know
+  kuberevive.cluster.snapshot_move: {}
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""
