@@ -13,6 +13,8 @@ evidence:
   apiserver.webhook_unavailable: no pod of policy/engine is ready
 steps:
   webhook_ignore: [m1]
+leaves:
+  apiserver.webhook_bypassed: [m1]
 prove:
   - at: m1
     sh: |

@@ -28,7 +28,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_
     BOLT,
     corruption,
     damaged_images,
-    orphaned_snapshot,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
@@ -118,19 +117,6 @@ def _image(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     summary = f"{' and '.join(damaged)} {'is' if len(damaged) == 1 else 'are'} damaged, or for another processor"
     return Found("critical", summary, tuple(line[-300:] for line in damaged.values()), refs=("R04",))
-
-
-@check("runtime.snapshots_orphaned", needs=("runtime",), explained_by=("runtime.down", "runtime.database_corrupted"))
-def _snapshots(node: Node, cluster: Cluster) -> Verdict:
-    """containerd cannot create containers: after a power loss, its snapshotter has directories that its database does not know.
-
-    Repair: `snapshot_move`: moves these directories to the backup directory.
-    """
-    error = orphaned_snapshot(node)
-    if error is None:
-        return Ok()
-    summary = "containerd cannot create containers, because it has snapshots that its database does not know"
-    return Found("critical", summary, (f"the kubelet: …{error[0]}",), refs=("R02",))
 
 
 @check("runtime.container_orphaned", layer="kubelet", needs=("kubelet",), explained_by=("runtime.down",))

@@ -58,7 +58,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
     services = tuple(dict.fromkeys(each.service for each in dead))
     return Found(
-        "critical" if any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
+        "critical" if waiting or any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
         f"no {some(blocked)} can be created or changed, because the admission webhook of {some(services)} does not answer"
         + (f", at least since {age(min(began), cluster.now)}" if began else ""),
         tuple(
@@ -136,5 +136,23 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"the admission webhooks {some(names)} answer again, but are still ignored",
         names[:SHOWN],
+        refs=("A09",),
+    )
+
+
+@check("apiserver.webhook_bypassed", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+def _bypassed(node: Node, cluster: Cluster) -> Verdict:
+    """A repair has set the policy of an admission webhook to Ignore, and it still does not answer: what it should reject is accepted.
+
+    Repair: reported only: start its pods, and run again.
+    """
+    back = answered_again(cluster)
+    waiting = [each for each in hooks(cluster) if each.ignored and not each.closed and each not in back]
+    if not waiting:
+        return Ok()
+    return Found(
+        "warning",
+        f"objects are accepted unchecked, because the admission webhooks {some(tuple(each.name for each in waiting))} are ignored",
+        tuple(f"{each.name}: start the pods of {each.service}, and run again" for each in waiting[:SHOWN]),
         refs=("A09",),
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -81,8 +81,8 @@ def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mappin
             resources = dict.fromkeys(name for rule in each.get("rules") or () for name in _resources(rule))
             closed = each.get("failurePolicy", "Fail") == "Fail"
             acts = {o for rule in each.get("rules") or () for o in rule.get("operations") or ()}
-            only = next((key for key in ("objectSelector", "matchConditions") if each.get(key)), "")
-            only = only or ("namespaceSelector" if _opted_in(each.get("namespaceSelector") or {}) else "")
+            only = next((key for key in ("objectSelector", "namespaceSelector") if _opted_in(each.get(key) or {})), "")
+            only = only or ("matchConditions" if each.get("matchConditions") else "")
             only = only or ("" if acts & {"CREATE", "UPDATE", "*"} else "operations")
             name = str(each["name"])
             found.append(
@@ -123,7 +123,7 @@ def _ca_expiry(bundle: str) -> datetime | None:
 
 
 def _opted_in(selector: Mapping[str, Any]) -> bool:
-    """Whether only namespaces with a label of their own are meant, and not kube-system."""
+    """Whether only objects or namespaces with a label of their own are meant, and not kube-system."""
     name = "kubernetes.io/metadata.name"
     labels = {key: (value,) for key, value in (selector.get("matchLabels") or {}).items()}
     for each in selector.get("matchExpressions") or ():
@@ -132,17 +132,20 @@ def _opted_in(selector: Mapping[str, Any]) -> bool:
     return any(key != name or "kube-system" not in values for key, values in labels.items())
 
 
-def endpoints(services: Iterable[str], answers: Iterable[tuple[int, str]]) -> dict[str, Backend]:
-    """By service; without those of which nothing is known (a time limit, an error of the API server)."""
+def endpoints(services: Sequence[str], answers: Sequence[tuple[int, str]]) -> dict[str, Backend]:
+    """By service; answers: for each one its Endpoints, then the Service itself.
+
+    Without those of which nothing is known: a time limit, an error of the API server, or a Service that needs no Endpoints (ExternalName).
+    """
     found = {}
-    for service, (code, body) in zip(services, answers, strict=False):
+    for service, (code, body), (of_service, __) in zip(services, answers[::2], answers[1::2], strict=False):
         if code == 200:
             rows = json.loads(body).get("rows") or ()
             metas = [(row.get("object") or {}).get("metadata") or {} for row in rows]
             times = (moment(str(each.get("time"))) for meta in metas for each in meta.get("managedFields") or ())
             ready = any(str(row["cells"][1]) not in ("", "<none>") for row in rows)
             found[service] = Backend(ready, max(filter(None, times), default=None))
-        elif code == 404:
+        elif code == of_service == 404:
             found[service] = Backend(False)
     return found
 

@@ -57,14 +57,15 @@ kr_rbac_objects() {
     -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 }
 
-# kr_rbac_webhooks: of the services that admission webhooks name, at most sixty, whether a pod stands behind them. The
-# answers come in the order of the names.
+# kr_rbac_webhooks: of the services that admission webhooks name, at most sixty, whether a pod stands behind them, and
+# whether they exist. The answers come in the order of the names.
 kr_rbac_webhooks() {
   set --
   for kr_n in $(printf '%s' "$KR_SAID" | tr '{' '\n' |
     sed -n 's/^"namespace":"\([a-z0-9-]*\)","name":"\([a-z0-9-]*\)".*/\1\/\2/p' | sort -u | head -n 60); do
     kr_val webhook_service "$kr_n"
-    set -- "$@" "$KR_URL/api/v1/namespaces/${kr_n%/*}/endpoints/${kr_n#*/}?pretty=0&includeObject=Metadata"
+    set -- "$@" "$KR_URL/api/v1/namespaces/${kr_n%/*}/endpoints/${kr_n#*/}?pretty=0&includeObject=Metadata" \
+      "$KR_URL/api/v1/namespaces/${kr_n%/*}/services/${kr_n#*/}?pretty=0&includeObject=None"
   done
   [ $# -eq 0 ] || kr_out endpoints kr_as "$kr_c" "$KR_ARG_CA" 3 "$@" \
     -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'

@@ -9,7 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests, running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "corruption_in", "damaged_images", "orphaned_snapshot"]
+__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "corruption_in", "damaged_images"]
 
 # bbolt's errors, and that of the CRI plugin for records that contradict each other.
 BOLT = re.compile(
@@ -40,7 +40,6 @@ _OF_IMAGE = re.compile(
     r"blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
     r"|readlink \S+/overlay2/l: invalid argument"
 )
-_ORPHAN = re.compile(r"/io\.containerd\.snapshotter\.v1\.([a-z-]+)/snapshots/\d+: file exists")
 _OF_SANDBOX = re.compile(r"CreatePodSandbox|RunPodSandbox|create sandbox")
 
 
@@ -98,9 +97,3 @@ def damaged_images(node: Node) -> dict[str, str]:
         if _OF_IMAGE.search(error := reasons.error_of(name)):
             found[PAUSE if _OF_SANDBOX.search(error) else pod.image] = error
     return found
-
-
-def orphaned_snapshot(node: Node) -> re.Match[str] | None:
-    """The kubelet's error if the directory of containerd's next snapshot exists already. Group 1 is the snapshotter."""
-    needs = node.kubelet.needs if node.kubelet is not None else None
-    return next(filter(None, map(_ORPHAN.search, (*needs.errors, *needs.stuck) if needs else ())), None)

@@ -45,7 +45,7 @@ def configured(
         "object": {"metadata": {"name": "kyverno-svc", "managedFields": [{"time": "2026-01-02T03:04:05Z"}]}},
     }
     answer = (200, json.dumps({"kind": "Table", "rows": [row]})) if ready else (404, '{"kind":"Status"}')
-    there = endpoints(["kyverno/kyverno-svc"], [(code, "") if code else answer])
+    there = endpoints(["kyverno/kyverno-svc"], [(code, "") if code else answer, (answer[0], "")])
     found = webhooks("validatingwebhookconfigurations", [{"metadata": meta, "webhooks": [outside, hook]}], there)
     subject = captured("current", "healthy")
     nodes = [
@@ -89,11 +89,24 @@ def test_once_it_answers_its_policy_comes_back() -> None:
         {"ready": "10.244.1.5:9443"},
         {"policy": "Ignore"},  # somebody's own decision
         {"policy": "Ignore", "ready": "10.244.1.5:9443"},
-        {"policy": "Ignore", "note": "validate.kyverno.svc"},  # it does not answer yet
     ],
 )
 def test_a_webhook_that_harms_nobody_is_no_finding(change: dict[str, Any]) -> None:
     assert judge(configured(**change))[0] == ()
+
+
+def test_it_is_not_forgotten_while_it_is_ignored() -> None:
+    (finding,) = judge(configured("Ignore", note="validate.kyverno.svc"))[0]
+    assert (finding.code, finding.severity, finding.repair) == ("apiserver.webhook_bypassed", "warning", "")
+
+
+def test_a_service_without_an_endpoints_object_is_not_dead() -> None:
+    assert endpoints(["a/external-name"], [(404, "{}"), (200, "{}")]) == {}
+
+
+def test_a_selector_that_only_lets_pods_opt_out_blocks_the_cluster() -> None:
+    selector = {"matchExpressions": [{"key": "inject", "operator": "NotIn", "values": ["false"]}]}
+    assert [f.severity for f in judge(configured(objectSelector=selector))[0]] == ["critical"]
 
 
 def test_one_that_the_cluster_can_do_without_is_a_warning() -> None:
@@ -114,7 +127,7 @@ def test_the_whole_answer_is_read() -> None:
     lists = table() * 6 + '{}\n@code=404\n{"gitVersion": "v1.36.3"}\n@code=200\n' + table() * 3
     objects = lists + table((["engine", "1", "1y"], configured)) + table() + spaces
     there = table((["kyverno-svc", "<none>", "1y"], {"metadata": service}))
-    outputs = {"objects": Output(0, objects), "endpoints": Output(0, there)}
+    outputs = {"objects": Output(0, objects), "endpoints": Output(0, there + table())}
     facts = rbac.parse(
         Section(
             "rbac", "ok", values={"api": "asked"}, lists={"webhook_service": ["kyverno/kyverno-svc"]}, outputs=outputs
@@ -231,11 +244,12 @@ def test_a_gate_that_fails_is_named_with_what_it_blocks(pods: int, messages: lis
     )
 
 
-def test_a_webhook_without_pods_is_one_finding_and_none_once_it_is_ignored() -> None:
+def test_a_webhook_without_pods_is_one_finding_also_once_it_is_ignored() -> None:
     said = CALLED.format("validate.kyverno.svc")
     (finding,) = judge(failed_creates(configured(), 0, said))[0]
     assert finding.evidence[-1] == "kube-system lacks pods of ReplicaSet/coredns-1"
-    assert judge(failed_creates(configured("Ignore", note="validate.kyverno.svc"), 0, said))[0] == ()
+    ignored = failed_creates(configured("Ignore", note="validate.kyverno.svc"), 0, said)
+    assert [f.code for f in judge(ignored)[0]] == ["apiserver.webhook_bypassed"]
 
 
 @pytest.mark.parametrize(("seconds", "is_failing"), [(5, True), (600, False)])
