@@ -72,7 +72,6 @@ plugin_routing:
     runtime_database: {redirect: kuberevive.cluster.step}
     runtime_start: {redirect: kuberevive.cluster.step}
     service_start: {redirect: kuberevive.cluster.step}
-    snapshot_move: {redirect: kuberevive.cluster.step}
     swap_off: {redirect: kuberevive.cluster.step}
     unit_restore: {redirect: kuberevive.cluster.step}
     upgrade_undo: {redirect: kuberevive.cluster.step}

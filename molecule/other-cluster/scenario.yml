@@ -14,9 +14,9 @@ steps:
   keys_restore: [m3]
   ca_update: [m3]
   certs_renew: [m3]
-  etcd_restart: [m3]
   controller_restart: [m3]
-also: [kubelet_backoff_reset, controller_backoff_reset, component_restart, kubelet_reload, auth_config_reset]
+# On a slow machine, the kubelet restarts etcd first: its startup probe fails after four minutes.
+also: [etcd_restart, kubelet_backoff_reset, controller_backoff_reset, component_restart, kubelet_reload, auth_config_reset]
 debug: true
 prove:
   - at: m1 # every API server accepts the token of a pod
@@ -26,4 +26,6 @@ prove:
         curl -sf --cacert /etc/kubernetes/pki/ca.crt -H "Authorization: Bearer $token" "https://$name:6443/api" || exit 1
       done
   - {at: m3, sh: "cd /etc/kubernetes/pki && ! cmp -s ca.key /var/lib/kuberevive/*/files$PWD/ca.key && stat -c %a ca.key | grep -qx 600"}
+  - at: m3 # etcd has started after its CA was restored
+    sh: '[ "$(date -d "$(ps -o lstart= -C etcd)" +%s)" -ge "$(stat -c %Z /etc/kubernetes/pki/etcd/ca.crt)" ]'
 everyday: false # only in make test-all: unit tests judge and plan each key, and run the scripts in three shells

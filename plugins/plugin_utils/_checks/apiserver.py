@@ -105,7 +105,6 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "runtime.image_damaged",
-        "runtime.snapshots_orphaned",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "kubelet.named_file_missing",
@@ -232,7 +231,6 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     needs=("apiserver",),
     explained_by=(
         "runtime.image_damaged",
-        "runtime.snapshots_orphaned",
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.shared_key_damaged",

@@ -154,7 +154,6 @@ def _state(node: Node, name: str) -> str:
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "runtime.image_damaged",
-        "runtime.snapshots_orphaned",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "kubelet.named_file_missing",
@@ -218,7 +217,6 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     needs=("controllers",),
     explained_by=(
         "runtime.image_damaged",
-        "runtime.snapshots_orphaned",
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.shared_key_damaged",

@@ -240,7 +240,6 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "host.address_changed",
         "runtime.image_missing",
         "runtime.image_damaged",
-        "runtime.snapshots_orphaned",
         "kubelet.cgroup_driver",
         "kubelet.resolver_missing",
         "host.disk_full",

@@ -124,7 +124,6 @@ _STUCK = {
         "kubelet.pod_addresses_exhausted",
         "runtime.image_missing",
         "runtime.image_damaged",
-        "runtime.snapshots_orphaned",
         "kubelet.cgroup_driver",
         "runtime.cri_not_loaded",
         "host.disk_full",

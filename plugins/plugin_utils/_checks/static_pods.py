@@ -45,7 +45,7 @@ def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
 @check("kubelet.upgrade_unfinished", on="masters", needs=("kubelet",))
 def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
     """The manifests of a control plane node have different versions, because `kubeadm upgrade` was interrupted. Critical if the image of
-    the new version is not on the node. One that has only reached etcd is found by comparison with other control plane nodes.
+    the new version is not on the node. One that has only reached etcd is only found then, by comparison with other nodes.
 
     Repair: `upgrade_undo`, with consent, if the new version has never started; otherwise reported with the command that finishes it.
     """

@@ -249,7 +249,16 @@ kr_needs_reasons() {
   for kr_d in "$KUBELET_ROOT"/pods/*; do
     [ -d "$kr_d/containers" ] || [ ! -d "$kr_d/volumes" ] || set -- "$@" "$kr_d"
   done
-  [ $# -eq 0 ] || [ -z "$(kr_limit 2 find "$@" -maxdepth 0 -mmin +2)" ] || kr_out stuck kr_needs_stuck
+  if { [ $# -gt 0 ] && [ -n "$(kr_limit 2 find "$@" -maxdepth 0 -mmin +2)" ]; } || kr_needs_idle; then
+    kr_out stuck kr_needs_stuck
+  fi
+}
+
+# kr_needs_idle: a worker has pods from before a reboot, and none has a sandbox two minutes after the kubelet's start.
+kr_needs_idle() {
+  set -- "$KUBELET_ROOT"/pods/*/containers
+  [ -z "$APISERVER_MANIFEST" ] && [ -d "$1" ] && kr_since kubelet && ! kr_is_new 120 &&
+    ! grep -qsx pause /proc/[0-9]*/comm
 }
 
 # kr_needs_pause: its empty program in an unpacked image, if no sandbox runs. The kubelet does not say why they exit.
@@ -284,7 +293,6 @@ kr_stuck_words() {
     -e "cni plugin not initialized|no IP addresses available in range set" \
     -e "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named" \
     -e "blob not found|failed to stat parent|layer does not exist" \
-    -e "/io.containerd.snapshotter.v1.[a-z-]+/snapshots/[0-9]+: file exists" \
     -e "readlink [a-z/]+/overlay2/l: invalid argument|failed to reserve sandbox name|is already in use by container" \
     -e "too many open files|no space left on device" | sort -u | head -n 6
 }

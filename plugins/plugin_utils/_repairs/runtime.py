@@ -28,23 +28,29 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime 
     is_masked,
     is_restorable,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import (
-    corruption,
-    orphaned_snapshot,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["RUNTIME_CONFIG", "RUNTIME_START"]
 
 _DATABASE = "runtime.database_corrupted"  # a consent
 _OTHER_RUNTIME = re.compile(r"""^\s*(?:default_runtime_name|BinaryName)\s*=\s*["']([^"']+)["']""", re.MULTILINE)
+# Where the images and containers are, and the addresses of Docker. In TOML or JSON, also if it does not parse.
+_PLACE = re.compile(
+    r"""(?:^|[{,])\s*"?(root|snapshotter|data-root|graph|storage-driver|bip)"?\s*[=:]\s*["']([^"']+)["']""",
+    re.MULTILINE,
+)
+_DEFAULTS = {"/var/lib/containerd", "/var/lib/docker", "overlayfs", "overlay2"}
+_DISCARDS = re.compile(
+    r"^\s*discard_unpacked_layers\s*=\s*true", re.MULTILINE
+)  # then it cannot export what it has pulled
 _CRI_ITEM = r"""["'](io\.containerd\.grpc\.v1\.)?cri["']\s*,?"""
 
 
 def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     mine = facts_of(node, RuntimeFacts)
     path = mine.config.path if mine.config else ""
-    donors = [(other.name, other.runtime) for other in config_donors(node, cluster) if other.runtime is not None]
+    donors = config_donors(node, cluster)
     if not donors and mine.config is not None and mine.config_problem == WITHOUT_CRI:
         args = {"path": path, "content": _with_cri(mine.config.content), "mode": mine.config.mode or "644", "peer": ""}
         return Planned(
@@ -52,17 +58,9 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         )
     if not donors:
         raise Refuse(f"no other reachable node has a valid {path} for {mine.kind}: restore it manually")
-    open_ones = [(name, facts) for name, facts in donors if not facts.config_secret and facts.config is not None]
-    if not open_ones:
-        names = ", ".join(name for name, __ in donors)
-        raise Refuse(f"{path} of {names} contains credentials, which are not copied to other nodes: copy it manually")
-    # Of nodes of the same role, if there are any: they are the likeliest to be alike.
-    alike = {n.name for n in cluster.nodes if n.is_master == node.is_master}
-    open_ones = [each for each in open_ones if each[0] in alike] or open_ones
-    variants = {facts.config_sha256: name for name, facts in reversed(open_ones)}
-    if len(variants) > 1:  # perhaps in the data directory, or the address range
-        raise Refuse(f"{path} differs between {briefly(sorted(variants.values()))}: copy the right one manually")
-    name, config = next((n, f.config) for n, f in open_ones if f.config is not None)
+    name, config = _agreed(node, path, donors)
+    if places := sorted(_places(mine.config) - _places(config)):
+        raise Refuse(f"{path} has {', '.join(places)}, unlike that of {name}: correct it manually")
     named = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(config.content)}
     special = sorted(named - {"runc", "crun", "io.containerd.runc.v2"})
     own = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(mine.config.content if mine.config else "")}
@@ -81,6 +79,23 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         "unheld": unheld(node, cluster),
     }
     return Planned(f"restore {path} from {name}", args)
+
+
+def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileFact]:
+    """A node and its file, if all of the same role have that one. Without such nodes, all others must."""
+    alike = [each for each in donors if each.is_master == node.is_master] or donors
+    variants = {facts_of(each, RuntimeFacts).config_sha256: each.name for each in reversed(alike)}
+    if len(variants) > 1:  # perhaps in the data directory, or the address range
+        raise Refuse(f"{path} differs between {briefly(sorted(variants.values()))}: copy the right one manually")
+    name, facts = alike[0].name, facts_of(alike[0], RuntimeFacts)
+    if facts.config_secret or facts.config is None:
+        raise Refuse(f"{path} of {name} contains credentials, which are not copied to other nodes: copy it manually")
+    return name, facts.config
+
+
+def _places(config: FileFact | None) -> set[str]:
+    found = _PLACE.findall(config.content if config is not None else "")
+    return {f"{key} {value}" for key, value in found if value not in _DEFAULTS}
 
 
 def _with_cri(content: str) -> str:
@@ -132,11 +147,12 @@ def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
         raise ValueError(f"no database of {node.name} is corrupted")
     others = [n for n in cluster.nodes if n.name != node.name and n.reachable and n.runtime is not None]
     same = [n for n in others if n.runtime is not None and n.runtime.kind == facts.kind and n.runtime.answers]
-    supplied = any(n.is_master == node.is_master for n in same)
+    configs = (facts_of(n, RuntimeFacts).config for n in same if n.is_master == node.is_master)
+    supplied = any(config is None or not _DISCARDS.search(config.content) for config in configs)
     if not supplied and _DATABASE not in cluster.allow and (facts.kind == "containerd" or "image" in found.part):
         role = "control plane node" if node.is_master else "worker"
         raise Refuse(
-            f"no other {role} has the images that this one needs: make sure that it reaches a registry, and allow this repair",
+            f"no other {role} can supply the images that this one needs: make sure that it reaches a registry, and allow this repair",
             _DATABASE,
         )
     needs = node.kubelet.needs if node.kubelet is not None else PodNeeds()
@@ -185,34 +201,6 @@ of volumes is lost.
 
 Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same role has
 the images, or if there are containers that are not those of Kubernetes, this needs the consent C(runtime.database_corrupted).
-""",
-    )
-)
-
-
-def _plan_snapshots(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    error = orphaned_snapshot(node)
-    args = {"do": "unblock", "runtime": "containerd", "socket": facts_of(node, RuntimeFacts).socket}
-    return Planned(
-        "move away the snapshots that containerd does not know",
-        {**args, "snapshotter": error[1] if error else "", "unheld": unheld(node, cluster)},
-    )
-
-
-register(
-    StepKind(
-        "snapshot_move",
-        "runtime",
-        25,
-        _plan_snapshots,
-        answers=("runtime.snapshots_orphaned",),
-        scripts="image.sh",
-        undo=Undoing("never", "containerd would not create containers any more"),
-        doc="""Move away snapshot directories that containerd does not know.
-
-containerd numbers its snapshots. If its database has lost the last changes, the directory of the next number exists already, and every
-new container fails. The step asks containerd for a snapshot, and moves the directory that it names and those with higher numbers to the
-backup directory. Refused if one of them is mounted.
 """,
     )
 )

@@ -5,12 +5,16 @@
 # load    the images in KR_ARG_FILE into the store
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
-# unblock moves away the directories that keep KR_ARG_SNAPSHOTTER from making a snapshot
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
 # etcd    says which images of etcd are there
 # there   says whether KR_ARG_IMAGE is there, its ID, and the processor
+
+# ctr does not read the configuration of the CRI plugin.
+CONTAINERD_SNAPSHOTTER=$(sed -n "s/^[[:space:]]*snapshotter *= *[\"']\([a-z][a-z-]*\).*/\1/p" \
+  /etc/containerd/config.toml 2>/dev/null | head -n 1)
+export CONTAINERD_SNAPSHOTTER="${CONTAINERD_SNAPSHOTTER:-overlayfs}"
 
 kr_ctr() {
   kr_most=$1
@@ -91,7 +95,7 @@ kr_import() {
 # neither that one nor a later one. That one is moved last: until then, containerd makes no snapshot.
 kr_orphans() {
   kr_first=$(printf '%s\n' "$1" |
-    sed -n 's|.* \(/[^ ]*/io.containerd.snapshotter.v1.[a-z-]*/snapshots/[0-9][0-9]*\): file exists.*|\1|p' | tail -n 1)
+    sed -n 's|.* \(/[^ ]*/io.containerd.snapshotter.v1.[a-z-]*/snapshots/[0-9][0-9]*\): file exists.*|\1|p')
   [ -d "$kr_first" ] || return 1
   kr_numbers=$(ls "${kr_first%/*}" | awk -v first="${kr_first##*/}" '/^[0-9]+$/ && $0 + 0 >= first + 0' | sort -rn)
   for kr_number in $kr_numbers; do
@@ -100,16 +104,6 @@ kr_orphans() {
   done
   for kr_number in $kr_numbers; do kr_move_away "${kr_first%/*}/$kr_number"; done
   kr_did "moved away $kr_first and later snapshots, which containerd does not know"
-}
-
-kr_unblock() {
-  set -- snapshots --snapshotter "$KR_ARG_SNAPSHOTTER"
-  kr_ctr 30 "$@" rm kuberevive-trial >/dev/null 2>&1 || :
-  kr_said=$(kr_ctr 30 "$@" prepare kuberevive-trial 2>&1) ||
-    { kr_orphans "$kr_said" && kr_said=$(kr_ctr 30 "$@" prepare kuberevive-trial 2>&1); } ||
-    kr_fail "containerd creates no snapshot: $(printf '%s\n' "$kr_said" | tail -n 1)"
-  kr_ctr 30 "$@" rm kuberevive-trial >/dev/null 2>&1 || :
-  kr_note "containerd creates snapshots"
 }
 
 kr_load() {

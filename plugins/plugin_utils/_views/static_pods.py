@@ -64,7 +64,8 @@ def _version(pod: StaticPod) -> tuple[int, ...]:
 def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
     """Component -> the old and the new tag of its image, if an upgrade of this node has got no further than that.
 
-    kubeadm begins with etcd, which has versions of its own: it counts if all other control plane nodes differ in just that.
+    kubeadm begins with etcd, which has versions of its own: it counts if all other control plane nodes differ in just that,
+    and its image is missing. A node that a later kubeadm has joined has a newer etcd, too.
     """
     own, found = own_manifests(node), versions(node)
     if len(set(found.values())) > 1:
@@ -73,7 +74,12 @@ def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
     peers = [m for m in cluster.masters if m is not node]
     members = [own_manifests(m).get("etcd") for m in peers if set(versions(m).values()) == set(found.values())]
     older = [pod for pod in members if pod and "etcd" in own and () < _version(pod) < _version(own["etcd"])]
-    return {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if older and len(older) == len(peers) else {}
+    is_ahead = older and len(older) == len(peers) and own["etcd"].image in _missing_images(node)
+    return {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if is_ahead else {}
+
+
+def _missing_images(node: Node) -> tuple[str, ...]:
+    return node.kubelet.needs.missing_images if node.kubelet is not None else ()
 
 
 def tag_of(version: tuple[int, ...]) -> str:
@@ -84,8 +90,7 @@ def tag_of(version: tuple[int, ...]) -> str:
 def not_started(node: Node, cluster: Cluster) -> tuple[str, ...]:
     """The upgraded components, if the kubelet cannot get the image of any of them."""
     newer, own = tuple(upgraded(node, cluster)), own_manifests(node)
-    missing = node.kubelet.needs.missing_images if node.kubelet is not None else ()
-    return newer if all(own[name].image in missing for name in newer) else ()
+    return newer if all(own[name].image in _missing_images(node) for name in newer) else ()
 
 
 def running(node: Node) -> frozenset[str]:

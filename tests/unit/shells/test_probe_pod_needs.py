@@ -150,6 +150,20 @@ def test_of_a_component_that_does_not_run_the_kubelets_reasons_are_told(shell: l
     assert held.errors == ()
 
 
+@pytest.mark.parametrize(("is_new", "has_sandbox"), [(False, False), (True, False), (False, True)])
+def test_a_worker_without_any_sandbox_after_a_reboot_says_why(
+    shell: list[str], tmp_path: Path, is_new: bool, has_sandbox: bool
+) -> None:
+    (tmp_path / "pods" / "uid" / "containers").mkdir(parents=True)
+    (tmp_path / "log").write_text('E1220 09:00:02 1 x.go:1] "Failed to create sandbox" err="blob not found"\n')
+    tools = tool(tmp_path / "bin", "journalctl", f"cat {tmp_path}/log")
+    script = f"""KUBELET_ROOT={tmp_path} kr_health=ok KR_MANIFESTS=/m ETCD_MANIFEST= APISERVER_MANIFEST= KCM_MANIFEST= SCHEDULER_MANIFEST=
+        kr_since() {{ :; }}; kr_is_new() {{ {str(is_new).lower()}; }}
+        grep() {{ if [ "$2" = pause ]; then {str(has_sandbox).lower()}; else command grep "$@"; fi; }}
+        kr_needs_reasons"""
+    assert needs(shell, script, tools).stuck == (() if is_new or has_sandbox else ("blob not found",))
+
+
 def test_an_address_of_etcd_is_no_virtual_one(shell: list[str]) -> None:
     """One that was given back stands behind the new one, as those of keepalived do."""
     told = ('address "eth0 10.0.0.3 floating"', 'address "eth0 10.0.0.100 floating"')

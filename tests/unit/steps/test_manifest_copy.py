@@ -168,6 +168,8 @@ def test_an_upgrade_of_etcd_or_of_a_vendors_images_is_undone(component: str, old
     )
     (step,), _ = plan(cluster, judge(cluster)[0])
     assert step.args["rows"] == [f"{image}|registry.k8s.io/{component}:{old}|{FOLDER}/{component}.yaml"]
+    runs = changed(cluster, "m2", "kubelet", needs=PodNeeds())
+    assert [f.code for f in judge(runs)[0]] == ["kubelet.upgrade_unfinished"] * (component != "etcd")
 
 
 @pytest.mark.parametrize("ending", [".yaml.bak2", ".yaml.20240101", ".yaml-backup", "_bak.yaml"])

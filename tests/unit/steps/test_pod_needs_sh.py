@@ -98,8 +98,7 @@ def test_an_image_goes_from_store_to_store(machine: Machine, runtime: str) -> No
     assert not Path(file).exists()
 
 
-@pytest.mark.parametrize("do", ["unblock", "load"])
-def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine, do: str) -> None:
+def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine) -> None:
     snapshots = machine.root / "io.containerd.snapshotter.v1.overlayfs" / "snapshots"
     for name in ("5", "48", "49", "100", "new-7"):
         (snapshots / name / "fs").mkdir(parents=True)
@@ -114,12 +113,10 @@ def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine
         "image": "a:1",
         "peer": "m2",
         "file": "f",
-        "snapshotter": "overlayfs",
     }
-    answer = machine.run("image.sh", do=do, **args)
+    answer = machine.run("image.sh", do="load", **args)
     assert (answer.done, sorted(each.name for each in snapshots.iterdir())) == (True, ["48", "5", "new-7"]), answer
     assert sorted(each.name for each in Path(f"{answer.backup}/files{snapshots}").iterdir()) == ["100", "49"]
-    assert do == "load" or not machine.run("image.sh", do=do, **args).changed
 
 
 def test_an_image_that_cannot_be_exported_leaves_no_file(machine: Machine) -> None:

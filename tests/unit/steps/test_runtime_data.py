@@ -17,11 +17,11 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy, runtime_database
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 LEGACY, CURRENT = captured("legacy", "healthy"), captured("current", "healthy")
 PANIC = (
@@ -104,6 +104,18 @@ def test_the_directory_of_containerd_is_its_own(
     assert (
         probe_section(shell, f"kr_runtime_root containerd '{flags}' {tmp_path}/config").value("root_containerd") == root
     )
+
+
+def test_a_node_that_discards_layers_cannot_supply_images() -> None:
+    crash = Crash("containerd", "panic: page 46 already freed")
+    cluster = changed(captured("current", "healthy"), "m1", "runtime", crashes=(crash,), roots={"containerd": "/c"})
+    assert plan(cluster, judge(cluster)[0])[1] == ()
+    for name in ("m2", "m3"):
+        config = facts_of(cluster.node(name), RuntimeFacts).config
+        assert config
+        discards = replace(config, content=f"{config.content}\n  discard_unpacked_layers = true\n")
+        cluster = changed(cluster, name, "runtime", config=discards)
+    assert [r.consent for r in plan(cluster, judge(cluster)[0])[1]] == ["runtime.database_corrupted"]
 
 
 def test_a_list_of_images_that_no_other_worker_can_fill_needs_consent() -> None:

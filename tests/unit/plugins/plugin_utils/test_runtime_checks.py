@@ -191,6 +191,26 @@ def test_a_runtime_that_its_broken_configuration_stops_gets_one_step() -> None:
     assert refusals == ()
 
 
+@pytest.mark.parametrize(
+    ("text", "place"),
+    [
+        ('{"debug": true, "data-root": "/data/docker",}', "data-root /data/docker"),
+        ('root = "/data/c"\n[', "root /data/c"),
+    ],
+)
+def test_the_runtime_does_not_get_another_data_directory(text: str, place: str) -> None:
+    nodes = (node(replace(lost(), config=replace(CONFIG, content=text))), node(FINE, "w2"))
+    steps, (refusal,) = plan(Cluster(nodes, NOW), tuple(found(*nodes)))
+    assert (steps, refusal.reason) == ((), f"{CONFIG.path} has {place}, unlike that of w2: correct it manually")
+
+
+def test_a_node_of_another_role_does_not_stand_in_for_one_with_credentials() -> None:
+    secret = replace(FINE, config=replace(CONFIG, content=""), config_secret=True, config_sha256="other")
+    nodes = (node(lost()), node(secret, "w2"), node(FINE, "m1", "masters"))
+    steps, (refusal,) = plan(Cluster(nodes, NOW), tuple(found(*nodes)))
+    assert (steps, "of w2 contains credentials" in refusal.reason) == ((), True)
+
+
 def test_credentials_are_not_carried() -> None:
     secret = replace(FINE, config=replace(CONFIG, content=""), config_secret=True)
     nodes = (node(lost()), node(secret, "m1", "masters"))
