@@ -147,7 +147,7 @@ def test_copies_of_images_stay_nowhere() -> None:
     }
     parts = list(image_copy.apply(work, planned("image_copy", args, "m2")))
     assert [(part.failed, part.changed) for part in parts] == [("", True), ("", False), ("", False)]
-    assert parts[-1].lines == ("no container could be tried: the kubelet must pull the pause image first",)
+    assert parts[1].lines == ("no container could be tried: the kubelet must pull the pause image first",)
     assert [where for script, where in work.asked if script == "image"] == [
         "m2",
         "m1",
