@@ -21,7 +21,7 @@ from kr_lab.inventory import USERS, inventory, ssh_argv
 from kr_lab.lifecycle import down_all, down_by_name, up
 from kr_lab.node import is_on
 from kr_lab.objects import default_objects, render
-from kr_lab.power import cut, start
+from kr_lab.power import cut, fsck, start
 from kr_lab.state import all_labs, load
 from kr_lab.units import CONTROL_PLANES
 from kr_lab.workload import snapshot_data
@@ -129,6 +129,13 @@ def _snapshot(options: _Options) -> int:
     return 0
 
 
+def _fsck(options: _Options) -> int:
+    lab = load(options.name)
+    (node,) = lab.pick([options.node])
+    fsck(lab, node)
+    return 0
+
+
 def _import_images(options: _Options) -> int:
     lab = load(options.name)
     (node,) = lab.pick([options.node])
@@ -193,6 +200,8 @@ def parser() -> argparse.ArgumentParser:
     one = _add(commands, "start", _start, "switch nodes on again")
     one.add_argument("--wait", action="store_true", help="wait until the cluster is healthy")
     one.add_argument("nodes", nargs="*", metavar="NODE")
+    one = _add(commands, "fsck", _fsck, "reboot a node, and repair its file system meanwhile")
+    one.add_argument("node", metavar="NODE")
     one = _add(commands, "import-images", _import_images, "give a node the images of its profile again")
     one.add_argument("node", metavar="NODE")
     _add(commands, "snapshot-data", _snapshot, "UIDs and content hashes of the workload, as JSON")

@@ -14,11 +14,11 @@ from pathlib import Path
 from kr_lab import podman
 from kr_lab.host import LabError, each, run
 from kr_lab.network import make_network, start_balancer
-from kr_lab.node import boot, is_on, wait_booted
+from kr_lab.node import boot, halt, is_on, wait_booted
 from kr_lab.state import Lab, Node
 from kr_lab.store import is_mounted
 
-__all__ = ["close_ssh", "cut", "start"]
+__all__ = ["close_ssh", "cut", "fsck", "start"]
 
 # FS_IOC_SHUTDOWN (EXT4_IOC_SHUTDOWN) with "no log flush": the file system forgets what was not committed.
 _SHUTDOWN = 0x8004587D
@@ -50,6 +50,19 @@ def cut(lab: Lab, nodes: Sequence[Node], *, torn: bool = False) -> None:
         _release(lab, node)
         if torn:
             _torn(lab, node).rename(lab.disk(node))
+
+
+def fsck(lab: Lab, node: Node) -> None:
+    """A reboot with fsck.mode=force. A container has no initial ramdisk that would run it."""
+    close_ssh(lab)
+    halt(lab, node)
+    _release(lab, node)
+    checked = run(["e2fsck", "-fy", lab.disk(node)], check=False)
+    if checked.returncode > 3:  # 1, 2: errors were corrected
+        raise LabError(
+            f"e2fsck could not repair the disk of {node.name}: {checked.stdout[-300:]}{checked.stderr[-300:]}"
+        )
+    start(lab, [node])
 
 
 def _torn(lab: Lab, node: Node) -> Path:

@@ -14,6 +14,7 @@ from scenarios.story import Story
 
 __all__ = ["is_kept", "on_a_lab", "repaired", "result_of", "roots"]
 
+_CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
 _RUNS = 5  # of the repair: one consent can lead to the next
 
 
@@ -36,22 +37,27 @@ def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
 def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
     """The runs of recover-power-loss.yml, and what the operator has done besides.
 
-    It is run again while its report has a plan or asks for a consent. If no node has an image any more, the operator imports the
-    images on one of them: the lab has no registry.
+    It is run again while its report has a plan or asks for a consent. The operator runs fsck where a corrupted file system is
+    critical. If no node has an image any more, the operator imports the images on one of them: the lab has no registry.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
+    checked: list[str] = []
     for number in range(1, _RUNS + 1):
         runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
         asked = [name for each in run.report["refused"] for name in each["consent"].split() if name not in story.allow]
-        if not run.rc or not (asked or run.planned):
+        corrupted = [host for code, host in roots(run) if code == _CORRUPTED and host not in checked]
+        if not run.rc or not (asked or run.planned or corrupted):
             break
+        for host in corrupted:
+            lab("fsck", "--name", story.lab, host)
+            checked.append(host)
         story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
         hosts = [step["host"] for step in run.report["done"] if "no other node has" in step["msg"]]
         if hosts and not imported:
             lab("import-images", "--name", story.lab, hosts[0], timeout=900)
             imported = (f"images imported on {hosts[0]}",)
-    return runs, (*story.allow, *imported)
+    return runs, (*story.allow, *(f"fsck on {host}" for host in checked), *imported)
 
 
 def roots(run: Run) -> list[tuple[str, str]]:
@@ -65,7 +71,7 @@ def result_of(run: Run, manual: Collection[str] = ()) -> str:
         return "healthy"
     refusals = (*run.report["refused"], *(step for step in run.report["done"] if step["state"] == "refused"))
     refused = {(code, each["host"]) for each in refusals for code in each["codes"]}
-    manual = {*manual, "host.filesystem_corrupted"}  # it needs fsck
+    manual = {*manual, _CORRUPTED}
     refused |= {(f["code"], f["host"]) for f in run.report["findings"] if f["code"] in manual and not f["repair"]}
     return "refused" if roots(run) and set(roots(run)) <= refused else "unexplained"
 
