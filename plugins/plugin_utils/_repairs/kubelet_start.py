@@ -38,6 +38,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Refuse,
     guarded,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.runtime import plan_database
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
     needed_to_start,
@@ -46,6 +47,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import damaged_units, is_local_unit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["NO_RESTART", "by_credential", "moved", "plan_own_start", "plan_start", "together"]
@@ -74,11 +76,11 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         raise Refuse(problem)
     if setting := rejected_setting(kubelet):
         raise Refuse(f"the kubelet exits immediately with its configuration: {setting}. Correct it first")
-    for kind in needed_to_start(node, cluster):
+    for kind in (*(["runtime_database"] if corruption(node) else []), *needed_to_start(node, cluster)):
         try:
             if kind == "kubelet_credential" and (why := clock_problem(node, cluster)):
                 raise Refuse(why)
-            _STOPPED[kind](node, cluster, ())
+            _STOPPED.get(kind, plan_database)(node, cluster, ())
         except Refuse as no:
             reason = f"the kubelet cannot start before {kind} is applied, which is refused: {no.reason}"
             raise Refuse(reason, no.consent) from None

@@ -31,7 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__ = ["RUNTIME_CONFIG", "RUNTIME_START"]
+__all__ = ["RUNTIME_CONFIG", "RUNTIME_START", "plan_database"]
 
 _DATABASE = "runtime.database_corrupted"  # a consent
 _OTHER_RUNTIME = re.compile(r"""^\s*(?:default_runtime_name|BinaryName)\s*=\s*["']([^"']+)["']""", re.MULTILINE)
@@ -141,7 +141,8 @@ A configuration with credentials is never copied to other nodes; the step is ref
 )
 
 
-def _plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Needs consent unless another node can supply the images that are lost with the databases."""
     facts, found = facts_of(node, RuntimeFacts), corruption(node)
     if found is None:
         raise ValueError(f"no database of {node.name} is corrupted")
@@ -183,7 +184,7 @@ register(
         "runtime_database",
         "runtime",
         5,
-        _plan_database,
+        plan_database,
         _effect_database,
         answers=("runtime.database_corrupted",),
         limit=900,

@@ -77,11 +77,22 @@ kr_pack() {
   # Half a GiB; below a tenth kubelet evicts pods.
   kr_room "$kr_v" 524288 "$(($(kr_df "$kr_v" 2) / 10))" "a copy of $KR_ARG_IMAGE"
   kr_file=$kr_v/image-$$.tar
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 240 docker save -o "$kr_file" "$KR_ARG_IMAGE" </dev/null 2>&1 ;;
-    *) kr_ctr 240 images export "$kr_file" "$KR_ARG_IMAGE" 2>&1 ;;
-  esac || { rm -f "$kr_file"; kr_fail "$KR_ARG_IMAGE could not be exported"; }
+  for kr_turn in 1 2 3 4; do
+    [ "$kr_turn" -lt 4 ] && kr_export || { rm -f "$kr_file"; kr_fail "$KR_ARG_IMAGE could not be exported"; }
+    # On a busy node, ctr has ended without an error before it had written everything.
+    if ! kr_have tar || kr_whole; then break; fi
+  done
   kr_value file "$kr_file"
+}
+
+# kr_whole: one of these stands behind the layers.
+kr_whole() { kr_in=$(tar -tf "$kr_file" 2>/dev/null) && printf '%s\n' "$kr_in" | grep -Eqx '(index|manifest)\.json'; }
+
+kr_export() {
+  case $KR_ARG_RUNTIME in
+    docker) kr_limit 240 docker save -o "$kr_file" "$KR_ARG_IMAGE" </dev/null ;;
+    *) kr_ctr 240 images export "$kr_file" "$KR_ARG_IMAGE" ;;
+  esac 2>&1
 }
 
 kr_import() {
@@ -110,8 +121,7 @@ kr_load() {
   kr_tries=3
   until kr_said=$(kr_import 2>&1); do
     kr_tries=$((kr_tries - 1))
-    # After a power loss, an import has ended with a short read, and the next one got past it.
-    [ "$kr_tries" -gt 0 ] && case $kr_said in *'short read'*) ;; *) kr_orphans "$kr_said" ;; esac ||
+    [ "$kr_tries" -gt 0 ] && kr_orphans "$kr_said" ||
       kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
   done
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"

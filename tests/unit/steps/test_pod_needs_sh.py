@@ -65,14 +65,14 @@ STORES = {
     "ctr": """
 case $6 in
   ls) cat {store} ;;
-  export) cp {store} "$7" ;;
-  import) cat "$7" >>{store} ;;
+  export) cp {store} {store}.d/manifest.json; tar -C {store}.d -cf "$7" manifest.json ;;
+  import) tar -xOf "$7" >>{store} ;;
 esac""",
     "docker": """
 case $1 in
   image) grep -x "$3" {store} ;;
-  save) cp {store} "$3" ;;
-  load) cat "$3" >>{store} ;;
+  save) cp {store} {store}.d/manifest.json; tar -C {store}.d -cf "$3" manifest.json ;;
+  load) tar -xOf "$3" >>{store} ;;
 esac""",
 }
 
@@ -82,6 +82,7 @@ def test_an_image_goes_from_store_to_store(machine: Machine, runtime: str) -> No
     here, there = machine.root / "here", machine.root / "there"
     here.write_text("")
     there.write_text("a:1\n")
+    there.with_suffix(".d").mkdir()
     args = {"runtime": runtime, "socket": "/run/c.sock", "image": "a:1", "peer": "m2", "machine": os.uname().machine}
     tool = {"containerd": "ctr", "docker": "docker"}[runtime]
     machine.program(tool, STORES[tool].format(store=here))
@@ -119,8 +120,10 @@ def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine
     assert sorted(each.name for each in Path(f"{answer.backup}/files{snapshots}").iterdir()) == ["100", "49"]
 
 
-def test_an_image_that_cannot_be_exported_leaves_no_file(machine: Machine) -> None:
-    machine.program("ctr", 'case " $* " in *" ls "*) echo a:1 ;; *) echo part >"$7"; exit 1 ;; esac')
+@pytest.mark.parametrize("rc", [1, 0])
+def test_an_image_that_cannot_be_exported_leaves_no_file(machine: Machine, rc: int) -> None:
+    """Also if ctr does not notice that the file is incomplete."""
+    machine.program("ctr", f'case " $* " in *" ls "*) echo a:1 ;; *) echo part >"$7"; exit {rc} ;; esac')
     machine.program("df", "echo; echo 'disk 100000000 9 90000000 9% /'")
     args = {"runtime": "containerd", "socket": "/run/c.sock", "image": "a:1", "machine": os.uname().machine}
     assert "could not be exported" in machine.run("image.sh", do="pack", **args).failure

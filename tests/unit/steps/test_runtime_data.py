@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy, runtime_database
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
@@ -104,6 +105,15 @@ def test_the_directory_of_containerd_is_its_own(
     assert (
         probe_section(shell, f"kr_runtime_root containerd '{flags}' {tmp_path}/config").value("root_containerd") == root
     )
+
+
+def test_no_kubelet_is_started_while_that_consent_is_missing() -> None:
+    """It waited for a minute, and was reported as failed."""
+    lost = _docker(FAILED + "Couldn't create reference store repository: EOF", "w1")
+    with pytest.raises(Refuse, match="before runtime_database is applied") as refused:
+        KINDS["kubelet_start"].plan(lost.node("w1"), lost, ())
+    assert refused.value.consent == "runtime.database_corrupted"
+    assert KINDS["kubelet_start"].plan(lost.node("w1"), replace(lost, allow=frozenset([refused.value.consent])), ())
 
 
 def test_a_node_that_discards_layers_cannot_supply_images() -> None:
