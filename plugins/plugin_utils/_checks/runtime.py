@@ -64,7 +64,7 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     if facts.kind == "unknown":
         return CouldNotTell(_unknown(facts))
     state = f"systemctl is-active {facts.unit}: {facts.active or 'no answer'}"
-    evidence = (state, *facts.log_tail[-4:])
+    evidence = (state, *(crash.said for crash in facts.crashes), *facts.log_tail[-4:])
     cause = f"host.service_disabled@{node.name}" if is_off(node) else ""
     if "runtime" in stopped_by_corruption(node):
         cause = f"host.filesystem_corrupted@{node.name}"
@@ -99,6 +99,8 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     if found is None:
         return Ok()
     does = "is running without its interface for the kubelet (CRI)" if found.is_running else "does not run"
+    if not found.is_running and "failed to load plugin" in found.crash.said:
+        does = "is running without its services"
     root = facts_of(node, RuntimeFacts).roots.get(found.crash.unit)
     evidence = (found.crash.said, *([f"in {root}/{found.part}"] if root else []))
     refs = ("R06",) if found.crash.unit == "docker" else ("R01", "R02")

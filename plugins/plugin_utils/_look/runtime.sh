@@ -114,9 +114,11 @@ kr_runtime_panics() {
     kr_is_new 120 || ! grep -qx containerd-shim /proc/[0-9]*/comm || return 0
     kr_lately=--since=@$((KR_SINCE - 180))
   fi
-  kr_runtime_crash "$KR_RUNTIME_UNIT" "$kr_text" "$kr_cfg" "$(kr_runtime_last "$KR_RUNTIME_UNIT")"
-  # Docker waits for its containerd, and only says that it cannot connect.
-  [ "$KR_RUNTIME" = docker ] && [ "$kr_state_of" != active ] && ! kr_find_own containerd || return 0
+  kr_last=$(kr_runtime_last "$KR_RUNTIME_UNIT")
+  kr_runtime_crash "$KR_RUNTIME_UNIT" "$kr_text" "$kr_cfg" "$kr_last"
+  # Docker waits for its containerd, and only says that it cannot connect, or that a service is missing there.
+  [ "$KR_RUNTIME" = docker ] && [ "$kr_state_of" != active ] || return 0
+  case $kr_last in *'unknown service containerd.'*) ;; *) ! kr_find_own containerd || return 0 ;; esac
   kr_text=$(kr_unit containerd)
   kr_pick "$kr_text" config /etc/containerd/config.toml
   kr_runtime_crash containerd "$kr_text" "$KR_PICK" "$(kr_runtime_last containerd)"
@@ -150,6 +152,7 @@ kr_runtime_root() {
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
 # leaves the node:  failed to start daemon: Couldn't create reference store repository: EOF
+# leaves the node:  msg="failed to load plugin io.containerd.metadata.v1.bolt"\ncontainerd successfully booted
 # stays:            panic: hunter2\nlevel=info msg="API listen on /run/docker.sock"
 # stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
@@ -160,7 +163,9 @@ kr_crash_words() {
       said = substr($0, 1, 300); at = by = ""; goroutines = 0
     }
     /msg="API listen on / || (/^containerd: / && !/database|bolt/) { said = "" }
-    state != "active" && /containerd successfully booted/ { said = "" }
+    /msg="starting containerd"/ { without = "" }
+    /failed to load plugin.*io.containerd.metadata.v1.bolt/ { without = substr($0, 1, 300) }
+    state != "active" && /containerd successfully booted/ { said = without; at = "" }
     /^goroutine / { goroutines++ }
     goroutines != 1 || !/^[a-z].*\)$/ { next }
     { sub(/\([^()]*\)$/, "") }

@@ -107,6 +107,25 @@ def test_the_directory_of_containerd_is_its_own(
     )
 
 
+@pytest.mark.parametrize("later", ["", 'msg="starting containerd"\nmsg="containerd successfully booted in 0.1s"'])
+def test_the_containerd_below_docker_runs_without_its_database(shell: list[str], tmp_path: Path, later: str) -> None:
+    (tmp_path / "docker").write_text(f"{FAILED}unknown service containerd.services.namespaces.v1.Namespaces\n")
+    (tmp_path / "containerd").write_text(
+        'level=warning msg="failed to load plugin io.containerd.metadata.v1.bolt" error="invalid database"\n'
+        f'msg="containerd successfully booted in 0.1s"\n{later}\n'
+    )
+    script = f"""KR_RUNTIME=docker KR_RUNTIME_UNIT=docker kr_state_of=failed kr_text= kr_cfg=/dev/null
+        kr_have() {{ :; }}; kr_find_own() {{ :; }}; kr_unit() {{ :; }}
+        kr_runtime_last() {{ kr_crash_words <{tmp_path}/$1; }}
+        kr_runtime_panics"""
+    facts = runtime.parse(probe_section(shell, script))
+    cluster = changed(LEGACY, "m1", "runtime", active="failed", crashes=facts.crashes, roots=facts.roots)
+    findings, _ = judge(cluster)
+    steps = [(s.kind, s.args.get("daemon")) for s in plan(cluster, findings)[0]]
+    assert steps == [("runtime_start", None) if later else ("runtime_database", "containerd")]
+    assert "unknown service" in next(f for f in findings if f.code == "runtime.down").evidence[1]
+
+
 def test_no_kubelet_is_started_while_that_consent_is_missing() -> None:
     """It waited for a minute, and was reported as failed."""
     lost = _docker(FAILED + "Couldn't create reference store repository: EOF", "w1")
