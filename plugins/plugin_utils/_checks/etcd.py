@@ -248,6 +248,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "etcd.replacement_unfinished",
         "etcd.quorum_lost@any",
         "etcd.data_corrupt@any",
+        "etcd.data_inconsistent@any",
         "etcd.manifest_broken@any",
         "pki.ca_missing@any",
         "pki.ca_differs@any",

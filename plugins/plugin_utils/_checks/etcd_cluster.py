@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import NEARLY_FULL
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement, by_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_inconsistent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import (
     gone_hosts,
@@ -156,6 +157,19 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     )
     evidence += tuple(map(str, sources(cluster)))[:6]
     return Found("critical", summary, evidence, refs=("E12",))
+
+
+@check("etcd.data_inconsistent", on="masters", needs=("etcd",), explained_by=("etcd.data_corrupt@any",))
+def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
+    """An etcd member exits at its start, because its data differs from that of a peer. Either of them can be the wrong one.
+
+    Repair: `etcd_hold`, with consent that names the member: then it counts as lost, and is replaced.
+    """
+    seen = view.condition(node, cluster)
+    if seen.state != "unknown" or not is_inconsistent(seen.evidence):
+        return Ok()
+    summary = f"etcd on {node.name} does not start, because its data differs from that of a peer"
+    return Found("critical", summary, seen.evidence, refs=("E15",))
 
 
 def _named_backup(cluster: Cluster) -> Node | None:

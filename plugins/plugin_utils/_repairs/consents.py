@@ -19,6 +19,10 @@ CONSENTS: dict[str, str] = {
     "apiserver.webhook_ignore": ("accept objects that an admission webhook would check, as long as it does not answer"),
     "etcd.data_corrupt": "replace an etcd member whose data differs from that of a majority of the members, which all have the same data",
     "etcd.data_dir_empty": "replace the etcd member of a first control plane node that runs as a new, empty cluster next to the real one",
+    "etcd.data_inconsistent=HOST": (
+        "treat the data of an etcd member as unusable that exits because it differs from that of a peer, although the peer's may be the "
+        "wrong one. Its data is kept"
+    ),
     "etcd.member_data_lost": (
         "replace an etcd member whose unusable data may have changes that the other members lack, or whose data may be on a "
         "disk that is not mounted"

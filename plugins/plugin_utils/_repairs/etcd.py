@@ -203,6 +203,11 @@ def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Keep its etcd from starting, and the API server that uses it."""
+    if any(finding.code == "etcd.data_inconsistent" for finding in findings):
+        raise Refuse(
+            f"it is unknown whose data is right: decide whether that of {node.name} is to be given up",
+            f"etcd.data_inconsistent={node.name}",
+        )
     facts = member_of(node)
     if not facts.parses or not facts.held_dir:
         raise Refuse(f"{facts.source} could not be read")
@@ -292,7 +297,7 @@ register(
         10,
         plan_hold,
         _held,
-        answers=("etcd.start_unsafe",),
+        answers=("etcd.start_unsafe", "etcd.data_inconsistent"),
         scripts=_MEMBER,
         limit=900,
         holds=True,

@@ -16,6 +16,7 @@ __all__ = [
     "has_more",
     "is_database_damaged",
     "is_electing",
+    "is_inconsistent",
     "is_rolled_back",
     "log_verdict",
     "obstacle",
@@ -75,6 +76,11 @@ _SERVES = re.compile(r"ready to serve client requests|serving client traffic")
 def is_electing(facts: EtcdFacts) -> bool:
     """Whether a member has looked for a leader, by its newest log."""
     return any(_ELECTS.search(line) for line in facts.log_tail)
+
+
+def is_inconsistent(evidence: Iterable[str]) -> bool:
+    """Whether etcd exits because its data differs from that of a peer."""
+    return any(_DIFFERS.search(line) for line in evidence)
 
 
 def is_rolled_back(evidence: Iterable[str]) -> bool:

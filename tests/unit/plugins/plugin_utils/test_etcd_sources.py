@@ -115,6 +115,17 @@ def test_what_etcd_says_while_it_cannot_copy_or_compare_condemns_no_data() -> No
     assert "etcd_hold" not in {step.kind for step in decide(seen)[1]}
 
 
+def test_the_operator_decides_about_a_member_that_differs_from_its_peer() -> None:
+    """Without that, nothing said why it was down, and no way led to a quorum."""
+    differs = ('{"level":"fatal","msg":"discovery failed","error":"46 found data inconsistency with peers"}',)
+    seen = cluster(facts(1, **TORN), facts(2, **ALONE), facts(3, **SILENT, log_tail=differs))
+    findings, _, refusals = decide(seen)
+    assert {f.id for f in findings if not f.cause} == {"etcd.member_data_lost@m1", "etcd.data_inconsistent@m3"}
+    assert {r.consent for r in refusals} - {""} == {"etcd.data_inconsistent=m3"}
+    _, _, refusals = decide(replace(seen, allow=frozenset({"etcd.data_inconsistent=m3"})))
+    assert {r.consent for r in refusals} - {""} == {"etcd.quorum_restore=m2"}
+
+
 @pytest.mark.parametrize(
     ("commit", "lacks"), [(700, "up to 1 entries at the end of its log"), (730, "30 more than this member")]
 )
