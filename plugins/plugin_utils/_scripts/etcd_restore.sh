@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Makes this node's etcd member the only one of its cluster (needs etcd_hold.sh, etcd_keep.sh) while all others are
 # held. The new data is made beside the old, which it replaces only when it is proven; the old is kept, and after any
-# failure all is as it was.
+# failure all is as it was, unless the data turns out to be damaged.
 # KR_ARG_SOURCE: member, which runs: etcd itself does it with a copy (--force-new-cluster), and the copy must answer a
 # linearizable read. KR_ARG_REVISION: what the member had; KR_ARG_ENDPOINT, KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: how it
 # is asked. Or database or snapshot, if none starts: etcd's tool makes new data of the file KR_ARG_DATABASE.
@@ -52,18 +52,32 @@ kr_try() {
   KR_TRIAL_PID=$!
 }
 
+# kr_ask_trial SECONDS count|keys
 kr_ask_trial() {
-  kr_limit 12 curl -s -m 10 --noproxy '*' --cacert "$KR_ARG_CA" --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY" \
-    -d '{"key":"AA==","range_end":"AA==","count_only":true}' "$KR_ARG_ENDPOINT/v3/kv/range"
+  kr_limit $(($1 + 2)) curl -sf -m "$1" --noproxy '*' --cacert "$KR_ARG_CA" --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY" \
+    -d "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"$2_only\":true}" "$KR_ARG_ENDPOINT/v3/kv/range"
 }
 # kr_number NAME: of the last answer.
 kr_number() { printf '%s\n' "$kr_said" | sed -n "s/.*\"$1\":\"\([0-9]*\)\".*/\1/p"; }
-kr_reads() { kr_said=$(kr_ask_trial) && [ -n "$(kr_number revision)" ]; }
+kr_reads() { kr_said=$(kr_ask_trial 10 count) && [ -n "$(kr_number revision)" ]; }
 kr_trial_ended() {
   case $(sed 's/^.*) //' "/proc/$KR_TRIAL_PID/stat" 2>/dev/null) in '' | Z*) return 0 ;; esac
   return 1
 }
 kr_reads_or_ended() { kr_reads || kr_trial_ended; }
+
+# kr_trial_whole: a torn page can cut off the old keys, and etcd starts with the rest. Such a member stays stopped, so
+# that the next run offers another source. The words are /namespaces/kube-system in base64, behind any prefix.
+kr_trial_whole() {
+  kr_ask_trial 120 keys >"$KR_TRIAL/keys" || kr_fail "the keys of the copy could not be listed"
+  ! grep -qE 'L25hbWVzcGFjZXMva3ViZS1zeXN0|bmFtZXNwYWNlcy9rdWJlLXN5c3Rl|YW1lc3BhY2VzL2t1YmUtc3lzdGVt' \
+    "$KR_TRIAL/keys" || return 0
+  KR_STOPPED='' KR_DAMAGED=$(stat -L -c '%s %Y %n' "$KR_ARG_DATA_DIR/member/snap/db")
+  kr_words="the data has only $kr_keys keys, and no namespace kube-system"
+  KR_ARG_WHY="unusable $kr_words"
+  kr_member_note
+  kr_fail "$kr_words: this member stays stopped, and the next run offers another source"
+}
 
 kr_trial_prove() {
   kr_wait 180 "etcd to open the copy of its data" kr_reads_or_ended
@@ -72,6 +86,7 @@ kr_trial_prove() {
   kr_revision=$(kr_number revision) kr_keys=$(kr_number count) # which is left out if it is 0
   [ "$kr_revision" -ge "$KR_ARG_REVISION" ] && [ "${kr_keys:-0}" -gt 0 ] ||
     kr_fail "the copy has ${kr_keys:-0} keys at revision $kr_revision, but the member was at revision $KR_ARG_REVISION"
+  kr_trial_whole
   kr_note "the copy of the data answers: revision $kr_revision, $kr_keys keys"
   kill "$KR_TRIAL_PID"
   wait "$KR_TRIAL_PID"

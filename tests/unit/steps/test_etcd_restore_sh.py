@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -41,9 +42,10 @@ def program(path: Path, text: str) -> None:
     path.chmod(0o755)
 
 
-def survivor(node: Node, answer: str) -> None:
+def survivor(node: Node, answer: str, key: str = "/registry/namespaces/kube-system") -> None:
     """Its etcd runs, and so does the copy's, whatever its flags; what is asked of the copy gets that answer."""
-    program(node.home / "bin" / "curl", f"#!/bin/sh\necho '{answer}'\n")
+    keys = f"case $* in *keys_only*) echo {base64.b64encode(key.encode()).decode()}; exit ;; esac"
+    program(node.home / "bin" / "curl", f"#!/bin/sh\n{keys}\necho '{answer}'\n")
     for name in ("ctr", "etcdctl", "etcdutl"):  # not those of the machine that runs the tests
         program(node.home / "bin" / name, "#!/bin/sh\nexit 1\n")
     program(node.home / "bin" / "docker", DOCKER.format(home=node.home))
@@ -51,9 +53,10 @@ def survivor(node: Node, answer: str) -> None:
     subprocess.run([node.home / "bin/systemctl", "start"], check=True)
 
 
-def test_a_copy_that_answers_takes_the_place_of_the_data(node: Node, shell: list[str]) -> None:
+@pytest.mark.parametrize("prefix", ["/registry", "/kubernetes", "/k8s"])
+def test_a_copy_that_answers_takes_the_place_of_the_data(node: Node, shell: list[str], prefix: str) -> None:
     before = node.read("manifests/etcd.yaml")
-    survivor(node, '{"header":{"revision":"42"},"count":"7"}')
+    survivor(node, '{"header":{"revision":"42"},"count":"7"}', f"{prefix}/namespaces/kube-system")
     answer = node.run(shell, "", **RESTORE)
     assert answer.returncode == 0, answer.stdout + answer.stderr
     assert "@did the copy of the data answers: revision 42, 7 keys" in answer.stdout
@@ -83,6 +86,18 @@ def test_after_a_copy_that_lacks_something_all_is_as_it_was(node: Node, shell: l
     assert [p.name for p in (node.home / "etcd").iterdir()] == ["member"]
     assert sorted(p.name for p in (node.home / "manifests").iterdir()) == ["etcd.yaml", "kube-apiserver.yaml"]
     assert node.read("kubelet") == "active\n"
+
+
+def test_a_survivor_that_has_lost_its_old_keys_is_no_source(node: Node, shell: list[str]) -> None:
+    """After a torn power cut, one had the right revision, and 75 keys of the last seconds."""
+    survivor(node, '{"header":{"revision":"42"},"count":"75"}', "/registry/configmaps/load/c1-1")
+    inode = (node.home / "etcd/member").stat().st_ino
+    done = node.run(shell, "", **RESTORE)
+    assert "@failed the data has only 75 keys, and no namespace kube-system" in done.stdout
+    assert (node.home / "etcd/member").stat().st_ino == inode
+    assert not (node.home / "manifests/etcd.yaml").exists()
+    assert node.read("kuberevive-held/etcd-why").startswith("unusable ")
+    assert node.read("kuberevive-held/etcd-damaged").endswith("/etcd/member/snap/db\n")
 
 
 NEW = "/registry/namespaces/kube-system\n"
