@@ -3,7 +3,8 @@
 # In the checkout it would test nothing: it does not follow the links in collections/.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-PATH=$PWD/.venv/bin:/usr/bin:/bin # it tries every pythonX.Y on the PATH, and those of pyenv fail unless they are selected
+# It tries every pythonX.Y on the PATH, and those of pyenv fail unless they are selected.
+PATH=$PWD/.venv/bin:/usr/bin:/bin
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 collection=$work/ansible_collections/kuberevive/cluster

@@ -90,15 +90,15 @@ kr_back_manifest() {
   kr_did "restored $2"
 }
 
-# kr_member_note: the evidence is lost with the hold (kubelet deletes the log), so it is written down beside
+# kr_member_note WHY: the evidence is lost with the hold (kubelet deletes the log), so it is written down beside
 # the data's state: only once etcd has exited, as it counts as long as the data is no newer.
 kr_member_note() {
-  [ -n "${KR_ARG_WHY:-}" ] || return 0
+  [ -n "$1" ] || return 0
   # An earlier run's reason to stop it is obsolete.
   [ ! -e "$KR_NOTE" ] || grep -q '^restoring ' "$KR_NOTE" || return 0
   kr_wals=$(find "$KR_ARG_DATA_DIR/member/wal" -name '*.wal' 2>/dev/null | wc -l)
   kr_bytes=$(stat -c %s "$KR_ARG_DATA_DIR/member/snap/db" 2>/dev/null) || kr_bytes=0
-  printf '%s %d %d %d %s\n' "${KR_ARG_WHY%% *}" "$kr_wals" "$kr_bytes" "$(date +%s)" "${KR_ARG_WHY#* }" |
+  printf '%s %d %d %d %s\n' "${1%% *}" "$kr_wals" "$kr_bytes" "$(date +%s)" "${1#* }" |
     kr_put "$KR_NOTE" 600 root:root || exit 4
 }
 
@@ -115,7 +115,7 @@ kr_hold() {
     KR_HOLDING=1
     kr_end kr_api_pids kube-apiserver "${KR_ARG_APISERVER_GRACE:-15}"
     kr_end kr_etcd_pids etcd 15
-    kr_member_note
+    kr_member_note "${KR_ARG_WHY:-}"
     KR_HOLDING=
   fi
   [ -n "$KR_UNIT" ] || [ -s "$KR_HELD_ETCD" ] ||
@@ -192,7 +192,7 @@ kr_tidy() {
 # is ended by a signal once etcd is gone still says what it was made for.
 KR_WAS='' KR_HOLDING=''
 kr_again() {
-  if [ -n "$KR_HOLDING" ] && kr_none kr_etcd_pids; then (kr_member_note); fi
+  if [ -n "$KR_HOLDING" ] && kr_none kr_etcd_pids; then (kr_member_note "${KR_ARG_WHY:-}"); fi
   case $KR_WAS in active | activating | reloading) ;; *) return 0 ;; esac
   case $(kr_kubelet_state) in active | activating | reloading) return 0 ;; esac
   kr_limit 30 systemctl start --no-block kubelet && kr_did "started the kubelet again"

@@ -106,7 +106,7 @@ case $KR_ARG_DO in
   removed)
     kr_hold
     rm -f "$KR_NOTE"
-    kr_member_note ;;
+    kr_member_note "${KR_ARG_WHY:-}" ;;
   room) kr_place ;;
   start) kr_start ;;
   finish)

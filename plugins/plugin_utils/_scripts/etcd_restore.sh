@@ -74,8 +74,7 @@ kr_trial_whole() {
     "$KR_TRIAL/keys" || return 0
   KR_STOPPED='' KR_DAMAGED=$(stat -L -c '%s %Y %n' "$KR_ARG_DATA_DIR/member/snap/db")
   kr_words="the data has only $kr_keys keys, and no namespace kube-system"
-  KR_ARG_WHY="unusable $kr_words"
-  kr_member_note
+  kr_member_note "unusable $kr_words"
   kr_fail "$kr_words: this member stays stopped, and the next run offers another source"
 }
 

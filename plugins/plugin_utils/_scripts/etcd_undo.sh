@@ -51,7 +51,7 @@ kr_undo_data() {
       rm -f "$KR_NOTE"
       # shellcheck disable=SC2034 # etcd_hold.sh notes it
       KR_ARG_WHY=$KR_JUDGED
-      kr_member_note ;;
+      kr_member_note "${KR_ARG_WHY:-}" ;;
   esac
 }
 
