@@ -152,7 +152,7 @@ kr_runtime_root() {
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
 # leaves the node:  failed to start daemon: Couldn't create reference store repository: EOF
-# leaves the node:  msg="failed to load plugin io.containerd.metadata.v1.bolt"\ncontainerd successfully booted
+# leaves the node:  failed to load plugin io.containerd.metadata.v1.bolt\ncontainerd successfully booted\nits bolt
 # stays:            panic: hunter2\nlevel=info msg="API listen on /run/docker.sock"
 # stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"

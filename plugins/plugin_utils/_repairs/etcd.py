@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more, inconsistent_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import lost
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_short_of_room
@@ -206,7 +206,7 @@ def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     if any(finding.code == "etcd.data_inconsistent" for finding in findings):
         raise Refuse(
             f"it is unknown whose data is right: decide whether that of {node.name} is to be given up",
-            f"etcd.data_inconsistent={node.name}",
+            inconsistent_consent(node.name),
         )
     facts = member_of(node)
     if not facts.parses or not facts.held_dir:

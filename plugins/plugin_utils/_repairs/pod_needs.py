@@ -118,7 +118,8 @@ Then a pause container must run.
 Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same ID is on the
 node; not while a container of it is running. A damaged layer that other images share is not replaced.
 
-If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to the backup directory.
+If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to C(kuberevive-RUN)
+in its directory.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
 """,

@@ -116,8 +116,12 @@ kr_orphans() {
     ! grep -qF "${kr_first%/*}/$kr_number/" /proc/mounts ||
       kr_refuse in_use "${kr_first%/*}/$kr_number is mounted, although containerd does not know it: reboot the node"
   done
-  for kr_number in $kr_numbers; do kr_move_away "${kr_first%/*}/$kr_number"; done
-  kr_did "moved away $kr_first and later snapshots, which containerd does not know"
+  kr_to=${kr_first%/io.containerd.snapshotter.*}/kuberevive-$KR_RUN/snapshots-$$ # on the same disk
+  for kr_number in $kr_numbers; do
+    { mkdir -p "$kr_to" && mv "${kr_first%/*}/$kr_number" "$kr_to/"; } || kr_fail "could not move snapshots to $kr_to"
+  done
+  kr_journal "aside ${kr_first%/*} $kr_to"
+  kr_did "moved $kr_first and later snapshots, which containerd does not know, to $kr_to"
 }
 
 kr_load() {

@@ -14,6 +14,7 @@ __all__ = [
     "LogVerdict",
     "Obstacle",
     "has_more",
+    "inconsistent_consent",
     "is_database_damaged",
     "is_electing",
     "is_inconsistent",
@@ -24,6 +25,7 @@ __all__ = [
 ]
 
 NOTHING = 64 * 1024  # a database that was only created has 5 pages in use (20 KiB)
+_INCONSISTENT = "etcd.data_inconsistent=HOST"  # a consent
 _FRESH_LOG = 20  # a raft log that begins again holds only its own configuration entries
 _STALE_LOG = 120  # seconds; data written so long after the last log line makes that line stale
 
@@ -81,6 +83,11 @@ def is_electing(facts: EtcdFacts) -> bool:
 def is_inconsistent(evidence: Iterable[str]) -> bool:
     """Whether etcd exits because its data differs from that of a peer."""
     return any(_DIFFERS.search(line) for line in evidence)
+
+
+def inconsistent_consent(host: str) -> str:
+    """By which the operator gives up the data of that member."""
+    return _INCONSISTENT.replace("HOST", host)
 
 
 def is_rolled_back(evidence: Iterable[str]) -> bool:

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_cor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     NEWER,
     NOTHING,
+    inconsistent_consent,
     is_inconsistent,
     log_verdict,
     shown,
@@ -187,7 +188,7 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     said = log_verdict(facts)
-    if said is not None and is_inconsistent([said.line]) and f"etcd.data_inconsistent={node.name}" in cluster.allow:
+    if said is not None and is_inconsistent([said.line]) and inconsistent_consent(node.name) in cluster.allow:
         return Condition(node, "unusable", (said.line,))
     seen = _by_list(node, facts, cluster) if said is None else Condition(node, said.state, (said.line,), said.fresh)
     if (said is None or said.state == "removed") and (more := _more_than_quorum(node, facts, cluster, seen.state)):

@@ -47,7 +47,9 @@ def shadows(node: Node) -> tuple[Shadow, ...]:
 
 def versions(node: Node) -> dict[str, tuple[int, ...]]:
     """Of the components that kubeadm upgrades to one version, by the tags of their images."""
-    found = {name: _version(pod) for name, pod in own_manifests(node).items() if name != "etcd"}
+    found = {
+        name: _version(pod) for name, pod in own_manifests(node).items() if name != "etcd" and _tag(pod).startswith("v")
+    }
     return {name: version for name, version in found.items() if version}
 
 

@@ -52,6 +52,7 @@ class Run:
         """As a task of that name does."""
         action = subject.ActionModule.__new__(subject.ActionModule)
         action._task = SimpleNamespace(
+            diff=False,
             action=f"kuberevive.cluster.{name}",
             args={"step": {**to_plain(STEP), "alone": True, **changed}},
             check_mode=check,

@@ -117,7 +117,7 @@ def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine
     }
     answer = machine.run("image.sh", do="load", **args)
     assert (answer.done, sorted(each.name for each in snapshots.iterdir())) == (True, ["48", "5", "new-7"]), answer
-    assert sorted(each.name for each in Path(f"{answer.backup}/files{snapshots}").iterdir()) == ["100", "49"]
+    assert sorted(each.name for each in machine.root.glob("kuberevive-*/snapshots-*/*")) == ["100", "49"]
 
 
 @pytest.mark.parametrize("rc", [1, 0])
