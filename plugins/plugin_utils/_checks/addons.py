@@ -105,7 +105,7 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
         return ()
     name, needs = found[0]
     return (
-        f"on {briefly([n for n, _ in found])}, CoreDNS would forward to itself: {needs.resolver} of {name} only names"
+        f"on {briefly([n for n, __ in found])}, CoreDNS would forward to itself: {needs.resolver} of {name} only names"
         f" {needs.resolver_loop}; set resolvConf of the kubelet to a file with the real name servers",
     )
 

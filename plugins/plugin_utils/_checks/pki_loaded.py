@@ -54,6 +54,6 @@ def loaded_before_renewal(node: Node, cluster: Cluster) -> Verdict:
         return Ok() if pods else NotApplicable("no additional static pod runs on this node")
     return Found(
         "warning",
-        f"{', '.join(name for name, _ in old)} may still use the old certificates: restart when convenient",
+        f"{', '.join(name for name, __ in old)} may still use the old certificates: restart when convenient",
         tuple(line for __, line in old),
     )

@@ -82,4 +82,4 @@ def _cut(parts: list[tuple[str, int]]) -> str:
     if len(parts) <= _MOST:
         return " ".join(text for text, __ in parts)
     kept, rest = parts[: _MOST - 1], parts[_MOST - 1 :]
-    return f"{_cut(kept)} and {sum(count for _, count in rest)} more"
+    return f"{_cut(kept)} and {sum(count for __, count in rest)} more"

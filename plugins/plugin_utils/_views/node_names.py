@@ -189,7 +189,7 @@ def taken(node: Node, name: str, cluster: Cluster) -> str:
     """Who else holds that name, in one clause; empty: nobody that is known, or it could not be determined (may_be_taken)."""
     others = [(n, why) for n in called(name, cluster) if n.name != node.name and (why := _claims(n, name))]
     if others and _holder(name, [node, *(n for n, __ in others)], heartbeats(cluster)) is not node:
-        return f"{name} is the node of inventory host {briefly([n.name for n, _ in others])} ({others[0][1]})"
+        return f"{name} is the node of inventory host {briefly([n.name for n, __ in others])} ({others[0][1]})"
     hosts, here = _etcd_member(node, name, cluster)
     return f"{name} is the etcd member at {hosts}, which is not an address of {node.name}" if here is False else ""
 
