@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import own_url
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 _PATIENCE = 5  # seconds for one server
@@ -49,7 +50,7 @@ class ActionModule(StepBase):
             )
         for entry in config["clusters"]:
             entry["cluster"]["server"] = server
-        text = yaml.safe_dump(config, sort_keys=False)
+        text = yaml.safe_dump(for_yaml(config), sort_keys=False)
         if path.exists() and path.read_text(encoding="utf-8", errors="replace") == text:
             if not self._task.check_mode:
                 path.chmod(0o600)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import json
 import types
 import typing
 from collections.abc import Callable
@@ -10,7 +11,7 @@ from datetime import datetime
 from functools import cache
 from typing import Any, TypeVar
 
-__all__ = ["from_plain", "to_plain"]
+__all__ = ["for_yaml", "from_plain", "to_plain"]
 
 T = TypeVar("T")
 
@@ -26,6 +27,11 @@ def to_plain(value: Any) -> Any:
     if isinstance(value, list | tuple | set | frozenset):
         return [to_plain(v) for v in value]
     return value
+
+
+def for_yaml(value: Any) -> Any:
+    """The same, and no subclasses: PyYAML rejects the strings of ansible-core before 2.19, which even str() returns as they are."""
+    return json.loads(json.dumps(to_plain(value)))
 
 
 def from_plain(kind: type[T], data: dict[str, Any]) -> T:

@@ -26,6 +26,11 @@ REPAIR = r"""case $sent in
     *) printf '@changed\n@did did it\n@done\n' ;;
   esac"""
 HANGS = "case $sent in *KR_STEP=disk_space@*) touch {}/begun; sleep 10 ;; esac; echo @done"
+# What ansible-core 2.16 and 2.22 say about their own code.
+OF_ANSIBLE = re.compile(
+    r"\[DEPRECATION WARNING\]: Using a mapping for `action`.*?ansible\.cfg\.\n|\S+/_ssh_agent\.py:\d+: Cryptography[^\n]*\n[^\n]*\n",
+    re.DOTALL,
+)
 OTHERS = [
     {"name": "Own", "ansible.builtin.debug": {"msg": "hello"}},
     {"name": "Swap", "kuberevive.cluster.swap_off": {}},
@@ -62,7 +67,7 @@ def play(
                 time.sleep(0.1)
             os.killpg(process.pid, by)
         out, errors = process.communicate(timeout=180)
-    assert not errors or stop_at, errors
+    assert not OF_ANSIBLE.sub("", errors) or stop_at, errors
     return process.returncode, out.splitlines()
 
 

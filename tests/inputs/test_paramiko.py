@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -24,6 +25,9 @@ exec {ssh} "$1" "$2"
 """
 
 
+@pytest.mark.skipif(
+    not find_spec("ansible.plugins.connection.paramiko_ssh"), reason="ansible-core 2.21 has removed this connection"
+)
 @pytest.mark.parametrize("sudo", ["", "of sudo", "wrong"])
 def test_a_password_is_enough_without_openssh(tmp_path: Path, sudo: str) -> None:
     inventory = replayed(tmp_path, "echo @done", "healthy")

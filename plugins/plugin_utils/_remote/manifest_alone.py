@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 
 __all__ = ["recovered"]
 
@@ -112,7 +113,10 @@ def _generated(work: StepBase, of: Mapping[str, Any], config: dict[str, Any]) ->
         "localAPIEndpoint": {"advertiseAddress": of["address"], "bindPort": of["port"]},
         "nodeRegistration": {"name": of["name"]},
     }
-    args = {"config": coded(yaml.safe_dump_all([config, node])), "etcd": "yes" if of["component"] == "etcd" else ""}
+    args = {
+        "config": coded(yaml.safe_dump_all(for_yaml([config, node]))),
+        "etcd": "yes" if of["component"] == "etcd" else "",
+    }
     answer = work.pipe("kubeadm_config_try.sh", args)
     if of["component"] not in answer.values:
         raise StepRefused("not_generated", answer.why)

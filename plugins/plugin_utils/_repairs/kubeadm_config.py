@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
     component_of,
     pod_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 
 __all__ = ["COMPONENTS", "KubeadmConfigError", "Seen", "compare", "describe", "text_of"]
 
@@ -146,7 +147,7 @@ def text_of(config: Mapping[str, Any], seen: Seen) -> str:
         },
         "nodeRegistration": {"name": seen.node},
     }
-    return yaml.safe_dump_all([dict(config), node], sort_keys=False)
+    return yaml.safe_dump_all(for_yaml([dict(config), node]), sort_keys=False)
 
 
 def compare(

@@ -12,6 +12,7 @@ import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 __all__ = ["Machine", "inventory", "machines"]
@@ -102,7 +103,9 @@ def inventory(found: Collection[Machine], variables: Mapping[str, Any], notes: C
 
 
 def _yaml(data: Mapping[str, Any], *, flow: bool = False) -> list[str]:
-    text: str = yaml.safe_dump(dict(data), default_flow_style=None if flow else False, width=10_000, sort_keys=False)
+    text: str = yaml.safe_dump(
+        for_yaml(dict(data)), default_flow_style=None if flow else False, width=10_000, sort_keys=False
+    )
     return text.splitlines()
 
 
