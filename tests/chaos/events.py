@@ -9,7 +9,7 @@ from contextlib import suppress
 from chaos.draw import Draw
 from kr_lab.node import halt, node_sh
 from kr_lab.state import load
-from scenarios.interrupts import Missed, cut_off
+from scenarios.interrupts import EndedBefore, cut_off
 from scenarios.runs import command, environment, lab, play
 from scenarios.story import Story
 
@@ -29,7 +29,7 @@ def disturbed(story: Story, drawn: Draw, during: list[float]) -> bool:
         folder.mkdir(exist_ok=True)
         env = {**environment(), "ANSIBLE_LOCAL_TEMP": str(folder / "tmp")}
         argv, only = command(story, story.playbook, folder), "ssh" if drawn.event == "ssh killed" else ""
-        with suppress(Missed):
+        with suppress(EndedBefore):
             cut_off(argv, env, folder / "output.txt", lambda: time.monotonic() >= at, only=only)
             return True
         return False

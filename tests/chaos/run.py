@@ -15,7 +15,7 @@ from chaos.draw import Draw, draw
 from chaos.events import disturbed
 from chaos.watch import keys, quorum_of, sampled
 from kr_lab.state import load
-from scenarios.recovery import is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.recovery import KEPT, ends_well, is_kept, on_a_lab, repaired, result_of, roots
 from scenarios.runs import lab
 from scenarios.story import ROOT, Story, all_stories
 
@@ -31,9 +31,7 @@ class Outcome:
     """What became of a draw."""
 
     drawn: Draw
-    partly: tuple[
-        str, ...
-    ]  # faults whose injection failed, for example because another one had stopped the API servers
+    partly: tuple[str, ...]  # faults whose injection failed
     was_running: bool  # the first run, at the moment of the event
     consents: tuple[str, ...]
     result: str  # see result_of; or hung
@@ -45,8 +43,7 @@ class Outcome:
     @property
     def is_good(self) -> bool:
         """Whether all goals are met."""
-        ends = (("healthy", True), ("refused", True), ("refused", None))
-        return (self.result, self.is_data_kept) in ends and self.are_keys_kept and self.quorum in ("kept", "restored")
+        return ends_well(self.result, self.is_data_kept) and self.are_keys_kept and self.quorum in ("kept", "restored")
 
     def row(self) -> str:
         """In Markdown."""
@@ -55,9 +52,7 @@ class Outcome:
         where = "" if drawn.event.endswith("killed") else f": {drawn.node}"
         event = f"{drawn.event}{where}, {f'at {drawn.moment} s' if self.was_running else 'after the run'}"
         consents, left = (", ".join(f"`{each}`" for each in words) for words in (self.consents, self.left))
-        data, secrets = (
-            {True: "kept", False: "LOST", None: "not readable"}[x] for x in (self.is_data_kept, self.are_keys_kept)
-        )
+        data, secrets = KEPT[self.is_data_kept], KEPT[self.are_keys_kept]
         result = f"{self.result}: {left}" if left else self.result
         cells = (drawn.seed, drawn.profile, faults, event, consents or "–", result, data, secrets, self.quorum)
         return f"| {' | '.join(map(str, cells))} |"

@@ -17,7 +17,7 @@ from scenarios.nodes import succeeds
 from scenarios.runs import LIMIT, command, environment
 from scenarios.story import ROOT, Story
 
-__all__ = ["Missed", "cut_off", "interrupt", "kill_at_random"]
+__all__ = ["EndedBefore", "Missed", "cut_off", "interrupt", "kill_at_random"]
 
 _MARK = "KUBEREVIVE_INTERRUPTED"
 _PAUSE = 0.2  # seconds between two questions whether it is time
@@ -31,6 +31,10 @@ curl -sf -m 5 --cacert ca.crt --cert server.crt --key server.key -d '{"key":"AA=
 
 class Missed(Exception):
     """The run could not be killed at its moment; the sentence says why."""
+
+
+class EndedBefore(Missed):
+    """The run came to its own end first."""
 
 
 def interrupt(story: Story, number: int, at: str, when: str) -> None:
@@ -115,14 +119,14 @@ def cut_off(
         _kill(f"{_MARK}={mark}".encode())
         run.wait()
     if run.returncode != -signal.SIGKILL:
-        raise Missed(f"the run ended with rc {run.returncode} just when it was time to kill it")
+        raise EndedBefore(f"the run ended with rc {run.returncode} just when it was time to kill it")
 
 
 def _wait(run: subprocess.Popen[bytes], is_time: Callable[[], bool], limit: float) -> None:
     began = time.monotonic()
     while not is_time():
         if run.poll() is not None:
-            raise Missed(f"the run ended with rc {run.returncode} before it was time to kill it")
+            raise EndedBefore(f"the run ended with rc {run.returncode} before it was time to kill it")
         if time.monotonic() - began > limit:
             raise Missed(f"the run had worked for {limit:.0f} s, and it was still not time to kill it")
         time.sleep(_PAUSE)

@@ -12,8 +12,9 @@ from scenarios.nodes import forget
 from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story
 
-__all__ = ["is_kept", "on_a_lab", "repaired", "result_of", "roots"]
+__all__ = ["KEPT", "ends_well", "is_kept", "on_a_lab", "repaired", "result_of", "roots"]
 
+KEPT = {True: "kept", False: "LOST", None: "not readable"}  # is_kept in a table
 _CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
 _RUNS = 5  # of the repair: one consent can lead to the next
 
@@ -83,3 +84,8 @@ def is_kept(story: Story, data: dict[str, Any]) -> bool | None:
     except RuntimeError as error:
         return False if "(NotFound)" in str(error) else None
     return {key: after.get(key) for key in data} == data
+
+
+def ends_well(result: str, is_data_kept: bool | None) -> bool:
+    """Of result_of and is_kept. Only a refusal may leave the data unreadable."""
+    return (result, is_data_kept) in (("healthy", True), ("refused", True), ("refused", None))

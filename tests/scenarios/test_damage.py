@@ -10,6 +10,7 @@ import pytest
 
 from chaos import run as chaos
 from scenarios import files, torn_cuts
+from scenarios.recovery import ends_well
 from scenarios.story import is_first_shard_of_all
 
 _SEEDS = (("current", 1), ("current", 2), ("current", 3), ("legacy", 1), ("legacy", 2))
@@ -26,7 +27,7 @@ def test_no_damaged_file_is_missed() -> None:
 @pytest.mark.parametrize(("profile", "seed"), _SEEDS)
 def test_a_torn_power_cut_is_repaired_or_refused_by_name(profile: str, seed: int) -> None:
     cut = torn_cuts.played(profile, seed)
-    assert (cut.result, cut.is_data_kept) in (("healthy", True), ("refused", True), ("refused", None)), cut.row()
+    assert ends_well(cut.result, cut.is_data_kept), cut.row()
 
 
 @pytest.mark.parametrize("seed", chaos.recorded()[:15])

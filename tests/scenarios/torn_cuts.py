@@ -14,7 +14,7 @@ import time
 from dataclasses import dataclass
 
 from scenarios.nodes import ask, forget, put
-from scenarios.recovery import is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.recovery import KEPT, is_kept, on_a_lab, repaired, result_of, roots
 from scenarios.runs import Run, lab
 from scenarios.story import Story
 
@@ -52,7 +52,7 @@ class Cut:
     def row(self) -> str:
         """In Markdown."""
         found, consents = (", ".join(f"`{each}`" for each in words) or "–" for words in (self.found, self.consents))
-        data = {True: "kept", False: "LOST", None: "not readable"}[self.is_data_kept]
+        data = KEPT[self.is_data_kept]
         return f"| {self.profile} | {self.seed} | {' '.join(self.nodes)} | {found} | {self.runs} | {consents} | {self.result} | {data} |"
 
 

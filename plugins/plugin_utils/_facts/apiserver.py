@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from dataclasses import dataclass
+from ipaddress import IPv4Network, IPv6Network, ip_network
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import encryption
@@ -86,6 +88,15 @@ class ApiserverFacts:
     def serves(self) -> bool:
         """It is ready, or it answers and rejects anonymous health requests."""
         return self.readyz in (200, 401, 403)
+
+    @property
+    def service_networks(self) -> tuple[IPv4Network | IPv6Network, ...]:
+        """Those of --service-cluster-ip-range that are valid, the primary one first."""
+        found = []
+        for text in flag_value(self.flags, "service-cluster-ip-range").split(","):
+            with suppress(ValueError):
+                found.append(ip_network(text.strip(), strict=False))
+        return tuple(found)
 
     @property
     def endpoint(self) -> str:

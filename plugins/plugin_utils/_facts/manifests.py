@@ -19,6 +19,7 @@ __all__ = [
     "command_line",
     "component_of",
     "first_document",
+    "image_of",
     "incomplete",
     "pod_of",
 ]
@@ -93,6 +94,14 @@ def component_of(pod: Mapping[str, Any], component: str) -> Any:
         if len(found) == 1:
             return found[0]
     raise ManifestUnreadable(f"it is unknown which of its {len(containers)} containers runs {component}")
+
+
+def image_of(pod: Mapping[str, Any], component: str) -> str:
+    """The image of the component; if it is unknown which container runs it, that of the first."""
+    try:
+        return str(component_of(pod, component)["image"])
+    except ManifestUnreadable:
+        return str(pod["spec"]["containers"][0]["image"])
 
 
 def command_line(container: Mapping[str, Any]) -> list[str]:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     first_document,
+    image_of,
     incomplete,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mounts import mounts_of, paths_of
@@ -25,7 +26,7 @@ class StaticPod:
     pod: str = ""  # namespace/name
     mounts: tuple[str, ...] = ()  # files and directories of the node that it mounts
     paths: tuple[str, ...] = ()  # files of the node that its commands name
-    image: str = ""  # of its first container
+    image: str = ""  # of the container that the pod is named after, or else of its first
     digest: str = field(default="", compare=False)  # of what has left the node, which is less for other pods
     began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
 
@@ -51,7 +52,7 @@ def _static_pod(fact: FileFact) -> StaticPod:
         return StaticPod(fact.path, f"is incomplete: {problem}")
     name = f"{metadata.get('namespace') or 'default'}/{metadata['name']}"
     digest = hashlib.sha256(repr(data).encode()).hexdigest()
-    return StaticPod(fact.path, "", name, mounts_of(data), paths_of(data), str(spec["containers"][0]["image"]), digest)
+    return StaticPod(fact.path, "", name, mounts_of(data), paths_of(data), image_of(data, metadata["name"]), digest)
 
 
 def _begun(pod: StaticPod, section: Section) -> StaticPod:

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     address_pattern,
+    image_of,
     pod_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
@@ -85,8 +86,8 @@ def _version(image: str) -> list[int]:
     return [int(number) for number in re.findall(r"\d+", image.rpartition(":")[2])]
 
 
-def _image(text: str) -> str:
-    return str(pod_of(text)["spec"]["containers"][0]["image"])
+def _image(text: str, component: str = "etcd") -> str:
+    return image_of(pod_of(text), component)
 
 
 def _backup(work: StepBase, of: Mapping[str, Any], tag: str) -> tuple[str, str] | None:
@@ -97,7 +98,7 @@ def _backup(work: StepBase, of: Mapping[str, Any], tag: str) -> tuple[str, str] 
         text = read(work, path, "", secret=True)
         with suppress(ManifestUnreadable):
             is_here = of["component"] not in ("etcd", "kube-apiserver") or own.search(text)
-            if _image(text).endswith(f":{tag}") and is_here and "--force-new-cluster" not in text:
+            if _image(text, of["component"]).endswith(f":{tag}") and is_here and "--force-new-cluster" not in text:
                 return text, path
     return None
 

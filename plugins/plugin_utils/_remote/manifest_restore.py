@@ -55,10 +55,13 @@ def _of_peers(work: StepBase, of: Mapping[str, Any]) -> str:
 
 
 def _settings(text: str) -> set[str]:
-    """NAME=VALUE, except for what differs between any two nodes. Some installers have moved to another registry in between."""
-    container = pod_of(text)["spec"]["containers"][0]
-    flags = {flag for flag in command_line(container) if not flag.startswith("--etcd-servers=")}
-    return {*flags, f"image={container['image'].rpartition('/')[2]}"}
+    """NAME=VALUE of all containers, except for what differs between any two nodes.
+
+    The registry is left out: some installers have moved to another one in between.
+    """
+    containers = pod_of(text)["spec"]["containers"]
+    flags = {flag for each in containers for flag in command_line(each) if not flag.startswith("--etcd-servers=")}
+    return flags | {f"image={each['image'].rpartition('/')[2]}" for each in containers}
 
 
 def _foreign_hosts(content: str, address: str) -> list[str]:

@@ -80,7 +80,7 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         try:
             if kind == "kubelet_credential" and (why := clock_problem(node, cluster)):
                 raise Refuse(why)
-            _STOPPED.get(kind, plan_database)(node, cluster, ())
+            _STOPPED[kind](node, cluster, ())
         except Refuse as no:
             reason = f"the kubelet cannot start before {kind} is applied, which is refused: {no.reason}"
             raise Refuse(reason, no.consent) from None
@@ -130,6 +130,7 @@ def by_credential(node: Node, args: Mapping[str, Any]) -> list[str]:
 _CONFIG, _CHECKPOINT = moved("path"), moved("paths")
 # Repairs that are applied while the kubelet is stopped.
 _STOPPED: dict[str, Plan] = {
+    "runtime_database": plan_database,
     "kubelet_flags": plan_flags,
     "kubelet_cgroup": plan_cgroup,
     "host_name": plan_host_name,

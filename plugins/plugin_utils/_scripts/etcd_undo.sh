@@ -49,9 +49,7 @@ kr_undo_data() {
     '' | 'restoring '*) ;; # it had its data, and may start
     *)
       rm -f "$KR_NOTE"
-      # shellcheck disable=SC2034 # etcd_hold.sh notes it
-      KR_ARG_WHY=$KR_JUDGED
-      kr_member_note "${KR_ARG_WHY:-}" ;;
+      kr_member_note "$KR_JUDGED" ;;
   esac
 }
 

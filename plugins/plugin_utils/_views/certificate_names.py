@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import ipaddress
-from contextlib import suppress
 from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
@@ -53,10 +50,12 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
 
 def _of_any_other(node: Node, cluster: Cluster) -> frozenset[str]:
     """Names that a peer has, and that lead to any API server: those that pods use, and those of load balancers."""
-    ranges = flag_value(node.apiserver.flags, "service-cluster-ip-range") if node.apiserver is not None else ""
-    shared = {"DNS:kubernetes.default.svc", *_balancers(cluster)}
-    with suppress(ValueError):
-        shared.add(f"IP:{ipaddress.ip_network(ranges.partition(',')[0], strict=False)[1]}")
+    primary = node.apiserver.service_networks[:1] if node.apiserver is not None else ()
+    shared = {
+        "DNS:kubernetes.default.svc",
+        *_balancers(cluster),
+        *(f"IP:{each.network_address + 1}" for each in primary),
+    }
     return frozenset(name for m in cluster.masters if m is not node for name in _names(m, "apiserver") & shared)
 
 

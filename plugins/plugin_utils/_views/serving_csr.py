@@ -13,7 +13,6 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import SIGNER, ServingRequest
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
@@ -69,7 +68,8 @@ def expected(node: Node, cluster: Cluster) -> Expected | str:
     seen = [a for a in own if a not in foreign]
     if not seen:
         return "its addresses could not be read on the node (with ip addr)"
-    known, networks = _witnessed(node, names[0], cluster), _service_networks(cluster)
+    known = _witnessed(node, names[0], cluster)
+    networks = [each for m in cluster.masters if m.apiserver is not None for each in m.apiserver.service_networks]
     addresses = [a for a in seen if a in known and not any(ipaddress.ip_address(a) in network for network in networks)]
     if not addresses:
         return f"none of its addresses ({', '.join(seen)}) is in its Node object, its previous serving certificate or ansible_host"
@@ -106,20 +106,6 @@ def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
     if old is not None and old.signed_by and old.common_name == f"system:node:{name}":
         known |= {san.partition(":")[2] for san in old.sans}
     return frozenset(filter(None, (plain(each) for each in known)))
-
-
-def _service_networks(cluster: Cluster) -> list[ipaddress.IPv4Network | ipaddress.IPv6Network]:
-    found = []
-    for master in cluster.masters:
-        advertised = (
-            flag_value(master.apiserver.flags, "service-cluster-ip-range") if master.apiserver is not None else ""
-        )
-        for text in filter(None, advertised.split(",")):
-            try:
-                found.append(ipaddress.ip_network(text.strip(), strict=False))
-            except ValueError:
-                continue
-    return found
 
 
 def _of_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluster) -> set[str]:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from scenarios.interrupts import Missed, cut_off
+from scenarios.interrupts import EndedBefore, Missed, cut_off
 
 # As ansible-playbook does it: a worker that leads a session of its own, and a child of that one.
 RUN = r"""
@@ -60,7 +60,7 @@ def test_all_that_it_started_ends_with_it_and_nothing_else(tmp_path: Path) -> No
 
 
 def test_a_run_that_ends_before_its_moment_is_reported(tmp_path: Path) -> None:
-    with pytest.raises(Missed, match="ended with rc 7 before it was time to kill it"):
+    with pytest.raises(EndedBefore, match="ended with rc 7 before it was time to kill it"):
         cut_off(["sh", "-c", "exit 7"], os.environ, tmp_path / "output.txt", lambda: False)
 
 
@@ -69,7 +69,7 @@ def test_a_run_that_ends_at_its_moment_was_not_killed(tmp_path: Path) -> None:
         time.sleep(1)
         return True
 
-    with pytest.raises(Missed, match="ended with rc 0 just when"):
+    with pytest.raises(EndedBefore, match="ended with rc 0 just when"):
         cut_off(["true"], os.environ, tmp_path / "output.txt", late)
 
 

@@ -18,9 +18,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import manifest_restore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import versions
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step
 
 PLACE = "/etc/kubernetes/manifests"
+SIDECAR = "  - {name: logs, image: example.org/logs:v9.0.0}\n"
 ADDRESSES = {"m1": "10.77.1.11", "m2": "10.77.1.12", "m3": "10.77.1.13"}
 
 
@@ -162,14 +164,24 @@ def test_a_manifest_that_cannot_be_used_is_refused(change: Any, why: str) -> Non
 
 
 @pytest.mark.parametrize("more", ["", "    - --quota-backend-bytes=8589934592\n"])
-def test_all_peers_must_agree(more: str) -> None:
-    texts = {"m1": ETCD, "m3": ETCD.replace("1.11", "1.13").replace("m1", "m3") + more}
+@pytest.mark.parametrize("sidecar", ["", SIDECAR])
+def test_all_peers_must_agree(more: str, sidecar: str) -> None:
+    first = ETCD.replace("  containers:\n", f"  containers:\n{sidecar}")
+    texts = {"m1": first, "m3": first.replace("1.11", "1.13").replace("m1", "m3") + more}
     pieces = {host: f"@value piece {base64.b64encode(text.encode()).decode()}\n@done\n" for host, text in texts.items()}
     work = Work(lambda script, args, host: pieces[host] if script == "file_copy" else "", "m2")
     others = [{"peer": "m3", "source": OF["source"], "peer_address": "10.77.1.13"}]
     parts = manifest_restore.apply(work, planned("manifest_restore", {"manifests": [{**OF, "others": others}]}, "m2"))
     with pytest.raises(StepRefused, match="m1 and m3 differ in --quota-backend-bytes: ") if more else nullcontext():
         assert len(list(parts)) == 1
+
+
+def test_the_version_of_a_component_is_not_that_of_a_sidecar_before_it() -> None:
+    def with_sidecar(text: str) -> str:
+        return text.replace("  containers:\n", f"  containers:\n{SIDECAR}") if "name: kube-scheduler" in text else text
+
+    node = cluster_of(tuple(each.everywhere(with_sidecar) for each in captured_answers("current"))).masters[0]
+    assert set(versions(node).values()) == {(1, 36, 3)}
 
 
 def test_etcd_comes_last() -> None:
