@@ -15,6 +15,7 @@ tags:
 repository: https://github.com/kuberevive/kuberevive
 build_ignore:
   - collections
+  - changelogs/.plugin-cache.yaml
   - molecule
   - inventory
   - lab

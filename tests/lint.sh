@@ -54,6 +54,7 @@ check "python: types of the collection" mypy --strict "$collection"/plugins/{plu
 check "python: types of kuberevive-run" mypy --strict roles/scheduled_renewal/files/kuberevive_run
 check "python: types of the lab and the tests" mypy --strict lab/kr_lab tests molecule/shared
 check "yaml" yamllint --strict .
+check "changelog fragments" antsibull-changelog lint
 check "ansible" ansible-lint --offline --profile production
 check "sh: the probe" probe
 check "sh: the repairs" steps
