@@ -160,3 +160,6 @@ minor_changes:
     Ports of etcd, the API servers and the kubelets that a firewall blocks are opened with the consent
     ``network.open_ports``, even with nftables alone. Load balancers and virtual IPs that do not answer are reported,
     and started if they run on a node.
+  - >-
+    ``rollback`` also undoes changes of the roles, bindings and ConfigMaps of kubeadm, and of admission webhooks. It lists the
+    repairs that changed only the API or etcd, and so does ``runs``.

@@ -1,6 +1,6 @@
 says: >-
   A policy engine did not come back after an outage, and its webhook rejects every new pod, also its own. With consent, it is ignored
-  until it answers again.
+  until it answers again. The run is undone, and made again.
 profile: current
 topology: 1+0
 breaks:
@@ -11,6 +11,8 @@ finds:
   apiserver.webhook_unavailable: [m1]
 evidence:
   apiserver.webhook_unavailable: no pod of policy/engine is ready
+undone: true
+settings: {kuberevive_undo: [webhook_ignore]}
 steps:
   webhook_ignore: [m1]
 leaves:

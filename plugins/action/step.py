@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import importlib
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -55,6 +56,16 @@ class ActionModule(StepBase):
         return {**result, "diff": [findings, *([result["diff"]] if "diff" in result else [])]}
 
     def apply(self, step: Step) -> Iterator[Part]:
+        """What cannot be undone may leave no trace in the node's journal, from which runs.yml and rollback.yml must list it."""
+        is_due = registry.KINDS[self.KIND].undo.when == "never"
+        for part in self._parts(step):
+            if is_due and part.changed:
+                is_due = False
+                with suppress(AnsibleError):  # what was changed must be reported in any case
+                    self.pipe("journal.sh", {}, 20)
+            yield part
+
+    def _parts(self, step: Step) -> Iterator[Part]:
         """Pipe the kind's scripts, with the step's args; of several parts _remote/<kind>.py knows the order."""
         if scripts := registry.KINDS[self.KIND].scripts:
             yield self.outcome(self.pipe(scripts, step.args), step.title)

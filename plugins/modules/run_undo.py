@@ -12,7 +12,10 @@ description:
   - Restores the files that the run overwrote, from its backups, with owner, mode and time; removes files that it created; disables
     services that it enabled. The kubelet is restarted if it reads any of these files only at startup.
   - A repair is undone completely or not at all. It is not undone if one of its files was changed since, or if the node would lack something
-    that it needs. Repairs that changed objects of the API or data in etcd are not undone.
+    that it needs. Repairs that changed data in etcd are not undone.
+  - Objects of the API that M(kuberevive.cluster.rbac_objects), M(kuberevive.cluster.kubeadm_config) and
+    M(kuberevive.cluster.webhook_ignore) created or changed become what they were, unless somebody has changed them since.
+    The API server of the node must be running.
   - If the run restored etcd, the earlier data returns on all control plane nodes together, and the current data is moved away. If anything
     was written to etcd since, this must be named in O(also), as V(etcd_quorum_restore).
   - The certificates of a control plane node are restored the way new ones are installed by M(kuberevive.cluster.certs_renew). Before that,

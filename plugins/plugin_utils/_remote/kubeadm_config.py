@@ -41,7 +41,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     except KubeadmConfigError as error:
         raise StepRefused("not_reconstructed", str(error)) from None
     done = work.outcome(
-        work.pipe("api.sh x509.sh admin.sh kubeadm_config_upload.sh", _with(args, config, seen)), step.title
+        work.pipe("api.sh x509.sh admin.sh object_lib.sh kubeadm_config_upload.sh", _with(args, config, seen)),
+        step.title,
     )
     notes = {
         "settings that need patches (kubeadm --patches)": lost,

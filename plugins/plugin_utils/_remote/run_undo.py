@@ -4,17 +4,21 @@ from __future__ import annotations
 
 import base64
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import certs_renew, etcd_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import object_changes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import (
     CERTIFICATES,
     FileChange,
     Undo,
     changes_of,
+    objects_of,
     title_of,
     undo_of,
     with_etcd,
@@ -26,6 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["SCRIPTS", "apply", "kept", "read", "undo_in", "words"]
 
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
+_OBJECTS = "api.sh x509.sh admin.sh object_lib.sh object_undo.sh"
 _ETCD = "etcd_quorum_restore"
 _NOTHING = {
     "back": "",
@@ -45,7 +50,7 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
     if not answer.done:
         raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
-    undo = undo_in(answer.values, named)
+    undo = undo_in(answer.values, named, _objects_now(work, node, answer.values))
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
         raise StepRefused(
             "login", f"the undo would remove the address at which {work.host} is reached: change its ansible_host"
@@ -61,6 +66,14 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     return with_etcd(undo, sorted(etcd_undo.find(work, run, cluster)))
 
 
+def _objects_now(work: StepBase, node: Node, values: dict[str, str]) -> dict[str, str]:
+    """Those that the run has changed, as far as this node's API server shows them."""
+    paths = objects_of(changes_of(_text(values, "journal")))
+    if not paths or node.apiserver is None or not node.apiserver.listening:
+        return {}
+    return work.pipe(_OBJECTS, {**admin_args(node), "do": "read", "paths": paths}, 300).values
+
+
 def _revision(values: dict[str, str]) -> int:
     """Of etcd when it was restored, from the journal of the node with the data."""
     found = re.findall(r"\trestored etcd at revision (\d+)$", _text(values, "journal"), re.MULTILINE)
@@ -71,11 +84,13 @@ def _text(values: dict[str, str], name: str) -> str:
     return base64.b64decode(values.get(name, "")).decode(errors="replace")
 
 
-def undo_in(values: dict[str, str], named: Collection[str]) -> Undo:
-    """The same, from what the node has answered."""
+def undo_in(values: dict[str, str], named: Collection[str], now: Mapping[str, str] | None = None) -> Undo:
+    """The same, from what the node has answered. now: see object_changes."""
     rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
     files = {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
-    return undo_of(changes_of(_text(values, "journal")), files, named)
+    return undo_of(
+        changes_of(_text(values, "journal")), files, named, object_changes(_text(values, "objects"), now or {})
+    )
 
 
 def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
@@ -84,6 +99,13 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
     undo = read(work, run, step.args["named"], cluster)
     if undo.certificates:
         yield from _certificates(work, step, cluster)
+    for (
+        path,
+        change,
+    ) in undo.objects:  # each in a script of its own: the one before may have taken the rights of admin.conf
+        method, to, body = change.request(path)
+        request = {"do": "write", "path": path, "method": method, "to": to, "body": coded(body)}
+        yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
     if undo.back or undo.away or undo.units or undo.settings or undo.host_name or undo.addresses:
         kubelet = _node(work).kubelet
         names = ("back", "away", "units", "settings", "host_name", "addresses")
@@ -114,6 +136,10 @@ def _certificates(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part
 def words(undo: Undo) -> list[str]:
     """What is changed, one sentence each."""
     found = ["restore the earlier certificates of the control plane"] if undo.certificates else []
+    found += [
+        f"restore the object {path}" if change.before else f"delete the object {path}, which did not exist"
+        for path, change in undo.objects
+    ]
     found += [f"restore {path}" for path in undo.back] + [f"remove {path}, which did not exist" for path in undo.away]
     found += [f"systemctl {each}" for each in undo.units] + [
         f"set {each.replace(' ', ' to ')}" for each in undo.settings

@@ -10,11 +10,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
-    OF_API,
     Case,
     Planned,
     Refuse,
     StepKind,
+    Undoing,
     critical,
     register,
 )
@@ -66,7 +66,9 @@ register(
         _plan_server,
         answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
         scripts="api.sh x509.sh admin.sh addon_lib.sh proxy_server.sh",
-        undo=OF_API,
+        undo=Undoing(
+            "never", "kube-proxy could not reach the earlier server; its ConfigMap is in the backup directory"
+        ),
         doc="""Let kube-proxy use the API server that the kubelets use.
 
 Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods on all nodes. Needs C(kubectl) on
@@ -82,7 +84,7 @@ register(
         _plan_restore,
         answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing"),),
         scripts="api.sh x509.sh admin.sh addon_lib.sh addon_restore.sh",
-        undo=OF_API,
+        undo=Undoing("never", "pods depend on the add-on"),
         doc="""Create a deleted CoreDNS or kube-proxy again.
 
 Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap, Service, account

@@ -9,7 +9,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    OF_API,
     Planned,
     Refuse,
     StepKind,
@@ -57,7 +56,7 @@ register(
         answers=("node.object_missing",),
         scripts="api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh",
         limit=300,
-        undo=OF_API,
+        undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
         doc="""Register a node again whose Node object was deleted.
 
 Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and

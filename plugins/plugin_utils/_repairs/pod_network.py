@@ -8,7 +8,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
-    OF_API,
     Case,
     Planned,
     Refuse,
@@ -74,7 +73,7 @@ register(
             for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
         ),
         alone=True,
-        undo=OF_API,
+        undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
         doc="""Replace the pod of the network plugin on a node, so that it installs its configuration and programs again.
 
 Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits for each new

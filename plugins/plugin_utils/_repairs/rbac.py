@@ -14,7 +14,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
-    OF_API,
     Case,
     Planned,
     Refuse,
@@ -171,7 +170,7 @@ register(
         scripts="api.sh x509.sh admin.sh rbac_autoupdate.sh component_restart.sh",
         limit=900,
         alone=True,
-        undo=OF_API,
+        undo=Undoing("never", "kube-apiserver has added the missing rules since"),
         doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
 
 kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody
@@ -211,9 +210,12 @@ register(
         30,
         _plan_objects,
         answers=("rbac.kubeadm_object_missing",),
-        scripts="api.sh x509.sh admin.sh rbac_objects.sh",
+        scripts="api.sh x509.sh admin.sh object_lib.sh rbac_objects.sh",
         alone=True,
-        undo=OF_API,
+        undo=Undoing(
+            "if_named",
+            "nodes could not join, kubelets could not renew their certificates, or admin.conf would lose its rights",
+        ),
         doc="""Recreate missing objects of kubeadm.
 
 Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
@@ -234,7 +236,7 @@ register(
         answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
         scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
         alone=True,
-        undo=OF_API,
+        undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the backup directory"),
         doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
 
 kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
@@ -251,7 +253,7 @@ register(
         _plan_kubeadm_config,
         answers=("rbac.kubeadm_config_missing",),
         alone=True,
-        undo=OF_API,
+        undo=Undoing("if_named", "no node could join, and kubeadm could not upgrade the cluster"),
         doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.
 
 Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control plane

@@ -14,7 +14,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = [
     "KINDS",
     "LATER",
-    "OF_API",
     "PHASES",
     "Case",
     "Option",
@@ -103,9 +102,6 @@ class Undoing:
 
     when: Literal["always", "if_named", "never", "needless"]
     why: str = ""  # for if_named and never
-
-
-OF_API = Undoing("never", "it changed objects of the Kubernetes API, which are not changed back")
 
 
 @dataclass(frozen=True)

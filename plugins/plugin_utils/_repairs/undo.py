@@ -1,4 +1,4 @@
-"""What of a run can be undone on a node: by its journal there, and by what its files are now. Pure.
+"""What of a run can be undone on a node: by its journal there, and by what its files and the objects of the API are now. Pure.
 
 A repair is undone whole or not at all, for its files belong together.
 """
@@ -10,6 +10,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import ObjectChange
 
 __all__ = [
     "CERTIFICATES",
@@ -17,6 +18,7 @@ __all__ = [
     "FileChange",
     "Undo",
     "changes_of",
+    "objects_of",
     "repairs_of",
     "title_of",
     "undo_of",
@@ -61,6 +63,7 @@ class Undo:
     etcd: tuple[str, ...] = ()  # control plane nodes whose etcd data from before a restore comes back
     addresses: tuple[str, ...] = ()  # that the node did not have, as ADDRESS/PREFIX INTERFACE
     modes: tuple[str, ...] = ()  # of private keys, as NOW|BEFORE|PATH
+    objects: tuple[tuple[str, ObjectChange], ...] = ()  # of the API, by path; the one that was changed last comes first
     kinds: tuple[str, ...] = ()  # repairs that are undone
     kept: tuple[tuple[str, str], ...] = ()  # repairs that are not, and why
 
@@ -89,9 +92,21 @@ def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(change.kind for change in changes if not _NO_CHANGE.match(change.text)))
 
 
-def undo_of(changes: Collection[Change], files: Mapping[str, FileChange], named: Collection[str] = ()) -> Undo:
-    """files: by path, all that the journal names. named: repairs that are undone although the node would lack something."""
+def objects_of(changes: Iterable[Change]) -> tuple[str, ...]:
+    """The paths of the objects of the API that were changed."""
+    return tuple(dict.fromkeys(_path(change.text) for change in changes if change.text.startswith("object ")))
+
+
+def undo_of(
+    changes: Collection[Change],
+    files: Mapping[str, FileChange],
+    named: Collection[str] = (),
+    objects: Mapping[str, ObjectChange] | None = None,
+) -> Undo:
+    """files, objects: by path, all that the journal names. named: repairs that are undone although the node would lack something."""
     registry.load()
+    objects = objects or {}
+    files = {**files, **{path: FileChange(*each.fingerprints) for path, each in objects.items()}}
     kinds = [k for k in repairs_of(changes) if _undoing(k).when != "needless"]
     done = {kind: [change.text for change in changes if change.kind == kind] for kind in kinds}
     paths = {kind: [path for text in texts if (path := _path(text))] for kind, texts in done.items()}
@@ -105,7 +120,8 @@ def undo_of(changes: Collection[Change], files: Mapping[str, FileChange], named:
         kept |= more
     undone = [kind for kind in done if kind not in kept]
     differing = {kind: [p for p in dict.fromkeys(paths[kind]) if files[p].now != files[p].before] for kind in undone}
-    others = dict.fromkeys(path for kind, found in differing.items() if kind != CERTIFICATES for path in found)
+    due = dict.fromkeys(path for kind, found in differing.items() if kind != CERTIFICATES for path in found)
+    others = [path for path in due if path not in objects]
     texts = [text for kind in undone for text in done[kind]]
     return Undo(
         back=tuple(path for path in others if files[path].before != "missing"),
@@ -122,6 +138,7 @@ def undo_of(changes: Collection[Change], files: Mapping[str, FileChange], named:
         modes=tuple(
             f"{m[2]}|{m[3]}|{m[1]}" for text in texts if (m := re.fullmatch(r"mode (/.+) ([0-7]+), was ([0-7]+)", text))
         ),
+        objects=tuple((path, objects[path]) for path in reversed(objects_of(changes)) if path in due),
         kinds=tuple(undone),
         kept=tuple((kind, kept[kind]) for kind in done if kind in kept),
     )
@@ -150,9 +167,9 @@ def _reason(kind: str, named: Collection[str]) -> str:
 
 
 def _path(text: str) -> str:
-    """The file that this line of a journal is about."""
+    """The file or the object that this line of a journal is about."""
     word, __, path = text.partition(" ")
-    return path if word in ("put", "backup") else ""
+    return path if word in ("put", "backup", "object") else ""
 
 
 def _unit(text: str) -> str:

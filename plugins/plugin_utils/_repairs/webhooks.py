@@ -9,10 +9,10 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import IGNORED, Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    OF_API,
     Case,
     Planned,
     StepKind,
+    Undoing,
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import some
@@ -75,9 +75,9 @@ register(
         50,
         _plan_ignore,
         answers=(Case("apiserver.webhook_unavailable", consent="apiserver.webhook_ignore"),),
-        scripts="api.sh x509.sh admin.sh api_patch.sh",
+        scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
         limit=120,
-        undo=OF_API,
+        undo=Undoing("if_named", "a webhook that does not answer would reject requests again"),
         doc="""Ignore admission webhooks that do not answer.
 
 Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration gets an annotation
@@ -94,9 +94,9 @@ register(
         60,
         _plan_restore,
         answers=("apiserver.webhook_ignored",),
-        scripts="api.sh x509.sh admin.sh api_patch.sh",
+        scripts="api.sh x509.sh admin.sh object_lib.sh api_patch.sh",
         limit=120,
-        undo=OF_API,
+        undo=Undoing("never", "to ignore a webhook needs the consent apiserver.webhook_ignore"),
         doc="""Stop ignoring admission webhooks that answer again.
 
 Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.

@@ -1,13 +1,15 @@
 # shellcheck shell=sh
 # Changes objects through the API: to each of KR_ARG_PATHS the line of KR_ARG_BODIES with the same number, a merge patch
-# or (in brackets) a JSON patch.
+# or (in brackets) a JSON patch. Needs object_lib.sh.
 kr_admin
 kr_n=0
 for kr_at in $KR_ARG_PATHS; do
   kr_n=$((kr_n + 1))
   kr_body=$(printf '%s\n' "$KR_ARG_BODIES" | sed -n "${kr_n}p")
   case $kr_body in '['*) kr_type=json-patch ;; *) kr_type=merge-patch ;; esac
+  kr_object_keep "$kr_at"
   kr_with 8 PATCH "$kr_at" -H "Content-Type: application/$kr_type+json" --data "$kr_body"
   [ "$KR_CODE" = 200 ] || kr_fail "${kr_at##*/v1/} could not be changed: $(kr_answered)"
+  kr_object_wrote "$kr_at"
   [ "$kr_type" = merge-patch ] || kr_did "changed the failure policy of ${kr_at##*/v1/}"
 done

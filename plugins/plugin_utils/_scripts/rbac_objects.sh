@@ -1,16 +1,18 @@
 # shellcheck shell=sh
 # Makes objects that kubeadm once made: KR_ARG_PATHS and KR_ARG_BODIES, lists of the same length (where, and the JSON);
 # KR_ARG_INFO: also kube-public/cluster-info; KR_ARG_KUBELET_MAP: also this ConfigMap of
-# kube-system, from KR_ARG_KUBELET_CONFIG.
+# kube-system, from KR_ARG_KUBELET_CONFIG. Needs object_lib.sh.
 
 kr_line() { printf '%s\n' "$1" | sed -n "${2}p"; }
 
 # kr_make PATH BODY: it may be there meanwhile.
 kr_make() {
-  kr_with 8 POST "$1" -H 'Content-Type: application/json' --data "$2"
   kr_named=$(printf '%s' "$2" | sed -n 's/.*"metadata": *{"name": *"\([^"]*\)".*/\1/p')
+  kr_with 8 POST "$1" -H 'Content-Type: application/json' --data "$2"
   case $KR_CODE in
-    201) kr_did "recreated ${1##*/} $kr_named" ;;
+    201)
+      kr_object_made "$1/$kr_named"
+      kr_did "recreated ${1##*/} $kr_named" ;;
     409) kr_note "${1##*/} $kr_named already exists" ;;
     *) kr_fail "could not create ${1##*/} $kr_named: $(kr_answered)" ;;
   esac

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # What earlier runs changed on this node, by their journals and backups. KR_ARG_DO:
 # list    every run: its size in KiB, and the steps that it took
-# tell    of run KR_ARG_ID its journal, and of each file that it changed: what it is now, before, and as it was written
+# tell    of run KR_ARG_ID its journal, its records of objects, and of each file that it changed: what it is now,
+#         before, and as it was written
 # undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_UNITS are words for systemctl,
 #         KR_ARG_SETTINGS of the kernel, KR_ARG_HOST_NAME is the machine's again, KR_ARG_ADDRESSES (with their
 #         interfaces) go, KR_ARG_KUBELET: starts again, and KR_ARG_HEALTHZ is where it says how it is
@@ -45,14 +46,16 @@ kr_describe_file() {
 }
 
 kr_describe_run() {
-  KR_JOURNAL_TEXT='' KR_WRITTEN=''
+  KR_JOURNAL_TEXT='' KR_WRITTEN='' KR_OBJECTS=''
   for kr_home in $KR_HOMES; do
     kr_private "$kr_home" && [ -f "$kr_home/$KR_ARG_ID/journal" ] || continue
     KR_JOURNAL_TEXT=$KR_JOURNAL_TEXT$(cat "$kr_home/$KR_ARG_ID/journal")$NL
     KR_WRITTEN=$KR_WRITTEN$(cat "$kr_home/$KR_ARG_ID/written" 2>/dev/null)$NL
+    KR_OBJECTS=$KR_OBJECTS$(cat "$kr_home/$KR_ARG_ID/objects" 2>/dev/null)$NL
   done
   [ -n "$KR_JOURNAL_TEXT" ] || return 0
   kr_value journal "$(printf %s "$KR_JOURNAL_TEXT" | kr_one_line)"
+  kr_value objects "$(printf %s "$KR_OBJECTS" | kr_one_line)"
   kr_value files "$(printf %s "$KR_JOURNAL_TEXT" | awk -F'\t' '
     $3 ~ /^(put|backup) \// { sub(/^[a-z]* /, "", $3); if (!seen[$3]++) print $3 }' |
     while IFS= read -r kr_path; do kr_describe_file "$kr_path"; done | kr_one_line)"

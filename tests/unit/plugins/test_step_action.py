@@ -117,6 +117,16 @@ def test_how_a_step_ends(
     assert run.effects == []
 
 
+@pytest.mark.parametrize(("answer", "is_recorded"), [("@changed\n@done\n", True), ("@done\n", False)])
+def test_a_change_that_cannot_be_undone_is_in_the_journal(
+    monkeypatch: pytest.MonkeyPatch, answer: str, is_recorded: bool
+) -> None:
+    """Its script writes no file, so rollback.yml said that the run had changed nothing."""
+    run = Run(monkeypatch, answer)
+    run.apply(kind="auth_config_reset")
+    assert [step_base.joined("journal.sh", []) in text for text in run.sent[1:]] == [True] * is_recorded
+
+
 def test_check_mode_touches_no_node_and_keeps_the_effect(monkeypatch: pytest.MonkeyPatch) -> None:
     run = Run(monkeypatch, "@done\n")
     ended = run.apply(check=True)

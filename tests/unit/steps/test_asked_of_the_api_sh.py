@@ -10,7 +10,7 @@ import pytest
 import yaml
 from builders.small_steps import AT_ONCE, Machine
 
-ADMIN = "api.sh x509.sh admin.sh"
+ADMIN = "api.sh x509.sh admin.sh object_lib.sh"
 MAPS = "/api/v1/namespaces/kube-system/configmaps"
 AUTHENTICATION = f"{MAPS}/extension-apiserver-authentication"
 KUBEADM = f"{MAPS}/kubeadm-config"

@@ -1,0 +1,81 @@
+"""An object of the API before a run, after it and now, and the request that makes it what it was. Pure."""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+__all__ = ["ObjectChange", "object_changes"]
+
+_OF_THE_SERVER = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "selfLink")
+_SIGNATURE = "jws-kubeconfig-"  # kube-controller-manager keeps one for each bootstrap token in cluster-info
+
+
+@dataclass(frozen=True)
+class ObjectChange:
+    """Each as the API server gave it; empty: there was none."""
+
+    before: Mapping[str, Any]
+    written: Mapping[str, Any]
+    now: Mapping[str, Any]
+
+    @property
+    def fingerprints(self) -> tuple[str, str, str]:
+        """Now, before and as written, like those of a file. An object that somebody has created again is not the run's."""
+        now, before, written = (_fingerprint(each) for each in (self.now, self.before, self.written))
+        is_other = self.now and self.written and self.now["metadata"].get("uid") != self.written["metadata"].get("uid")
+        return now, before, "another" if is_other else written
+
+    def request(self, path: str) -> tuple[str, str, str]:
+        """Method, path and body. The API server rejects it if the object is no longer as it was read."""
+        if not self.now:
+            return "POST", path.rpartition("/")[0], json.dumps(_content(self.before))
+        same = {key: self.now["metadata"][key] for key in ("uid", "resourceVersion")}
+        if not self.before:
+            return "DELETE", path, json.dumps({"preconditions": same})
+        content = _content(self.before)
+        return "PUT", path, json.dumps({**content, "metadata": {**content["metadata"], **same}})
+
+
+def object_changes(records: str, now: Mapping[str, str]) -> dict[str, ObjectChange]:
+    """By path; those of which something is unknown or damaged are left out.
+
+    records: the file of object_lib.sh. now: by path, as object_undo.sh has read them.
+    """
+    before: dict[str, str] = {}
+    written: dict[str, str] = {}
+    for when, path, text in (row for line in records.splitlines() if len(row := line.split()) == 3):
+        if when == "before":
+            before.setdefault(path, text)
+        else:
+            written[path] = text
+    found = {}
+    for path in written:
+        with suppress(KeyError, ValueError):
+            found[path] = ObjectChange(*(_decoded(each[path]) for each in (before, written, now)))
+    return found
+
+
+def _decoded(text: str) -> dict[str, Any]:
+    if text == "-":
+        return {}
+    data = json.loads(base64.b64decode(text))
+    if not isinstance(data, dict) or not {"uid", "resourceVersion"} <= set(data.get("metadata") or ()):
+        raise ValueError("not an object")
+    return data
+
+
+def _content(whole: Mapping[str, Any]) -> dict[str, Any]:
+    metadata = {key: value for key, value in whole["metadata"].items() if key not in _OF_THE_SERVER}
+    return {**whole, "metadata": metadata}
+
+
+def _fingerprint(whole: Mapping[str, Any]) -> str:
+    if not whole:
+        return "missing"
+    data = {key: value for key, value in (whole.get("data") or {}).items() if not key.startswith(_SIGNATURE)}
+    return json.dumps({**_content(whole), "data": data}, sort_keys=True)

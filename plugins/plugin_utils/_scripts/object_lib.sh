@@ -1,0 +1,35 @@
+# shellcheck shell=sh
+# Records what a repair does to objects of the API, so that it can be undone. Needs admin.sh. Not for Secrets: the
+# records are sent to the control machine. The file "objects" has lines of: before or after, path, JSON in base64.
+
+# kr_object_coded: the object of the last answer; "-": there is none.
+kr_object_coded() {
+  if [ "$KR_CODE" = 404 ]; then echo -
+  else printf '%s\n' "$KR_BODY" | grep -v '^@code=' | base64 | tr -d '\n'; fi
+}
+
+# kr_object_record WHEN PATH
+kr_object_record() {
+  KR_BACKUP=$(kr_backup_dir) && printf '%s %s %s\n' "$1" "$2" "$(kr_object_coded)" >>"$KR_BACKUP/objects"
+}
+
+# kr_object_keep PATH: before it is changed. KR_CODE is 200 or 404 afterwards.
+kr_object_keep() {
+  kr_with 8 GET "$1"
+  case $KR_CODE in 200 | 404) ;; *) kr_fail "${1##*/v1/} could not be read: $(kr_answered)" ;; esac
+  kr_object_record before "$1" ||
+    kr_refuse no_room "there is no space on this node to back up ${1##*/v1/}: free some space first"
+  printf '@backup %s\n' "$KR_BACKUP"
+}
+
+# kr_object_wrote PATH: the last answer is the object as this run wants it.
+kr_object_wrote() {
+  kr_object_record after "$1" || kr_note "the change of ${1##*/v1/} cannot be undone: there is no space to record it"
+  kr_journal "object $1"
+}
+
+# kr_object_made PATH: the same for one that did not exist. That needs no backup, so a full disk does not prevent it.
+kr_object_made() {
+  (KR_CODE=404 && kr_object_record before "$1")
+  kr_object_wrote "$1"
+}

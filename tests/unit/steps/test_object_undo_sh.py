@@ -1,0 +1,112 @@
+"""Objects of the API that a repair has created or changed become what they were, unless somebody has changed them since."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from builders.confined import step
+from builders.small_steps import Machine
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo
+
+LIB = "api.sh x509.sh admin.sh object_lib.sh"
+MAPS = "/api/v1/namespaces/kube-public/configmaps"
+INFO = f"{MAPS}/cluster-info"
+NONE = (404, "{}")
+
+
+def shown(data: dict[str, str], version: str = "7", uid: str = "u1") -> tuple[int, str]:
+    metadata = {"name": "cluster-info", "uid": uid, "resourceVersion": version, "managedFields": [{"time": version}]}
+    return 200, json.dumps({"kind": "ConfigMap", "metadata": metadata, "data": data}, indent=2)
+
+
+@pytest.fixture
+def machine(shell: list[str], tmp_path: Path) -> Machine:
+    return Machine(tmp_path, shell)
+
+
+def create(machine: Machine) -> Answer:
+    machine.answers({f"POST {MAPS}": [(201, shown({"a": "new"})[1])]})
+    body = '{"metadata":{"name":"cluster-info"}}'
+    return machine.run(f"{LIB} rbac_objects.sh", AS_REPAIR, info="", kubelet_map="", paths=MAPS, bodies=body)
+
+
+def patch(machine: Machine) -> Answer:
+    """In two requests, as for a webhook."""
+    states = [shown({"a": text}, str(version)) for version, text in enumerate(("old", "half", "new"), 5)]
+    machine.answers({f"GET {INFO}": states[:2], f"PATCH {INFO}": states[1:]})
+    return machine.run(f"{LIB} api_patch.sh", AS_REPAIR, paths=f"{INFO}\n{INFO}", bodies="{}\n[]")
+
+
+AS_REPAIR = "KR_STEP=rbac_objects@m1"
+AS_UNDO = "KR_RUN=run2 KR_STEP=run_undo@m1"
+
+
+def planned(machine: Machine, now: tuple[int, str], run: str = "run1", named: tuple[str, ...] = ("all",)) -> Undo:
+    machine.answers({f"GET {INFO}": [now]})
+    told = step(machine.shell, machine.root, run_undo.SCRIPTS, do="tell", id=run)
+    read = machine.run(f"{LIB} object_undo.sh", AS_UNDO, do="read", paths=INFO)
+    return run_undo.undo_in(told.values, named, read.values)
+
+
+def undone(machine: Machine, undo: Undo, answer: tuple[int, str]) -> tuple[Answer, Any]:
+    ((path, change),) = undo.objects
+    method, to, body = change.request(path)
+    machine.answers({f"{method} {to}": [answer]})
+    done = machine.run(f"{LIB} object_undo.sh", AS_UNDO, do="write", path=path, method=method, to=to, body=coded(body))
+    return done, (method, to, json.loads(machine.asked(method)[-1].split(maxsplit=2)[2]))
+
+
+def test_what_was_created_is_deleted_and_that_can_be_undone(machine: Machine) -> None:
+    assert create(machine).done
+    signed = {"a": "new", "jws-kubeconfig-abcdef": "x"}
+    assert planned(machine, shown(signed, "9"), named=()).objects == ()
+    undo = planned(machine, shown(signed, "9"))
+    assert run_undo.words(undo) == [f"delete the object {INFO}, which did not exist"]
+    answer, request = undone(machine, undo, (200, '{"kind":"Status"}'))
+    assert request == ("DELETE", INFO, {"preconditions": {"uid": "u1", "resourceVersion": "9"}})
+    assert (answer.done, answer.changed) == (True, True)
+    assert planned(machine, NONE) == Undo(kinds=("rbac_objects",))
+    answer, request = undone(machine, planned(machine, NONE, "run2"), (201, shown(signed, "11", "u2")[1]))
+    assert request == ("POST", MAPS, {"kind": "ConfigMap", "metadata": {"name": "cluster-info"}, "data": signed})
+    assert answer.done
+
+
+@pytest.mark.parametrize(("code", "refused"), [(200, None), (409, "changed")])
+def test_what_was_changed_gets_its_first_content(machine: Machine, code: int, refused: str | None) -> None:
+    assert patch(machine).done
+    undo = planned(machine, shown({"a": "new"}))
+    assert (undo.back, run_undo.words(undo)) == ((), [f"restore the object {INFO}"])
+    answer, request = undone(machine, undo, (code, shown({"a": "old"}, "8")[1]))
+    metadata = {"name": "cluster-info", "uid": "u1", "resourceVersion": "7"}
+    assert request == ("PUT", INFO, {"kind": "ConfigMap", "metadata": metadata, "data": {"a": "old"}})
+    assert ((answer.refused or (None,))[0], answer.changed) == (refused, not refused)
+
+
+@pytest.mark.parametrize(
+    ("now", "why"),
+    [
+        (shown({"a": "by hand"}), f"{INFO} was changed after this run"),
+        (shown({"a": "new"}, uid="u2"), f"{INFO} was changed after this run"),
+        (NONE, f"{INFO} was changed after this run"),
+        ((500, "{}"), f"it is unknown what {INFO} is now"),
+        ((200, "<html>"), f"it is unknown what {INFO} is now"),
+    ],
+)
+def test_what_is_not_as_the_run_left_it_stays(machine: Machine, now: tuple[int, str], why: str) -> None:
+    patch(machine)
+    assert planned(machine, now) == Undo(kept=(("rbac_objects", why),))
+    assert not (machine.root / "vault" / "run2").exists()
+
+
+def test_without_room_an_object_is_created_but_none_is_changed(machine: Machine) -> None:
+    machine.no_room()
+    assert create(machine).done
+    assert (patch(machine).refused or ("",))[0] == "no_room"
+    assert machine.asked("PATCH") == []
