@@ -25,7 +25,7 @@ method=GET url='' data=''
 while [ $# -gt 0 ]; do
   case $1 in
     -X) method=$2; shift ;;
-    --data) data=$2; shift ;;
+    --data) data=$2; case $data in @*) data=$(cat "${data#@}") ;; esac; shift ;;
     https://*) url=$1 ;;
   esac
   shift

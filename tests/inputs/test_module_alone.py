@@ -61,7 +61,11 @@ def test_a_running_kubelet_is_not_left_stopped(tmp_path: Path) -> None:
     assert ("run kubelet_checkpoint first" in " ".join(done.stdout.split()), sent) == (True, [])
     done, sent = play(tmp_path, "w1", {"kuberevive.cluster.kubelet_checkpoint": {}}, inventory=inventory)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert sent == ["kubelet_checkpoint@w1", "kubelet_start@w1"]
+    assert sent == [
+        "kubelet_checkpoint@w1",
+        "kubelet_checkpoint@w1",
+        "kubelet_start@w1",
+    ]  # the second is for the journal
 
 
 def test_in_check_mode_it_says_what_it_would_do(tmp_path: Path) -> None:

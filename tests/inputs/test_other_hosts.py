@@ -16,6 +16,7 @@ sent=$(cat)
 case $sent in
   *"KR_ARG_CSR="*) part=sign said='@value cert QQ==' ;;
   *kr_make_key*) part=request said='@value csr QQ==\n@value now 7' ;;
+  *'kr_journal changed'*) part=journal said='' ;;
   *) part=install said='@changed\n@did installed it' ;;
 esac
 printf '%s %s\n' "$part" "$*" >>"$LOG"
@@ -61,8 +62,9 @@ def test_each_part_goes_to_its_own_host(tmp_path: Path) -> None:
         ("request", "192.0.2.9", "2209"),
         ("sign", "192.0.2.1", "2201"),
         ("install", "192.0.2.9", "2209"),
+        ("journal", "192.0.2.9", "2209"),
     ]
-    assert ['User="ops"' in parts for parts in calls] == [False, True, False]
+    assert ['User="ops"' in parts for parts in calls] == [False, True, False, False]
 
 
 @pytest.mark.parametrize(("options", "gone", "attempts"), [((), "m22", 3), (("--check",), "m22", 2), ((), "m2", 2)])

@@ -69,9 +69,15 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
 def _objects_now(work: StepBase, node: Node, values: dict[str, str]) -> dict[str, str]:
     """Those that the run has changed, as far as this node's API server shows them."""
     paths = objects_of(changes_of(_text(values, "journal")))
-    if not paths or node.apiserver is None or not node.apiserver.listening:
+    if not paths:
         return {}
-    return work.pipe(_OBJECTS, {**admin_args(node), "do": "read", "paths": paths}, 300).values
+    if node.apiserver is None or not node.apiserver.listening:
+        work.say("undo", "objects of the API cannot be read, because kube-apiserver is not running on this node")
+        return {}
+    answer = work.pipe(_OBJECTS, {**admin_args(node), "do": "read", "paths": paths}, 300)
+    if not answer.done:
+        work.say("undo", f"objects of the API cannot be read: {answer.why}")
+    return answer.values
 
 
 def _revision(values: dict[str, str]) -> int:
@@ -99,12 +105,9 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
     undo = read(work, run, step.args["named"], cluster)
     if undo.certificates:
         yield from _certificates(work, step, cluster)
-    for (
-        path,
-        change,
-    ) in undo.objects:  # each in a script of its own: the one before may have taken the rights of admin.conf
-        method, to, body = change.request(path)
-        request = {"do": "write", "path": path, "method": method, "to": to, "body": coded(body)}
+    for path, change in undo.objects:
+        method, body = change.request
+        request = {"do": "write", "path": path, "method": method, "body": coded(body)}
         yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
     if undo.back or undo.away or undo.units or undo.settings or undo.host_name or undo.addresses:
         kubelet = _node(work).kubelet

@@ -7,6 +7,7 @@ import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Any
 
 __all__ = ["ObjectChange", "object_changes"]
@@ -22,23 +23,23 @@ class ObjectChange:
     before: Mapping[str, Any]
     written: Mapping[str, Any]
     now: Mapping[str, Any]
+    is_shared: bool = False  # somebody else changed it between two requests of the run
 
     @property
     def fingerprints(self) -> tuple[str, str, str]:
         """Now, before and as written, like those of a file. An object that somebody has created again is not the run's."""
         now, before, written = (_fingerprint(each) for each in (self.now, self.before, self.written))
-        is_other = self.now and self.written and self.now["metadata"].get("uid") != self.written["metadata"].get("uid")
-        return now, before, "another" if is_other else written
+        is_other = self.now and self.now["metadata"]["uid"] != self.written["metadata"]["uid"]
+        return now, before, "another" if is_other or self.is_shared else written
 
-    def request(self, path: str) -> tuple[str, str, str]:
-        """Method, path and body. The API server rejects it if the object is no longer as it was read."""
-        if not self.now:
-            return "POST", path.rpartition("/")[0], json.dumps(_content(self.before))
+    @property
+    def request(self) -> tuple[str, str]:
+        """Method and body. The API server rejects it if the object is no longer as it was read."""
         same = {key: self.now["metadata"][key] for key in ("uid", "resourceVersion")}
         if not self.before:
-            return "DELETE", path, json.dumps({"preconditions": same})
+            return "DELETE", json.dumps({"preconditions": same})
         content = _content(self.before)
-        return "PUT", path, json.dumps({**content, "metadata": {**content["metadata"], **same}})
+        return "PUT", json.dumps({**content, "metadata": {**content["metadata"], **same}})
 
 
 def object_changes(records: str, now: Mapping[str, str]) -> dict[str, ObjectChange]:
@@ -46,17 +47,17 @@ def object_changes(records: str, now: Mapping[str, str]) -> dict[str, ObjectChan
 
     records: the file of object_lib.sh. now: by path, as object_undo.sh has read them.
     """
-    before: dict[str, str] = {}
-    written: dict[str, str] = {}
-    for when, path, text in (row for line in records.splitlines() if len(row := line.split()) == 3):
-        if when == "before":
-            before.setdefault(path, text)
-        else:
-            written[path] = text
+    rows = [row for line in records.splitlines() if len(row := line.split()) == 4]
     found = {}
-    for path in written:
-        with suppress(KeyError, ValueError):
-            found[path] = ObjectChange(*(_decoded(each[path]) for each in (before, written, now)))
+    for path, text in now.items():
+        with suppress(ValueError):
+            history = [(when, _decoded(each)) for when, at, each, __ in rows if at == path]
+            changes = [
+                (old, new) for (one, old), (other, new) in pairwise(history) if (one, other) == ("before", "after")
+            ]
+            if changes:
+                is_shared = any(_fingerprint(left) != _fingerprint(met) for (__, left), (met, __) in pairwise(changes))
+                found[path] = ObjectChange(changes[0][0], changes[-1][1], _decoded(text), is_shared)
     return found
 
 

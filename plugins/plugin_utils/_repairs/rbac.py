@@ -214,7 +214,7 @@ register(
         alone=True,
         undo=Undoing(
             "if_named",
-            "nodes could not join, kubelets could not renew their certificates, or admin.conf would lose its rights",
+            "nodes could not join, or kubelets could not renew their certificates",
         ),
         doc="""Recreate missing objects of kubeadm.
 

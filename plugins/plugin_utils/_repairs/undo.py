@@ -29,6 +29,8 @@ _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|snapshot|left) 
 _OPPOSITE = {"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"}  # words for systemctl
 CERTIFICATES = "certs_renew"
 _AN_UNDO = "run_undo"
+_OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the API
+_ADMINISTRATORS = "/clusterrolebindings/kubeadm:cluster-admins"
 _RESTORE = ("etcd_quorum_restore", "etcd_member_replace")
 
 
@@ -155,6 +157,8 @@ def with_etcd(undo: Undo, hosts: Iterable[str], why: str = "") -> Undo:
 def _undoing(kind: str) -> registry.Undoing:
     if kind in registry.KINDS:
         return registry.KINDS[kind].undo
+    if kind == _OF_OBJECTS:
+        return registry.Undoing("never", "run the repair again, which asks for the consent that it needs")
     return registry.Undoing("always" if kind == _AN_UNDO else "needless")
 
 
@@ -187,6 +191,8 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
             return f"the backup of {path} is gone"
         if file.now == file.before:
             continue
+        if path.endswith(_ADMINISTRATORS):
+            return "without kubeadm:cluster-admins, admin.conf would lose its rights, and it may be the only credential"
         if file.now != (file.written or "missing"):
             return f"{path} was changed after this run"
         if file.has_expired:

@@ -195,7 +195,7 @@ kr_move_backups() {
     if [ ! -e "$kr_home/files" ]; then mv "$kr_home/files.part" "$kr_home/files" || return 0
     else cp -al "$kr_home/files.part/." "$kr_home/files/" || return 0; rm -rf "$kr_home/files.part"; fi
   fi
-  for kr_list in journal sha256 written; do
+  for kr_list in journal sha256 written objects; do
     [ -f "/run/kuberevive/$KR_RUN/$kr_list" ] &&
       sed "s,/run/kuberevive/,/var/lib/kuberevive/," "/run/kuberevive/$KR_RUN/$kr_list" >>"$kr_home/$kr_list" || :
   done

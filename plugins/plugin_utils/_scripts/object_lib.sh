@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Records what a repair does to objects of the API, so that it can be undone. Needs admin.sh. Not for Secrets: the
-# records are sent to the control machine. The file "objects" has lines of: before or after, path, JSON in base64.
+# records are sent to the control machine. Lines of the file "objects": before or after, path, JSON in base64, a dot.
 
 # kr_object_coded: the object of the last answer; "-": there is none.
 kr_object_coded() {
@@ -8,9 +8,13 @@ kr_object_coded() {
   else printf '%s\n' "$KR_BODY" | grep -v '^@code=' | base64 | tr -d '\n'; fi
 }
 
-# kr_object_record WHEN PATH
+# kr_object_record WHEN PATH: in the first place that has room. A line that a full disk has cut off lacks its dot.
 kr_object_record() {
-  KR_BACKUP=$(kr_backup_dir) && printf '%s %s %s\n' "$1" "$2" "$(kr_object_coded)" >>"$KR_BACKUP/objects"
+  while KR_BACKUP=$(kr_backup_dir); do
+    ! { printf '\n%s %s %s .\n' "$1" "$2" "$(kr_object_coded)" >>"$KR_BACKUP/objects"; } 2>/dev/null || return 0
+    KR_FULL="$KR_FULL $KR_BACKUP " KR_BACKUP=
+  done
+  return 1
 }
 
 # kr_object_keep PATH: before it is changed. KR_CODE is 200 or 404 afterwards.

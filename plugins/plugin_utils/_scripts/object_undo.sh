@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Objects of the API that an earlier run has changed. Needs admin.sh and object_lib.sh. KR_ARG_DO:
 # read    each of KR_ARG_PATHS as it is now; one that cannot be read is left out
-# write   one request for the object KR_ARG_PATH: KR_ARG_METHOD, KR_ARG_TO, and KR_ARG_BODY in base64
+# write   one request for the object KR_ARG_PATH: KR_ARG_METHOD, and KR_ARG_BODY in base64
 
 kr_objects_now() {
   for kr_at in $KR_ARG_PATHS; do
@@ -11,18 +11,21 @@ kr_objects_now() {
 }
 
 kr_object_return() {
+  KR_STEP=object_undo@${KR_STEP#*@} # the journal tells it from the undo of files, which can be undone
+  kr_object=${KR_ARG_PATH##*/v1/}
   kr_object_keep "$KR_ARG_PATH"
-  kr_with 8 "$KR_ARG_METHOD" "$KR_ARG_TO" -H 'Content-Type: application/json' \
-    --data "$(printf %s "$KR_ARG_BODY" | base64 -d)"
+  # From a file: an argument can have 128 KiB, and every user can read it.
+  printf %s "$KR_ARG_BODY" | base64 -d >"$KR_BACKUP/request.json" ||
+    kr_refuse no_room "there is no space on this node for the earlier $kr_object: free some space first"
+  kr_with 8 "$KR_ARG_METHOD" "$KR_ARG_PATH" -H 'Content-Type: application/json' --data "@$KR_BACKUP/request.json"
+  rm -f "$KR_BACKUP/request.json"
   case $KR_ARG_METHOD:$KR_CODE in
-    *:409) kr_refuse changed "${KR_ARG_PATH##*/v1/} was changed meanwhile" ;;
-    DELETE:200)
-      KR_CODE=404
-      kr_did "deleted ${KR_ARG_PATH##*/v1/}, which did not exist before" ;;
-    *:20[01]) kr_did "restored ${KR_ARG_PATH##*/v1/}" ;;
-    *) kr_fail "${KR_ARG_PATH##*/v1/} could not be restored: $(kr_answered)" ;;
+    DELETE:200) kr_did "deleted $kr_object, which did not exist before" ;;
+    PUT:200) kr_did "restored $kr_object" ;;
+    *:409) kr_refuse changed "$kr_object was changed meanwhile" ;;
+    *) kr_fail "$kr_object could not be restored: $(kr_answered)" ;;
   esac
-  kr_object_wrote "$KR_ARG_PATH"
+  kr_journal changed
 }
 
 [ "$KR_ARG_DO" = write ] || KR_NO_JOURNAL=1 # --check writes nothing on a node

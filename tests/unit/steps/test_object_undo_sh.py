@@ -13,7 +13,8 @@ from builders.small_steps import Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import ObjectChange
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Change, Undo, undo_of
 
 LIB = "api.sh x509.sh admin.sh object_lib.sh"
 MAPS = "/api/v1/namespaces/kube-public/configmaps"
@@ -37,10 +38,10 @@ def create(machine: Machine) -> Answer:
     return machine.run(f"{LIB} rbac_objects.sh", AS_REPAIR, info="", kubelet_map="", paths=MAPS, bodies=body)
 
 
-def patch(machine: Machine) -> Answer:
-    """In two requests, as for a webhook."""
+def patch(machine: Machine, between: str = "half") -> Answer:
+    """In two requests, as for a webhook. between: what the second one finds."""
     states = [shown({"a": text}, str(version)) for version, text in enumerate(("old", "half", "new"), 5)]
-    machine.answers({f"GET {INFO}": states[:2], f"PATCH {INFO}": states[1:]})
+    machine.answers({f"GET {INFO}": [states[0], shown({"a": between}, "6")], f"PATCH {INFO}": states[1:]})
     return machine.run(f"{LIB} api_patch.sh", AS_REPAIR, paths=f"{INFO}\n{INFO}", bodies="{}\n[]")
 
 
@@ -57,13 +58,13 @@ def planned(machine: Machine, now: tuple[int, str], run: str = "run1", named: tu
 
 def undone(machine: Machine, undo: Undo, answer: tuple[int, str]) -> tuple[Answer, Any]:
     ((path, change),) = undo.objects
-    method, to, body = change.request(path)
-    machine.answers({f"{method} {to}": [answer]})
-    done = machine.run(f"{LIB} object_undo.sh", AS_UNDO, do="write", path=path, method=method, to=to, body=coded(body))
-    return done, (method, to, json.loads(machine.asked(method)[-1].split(maxsplit=2)[2]))
+    method, body = change.request
+    machine.answers({f"{method} {path}": [answer]})
+    done = machine.run(f"{LIB} object_undo.sh", AS_UNDO, do="write", path=path, method=method, body=coded(body))
+    return done, (method, path, json.loads(machine.asked(method)[-1].split(maxsplit=2)[2]))
 
 
-def test_what_was_created_is_deleted_and_that_can_be_undone(machine: Machine) -> None:
+def test_what_was_created_is_deleted(machine: Machine) -> None:
     assert create(machine).done
     signed = {"a": "new", "jws-kubeconfig-abcdef": "x"}
     assert planned(machine, shown(signed, "9"), named=()).objects == ()
@@ -73,9 +74,8 @@ def test_what_was_created_is_deleted_and_that_can_be_undone(machine: Machine) ->
     assert request == ("DELETE", INFO, {"preconditions": {"uid": "u1", "resourceVersion": "9"}})
     assert (answer.done, answer.changed) == (True, True)
     assert planned(machine, NONE) == Undo(kinds=("rbac_objects",))
-    answer, request = undone(machine, planned(machine, NONE, "run2"), (201, shown(signed, "11", "u2")[1]))
-    assert request == ("POST", MAPS, {"kind": "ConfigMap", "metadata": {"name": "cluster-info"}, "data": signed})
-    assert answer.done
+    again = "run the repair again, which asks for the consent that it needs"
+    assert planned(machine, NONE, "run2") == Undo(kept=(("object_undo", again),))
 
 
 @pytest.mark.parametrize(("code", "refused"), [(200, None), (409, "changed")])
@@ -110,3 +110,24 @@ def test_without_room_an_object_is_created_but_none_is_changed(machine: Machine)
     assert create(machine).done
     assert (patch(machine).refused or ("",))[0] == "no_room"
     assert machine.asked("PATCH") == []
+
+
+def test_a_change_of_somebody_else_between_two_requests_stays(machine: Machine) -> None:
+    patch(machine, between="a new caBundle")
+    assert planned(machine, shown({"a": "new"})) == Undo(kept=(("rbac_objects", f"{INFO} was changed after this run"),))
+
+
+def test_on_a_full_disk_the_records_are_kept_in_memory(machine: Machine) -> None:
+    (machine.root / "vault" / "run1").mkdir(parents=True)
+    (machine.root / "vault" / "run1" / "objects").symlink_to("/dev/full")
+    assert patch(machine).done
+    (machine.root / "vault" / "run1" / "objects").unlink()
+    assert run_undo.words(planned(machine, shown({"a": "new"}))) == [f"restore the object {INFO}"]
+
+
+def test_the_administrators_keep_their_rights() -> None:
+    path = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kubeadm:cluster-admins"
+    made = json.loads(shown({})[1])
+    undo = undo_of([Change("rbac_objects", f"object {path}")], {}, ["all"], {path: ObjectChange({}, made, made)})
+    assert undo.objects == ()
+    assert "admin.conf would lose its rights" in dict(undo.kept)["rbac_objects"]
