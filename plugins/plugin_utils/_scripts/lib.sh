@@ -146,6 +146,15 @@ kr_keep() {
   kr_refuse no_room "no space for a backup of $1 on this node: free some space first"
 }
 
+# kr_append NAME TEXT: a line of its own in that file of the run, in the first place that has room for it.
+kr_append() {
+  while KR_BACKUP=$(kr_backup_dir); do
+    ! { printf '\n%s\n' "$2" >>"$KR_BACKUP/$1"; } 2>/dev/null || return 0
+    KR_FULL="$KR_FULL $KR_BACKUP " KR_BACKUP=
+  done
+  return 1
+}
+
 # kr_backup PATH…: copy a file before it is overwritten, with its hash in the list; of a link also what it leads to.
 kr_backup() {
   KR_BACKUP=$(kr_backup_dir) ||

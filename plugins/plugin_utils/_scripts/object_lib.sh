@@ -8,14 +8,8 @@ kr_object_coded() {
   else printf '%s\n' "$KR_BODY" | grep -v '^@code=' | base64 | tr -d '\n'; fi
 }
 
-# kr_object_record WHEN PATH: in the first place that has room. A line that a full disk has cut off lacks its dot.
-kr_object_record() {
-  while KR_BACKUP=$(kr_backup_dir); do
-    ! { printf '\n%s %s %s .\n' "$1" "$2" "$(kr_object_coded)" >>"$KR_BACKUP/objects"; } 2>/dev/null || return 0
-    KR_FULL="$KR_FULL $KR_BACKUP " KR_BACKUP=
-  done
-  return 1
-}
+# kr_object_record WHEN PATH: a line that a full disk has cut off lacks its dot.
+kr_object_record() { kr_append objects "$1 $2 $(kr_object_coded) ."; }
 
 # kr_object_keep PATH: before it is changed. KR_CODE is 200 or 404 afterwards.
 kr_object_keep() {
