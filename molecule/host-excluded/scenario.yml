@@ -8,7 +8,9 @@ breaks:
 finds:
   host.mount_missing: [m2]
   host.readonly_root: [w1]
-follows: ["apiserver.*", "controllers.*", "node.*", "kubelet.*", "runtime.*", "etcd.*"]
+evidence:
+  host.filesystem_corrupted: errors, the last at # ext4 has recorded the error after which it became read-only
+follows: [host.filesystem_corrupted, "apiserver.*", "controllers.*", "node.*", "kubelet.*", "runtime.*", "etcd.*"]
 steps:
   etcd_hold: [m2]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
