@@ -19,8 +19,8 @@ from scenarios.story import Story, of_this_process
 
 __all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
 
-# Backups of earlier runs would be sources for this one, and a kubelet remembers how often a container has failed.
-_AS_NEW = "rm -rf /var/lib/kuberevive && systemctl restart kubelet"
+# Backups and lock files of earlier runs would count for this one, and a kubelet remembers how often a container has failed.
+_AS_NEW = "rm -rf /var/lib/kuberevive /run/kuberevive/*.lock && systemctl restart kubelet"
 # The events of an earlier scenario's canary pods would count for this one.
 _NO_CANARIES = "kubectl delete --raw '/api/v1/namespaces/kube-system/events?fieldSelector=reason%3DStarted'"
 _DATA = "stat -c %i /var/lib/etcd/member /var/lib/etcd/member/snap/db"
