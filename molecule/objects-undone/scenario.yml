@@ -12,7 +12,6 @@ finds:
   rbac.kubeadm_object_missing: [m1]
   rbac.kubeadm_config_missing: [m1]
 undone: true
-settings: {kuberevive_undo: [all]}
 steps:
   rbac_objects: [m1]
   kubeadm_config: [m1]

@@ -13,7 +13,6 @@ finds:
   pki.cert_near_expiry: [m1]
 follows: ["node.*", kubelet.down]
 undone: true
-settings: {kuberevive_undo: [all]}
 steps:
   ip_forward: [w1]
   service_start: [w1]

@@ -16,6 +16,7 @@ from scenarios.moved import follow, home
 from scenarios.nodes import ask, digest, journals, key_material
 from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story, of_this_process
+from scenarios.undo import undo
 
 __all__ = ["converge", "create", "destroy", "expected_rc", "main", "prepare"]
 
@@ -85,9 +86,8 @@ def converge(story: Story) -> bool:
             _try_snapshots(story)
         with served(story, story.served and first) as tallies, meanwhile(story, first):
             run = _run(story, number, debug)
-        if story.undone and first:
-            _undo(story, run)
-            run = _run(story, number, debug)
+        if story.undone and first and run.rc == expected_rc(story) and undo(story, run):
+            run = play(story, story.playbook, "repaired-again", debug=debug)
     if first:
         home(story)
     if seen:
@@ -116,15 +116,6 @@ def _try_snapshots(story: Story) -> None:
         run = play(story, story.playbook, f"rejected-{number}", "-e", json.dumps(named))
         if run.rc != 2 or reason not in json.dumps(run.report["done"]) or ask(story, "m1", _DATA) != before:
             raise SystemExit(f"scenario {story.name}: {path} was not rejected with {reason!r}; see {run.log}")
-
-
-def _undo(story: Story, repair: Run) -> None:
-    """Everything that was found before the repair must be found again, and nothing else."""
-    run = play(story, "rollback", "rollback", "-e", f"kuberevive_run={repair.report['run']}")
-    missing = story.finds - run.findings
-    other = {(code, host) for code, host in run.findings - story.finds if not story.may_follow(code)}
-    if missing or other:
-        raise SystemExit(f"scenario {story.name}: after the undo {missing} is not found, but {other}; see {run.log}")
 
 
 def destroy(story: Story) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 from scenarios.nodes import node_address
 from scenarios.story import ROOT, Story
 
-__all__ = ["LIMIT", "Run", "command", "environment", "lab", "lab_up", "play", "recap"]
+__all__ = ["LIMIT", "Run", "command", "environment", "lab", "lab_up", "play", "recap", "report_of"]
 
 LIMIT = 1500  # seconds for one run; every wait inside has its own, shorter limit
 _RECAP = re.compile(r"^(\S+)\s+: (ok=\d+.*)$", re.MULTILINE)
@@ -82,6 +82,12 @@ def play(
     report = folder / "report.json"
     data = json.loads(report.read_text(encoding="utf-8")) if report.exists() else {}
     return Run(done.returncode, done.stdout, log, data)
+
+
+def report_of(story: Story, name: str) -> dict[str, Any]:
+    """What the run of that name has left as report.json."""
+    report: dict[str, Any] = json.loads((story.out / name / "report.json").read_text(encoding="utf-8"))
+    return report
 
 
 def command(

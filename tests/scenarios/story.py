@@ -67,7 +67,7 @@ class Story:
         tuple[str, str, str], ...
     ] = ()  # (host, sh that succeeds once it is time, sh that runs there then; none: another operator starts the same playbook)
     rejects: dict[str, str] = field(default_factory=dict)  # snapshot on m1 that is tried first -> words of the reason
-    undone: bool = False  # the repair is undone, which brings the findings back, and made again
+    undone: bool = False  # the run is undone as far as that is possible, and the cluster is repaired again
     kills: int = 0  # before the repair, so many others are killed at a moment nobody chose
     debug: bool = False  # the repair runs with every switch that makes Ansible talkative
     served: bool = False  # a client asks through the load balancer all the while, and none of its requests may fail

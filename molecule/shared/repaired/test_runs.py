@@ -10,16 +10,12 @@ import pytest
 
 from scenarios.leaks import disguises, encryption_keys, left_on_nodes
 from scenarios.nodes import ask, digest, key_material
+from scenarios.runs import report_of
 from scenarios.story import Story
 
 
-def _report(story: Story, run: str) -> dict[str, list[dict[str, str]]]:
-    report: dict[str, list[dict[str, str]]] = json.loads((story.out / run / "report.json").read_text(encoding="utf-8"))
-    return report
-
-
 def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
-    done = _report(story, "converge-1")["done"]
+    done = report_of(story, "converge-1")["done"]
     failed = [s for s in done if s["state"] not in ("done", "refused")]
     assert {(s["kind"], s["host"]) for s in failed} == story.fails, [(s["kind"], s["host"], s["msg"]) for s in failed]
     taken = story.placed((s["kind"], s["host"]) for s in done)
@@ -29,7 +25,7 @@ def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
 
 @pytest.mark.only.with_args(lambda story: story.fails)
 def test_where_it_failed_and_after_it_all_is_as_it_was(story: Story) -> None:
-    done = _report(story, "converge-1")["done"]
+    done = report_of(story, "converge-1")["done"]
     untouched = {s["host"] for s in done if s["state"] in ("failed", "refused")}
     assert untouched >= {host for _, host in story.fails}
     broken = json.loads((story.out / "broken.json").read_text(encoding="utf-8"))
@@ -44,20 +40,20 @@ def test_where_it_failed_and_after_it_all_is_as_it_was(story: Story) -> None:
 
 
 def test_the_second_run_had_nothing_to_do(story: Story) -> None:
-    done = _report(story, "converge-2")["done"]
+    done = report_of(story, "converge-2")["done"]
     wanted = [s for s in done if s["state"] != "refused" and (s["kind"], s["host"]) not in story.fails]
     assert wanted == []
 
 
 @pytest.mark.only.with_args(lambda story: story.is_successful)
 def test_nothing_is_left(story: Story) -> None:
-    assert {(f["code"], f["host"]) for f in _report(story, "converge-2")["findings"]} == story.leaves
-    assert _report(story, "converge-2")["could_not_tell"] == []
+    assert {(f["code"], f["host"]) for f in report_of(story, "converge-2")["findings"]} == story.leaves
+    assert report_of(story, "converge-2")["could_not_tell"] == []
 
 
 @pytest.mark.only.with_args(lambda story: story.canary == "repair")
 def test_a_canary_pod_worked_on_each_repaired_node(story: Story) -> None:
-    report = _report(story, "converge-1")
+    report = report_of(story, "converge-1")
     assert (report["findings"], report["could_not_tell"]) == ([], [])
     started = (
         "get events -n kube-system --field-selector reason=Started -o custom-columns=:involvedObject.name,:source.host"
@@ -68,13 +64,13 @@ def test_a_canary_pod_worked_on_each_repaired_node(story: Story) -> None:
 
 @pytest.mark.only.with_args(lambda story: story.off)
 def test_the_report_names_the_node_that_was_not_reached(story: Story) -> None:
-    missing = {f["host"] for f in _report(story, "converge-1")["findings"] if f["code"] == "host.unreachable"}
+    missing = {f["host"] for f in report_of(story, "converge-1")["findings"] if f["code"] == "host.unreachable"}
     assert missing == set(story.off) - set(story.settings.get("kuberevive_expected_down", ()))
 
 
 @pytest.mark.only.with_args(lambda story: story.refuses)
 def test_the_refusal_says_why(story: Story) -> None:
-    refused = _report(story, "converge-1")["refused"]
+    refused = report_of(story, "converge-1")["refused"]
     for code, phrase in story.refuses.items():
         reasons = [r["reason"] for r in refused if code in r["codes"]]
         assert any(phrase in reason for reason in reasons), (code, reasons)

@@ -1,0 +1,79 @@
+"""The undo of the repair: each step is undone or listed with its reason, and journals and backups are complete."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import changes_of, title_of
+from scenarios.runs import report_of
+from scenarios.story import Story
+from scenarios.undo import after_undo, hashes
+
+pytestmark = pytest.mark.only.with_args(lambda story: story.undone)
+_RESTORE = "etcd_quorum_restore"
+_OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
+
+
+def _steps(story: Story, when: str) -> list[dict[str, Any]]:
+    """Of the first repair. when: undone, never or needless. Members that follow a restore of etcd share its fate."""
+    registry.load()
+    done = [step for step in report_of(story, "converge-1")["done"] if step["state"] == "done"]
+    words = {kind: each.undo.when for kind, each in registry.KINDS.items()}
+    fates = {kind: "undone" if word in ("always", "if_named") else str(word) for kind, word in words.items()}
+    if _RESTORE in story.settings.get("kuberevive_undo", ()):
+        fates[_RESTORE] = fates["etcd_member_replace"] = "undone"
+    elif any(step["kind"] == _RESTORE for step in done):
+        fates["etcd_member_replace"] = "needless"
+    return [step for step in done if fates[step["kind"]] == when]
+
+
+def _changed(story: Story, name: str) -> dict[str, str]:
+    """The files that differ between the broken node and the one after the undo, with their earlier hash if they existed."""
+    before = hashes(json.loads((story.out / "broken.json").read_text(encoding="utf-8"))[name])
+    now = after_undo(story, name).files
+    assert len(before) > 50
+    paths = (path for path in before | now if before.get(path) != now.get(path))
+    return {path: before.get(path, "") for path in paths if not path.startswith(_OF_THE_KUBELET)}
+
+
+def test_what_is_not_undone_is_listed(story: Story) -> None:
+    said = " ".join((story.out / "rollback" / "output.txt").read_text(encoding="utf-8").split())
+    due = {f"{step['host']}: not undone: {title_of(step['kind'])}: " for step in _steps(story, "never")}
+    assert {words for words in due if words not in said} == set()
+    assert [step for step in report_of(story, "rollback")["done"] if step["state"] != "done"] == []
+
+
+def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> None:
+    found = story.placed((each["code"], each["host"]) for each in report_of(story, "rollback")["findings"])
+    kept = {code for when in ("never", "needless") for step in _steps(story, when) for code in step["codes"]}
+    undone = {code for step in _steps(story, "undone") for code in step["codes"]}
+    due = {(code, host) for code, host in story.finds if code in undone or code not in kept} if undone else set()
+    assert due - found == set()
+    left = {(each["code"], each["host"]) for each in report_of(story, "converge-1")["findings"]}
+    assert {
+        (code, host) for code, host in found - story.finds - story.placed(left) if not story.may_follow(code)
+    } == set()
+
+
+def test_each_file_is_as_before_unless_a_repair_that_is_not_undone_has_recorded_it(story: Story) -> None:
+    undone = {step["kind"] for step in _steps(story, "undone")} | {"run_undo"}
+    for name in story.on:
+        texts = [each.text for each in changes_of(after_undo(story, name).journal) if each.kind not in undone]
+        named = {word for text in texts for word in text.split()}
+        assert [path for path in _changed(story, name) if path not in named] == [], name
+
+
+def test_each_file_that_is_not_as_before_has_a_backup(story: Story) -> None:
+    for name in story.on:
+        kept = {"", *after_undo(story, name).backups.values()}
+        assert [path for path, earlier in _changed(story, name).items() if earlier not in kept] == [], name
+
+
+def test_what_was_undone_is_repaired_again(story: Story) -> None:
+    due = story.placed((step["kind"], step["host"]) for step in _steps(story, "undone")) & story.steps
+    again = report_of(story, "repaired-again")["done"] if due else []
+    assert due - story.placed((step["kind"], step["host"]) for step in again if step["state"] == "done") == set()

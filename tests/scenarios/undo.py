@@ -1,0 +1,46 @@
+"""Undoes the first repair of a scenario, and repairs again. molecule/shared/repaired/test_undo.py judges what is recorded here."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict, dataclass
+
+from scenarios.nodes import ask, digest
+from scenarios.runs import Run, play
+from scenarios.story import Story
+
+__all__ = ["AfterUndo", "after_undo", "hashes", "undo"]
+
+_HOMES = "/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive"
+_JOURNALS = f"find {_HOMES} -maxdepth 2 -name journal -exec cat {{}} +"
+_BACKUPS = f"find {_HOMES} -type f -size -2M -exec sha256sum {{}} +"
+
+
+@dataclass(frozen=True)
+class AfterUndo:
+    """A node right after the undo."""
+
+    files: dict[str, str]  # path -> sha256
+    backups: dict[str, str]  # the same, of all runs
+    journal: str  # of all runs
+
+
+def hashes(lines: list[str]) -> dict[str, str]:
+    """Path -> sha256, from those of the lines that sha256sum wrote."""
+    return {line[66:]: line[:64] for line in lines if line[64:67] == "  /"}
+
+
+def undo(story: Story, repair: Run) -> bool:
+    """Whether anything was undone. That includes the repairs that the operator has to name."""
+    asked = {"kuberevive_run": repair.report["run"], "kuberevive_undo": story.settings.get("kuberevive_undo", ["all"])}
+    run = play(story, "rollback", "rollback", "-e", json.dumps(asked))
+    for name, lines in digest(story).items():
+        backups = hashes(ask(story, name, _BACKUPS, rc=None).splitlines())
+        node = AfterUndo(hashes(lines), backups, ask(story, name, _JOURNALS, rc=None))
+        (story.out / "rollback" / f"{name}.json").write_text(json.dumps(asdict(node)), encoding="utf-8")
+    return run.changed > 0
+
+
+def after_undo(story: Story, name: str) -> AfterUndo:
+    """What undo() has recorded of that node."""
+    return AfterUndo(**json.loads((story.out / "rollback" / f"{name}.json").read_text(encoding="utf-8")))
