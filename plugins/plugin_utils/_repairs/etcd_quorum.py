@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_rolled_back
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import (
+    CONSENT,
     Source,
     revision_known,
     sources,
@@ -32,7 +33,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
-_CONSENT = "etcd.quorum_restore=HOST"
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
 _BUMP = 1_000_000_000  # revisions, as etcd.io recommends
 _OFFERS = {
@@ -128,7 +128,7 @@ def _bump(best: Source, cluster: Cluster) -> int:
 def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
     """The consent that names this source. Refuses without it, and says what would be lost."""
     node = best.node
-    consent = _CONSENT.replace("HOST", node.name)
+    consent = CONSENT.replace("HOST", node.name)
     if best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
     if consent not in cluster.allow:

@@ -23,8 +23,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import BETWEEN, condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["Source", "revision_known", "sources"]
+__all__ = ["CONSENT", "Source", "revision_known", "sources"]
 
+CONSENT = "etcd.quorum_restore=HOST"
+_AS_LARGE = 0.9  # of the bytes in use: members with the same data differ a little, one that has lost keys by more
 _SOON = 60  # seconds: a snapshot of a member that was stopped for it
 _RUN = re.compile(r"\d{8}T\d{6}Z-")  # its ID begins with its time
 
@@ -83,6 +85,8 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
     highest = max((each.revision for each in own if each.kind != "member"), default=0)
     newest = max((*_known(cluster), *(each.revision for each in own)), default=0)
     found.sort(key=lambda each: (each in own, *_rank(each, highest, cluster)), reverse=True)
+    if chosen := next((each for each in found if _is_chosen(each, found[0], highest, cluster)), None):
+        found.sort(key=lambda each: each is not chosen)
     return tuple(
         replace(
             each,
@@ -93,6 +97,14 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
         )
         for each in found
     )
+
+
+def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> bool:
+    """Whether the consent names data that is as good as the best. Which of two equal members ranks first is a matter of chance."""
+    if source.kind == "snapshot" or CONSENT.replace("HOST", source.node.name) not in cluster.allow:
+        return False
+    (*own, used, __), (*other, most, __) = (_rank(each, highest, cluster) for each in (source, best))
+    return bool(source.revision) and source.kind == best.kind and own == other and used >= _AS_LARGE * most
 
 
 def _later(source: Source, cluster: Cluster) -> str:

@@ -65,6 +65,16 @@ def test_a_snapshot_beside_later_data_that_cannot_be_read_does_not_say_that_noth
     assert source.lacks.startswith("the data of m1, which cannot be read, was written later")
 
 
+@pytest.mark.parametrize(
+    ("revision", "used", "first"), [(1638, 2_932_736, "m1"), (1637, 2_940_928, "m2"), (1638, 200_000, "m2")]
+)
+def test_the_consent_chooses_among_equal_members_only(revision: int, used: int, first: str) -> None:
+    named = facts(1, **SILENT, db_revision=revision, db_used=used)
+    seen = cluster(named, facts(2, **SILENT, db_revision=1638, db_used=2_940_928), facts(3, **EMPTY))
+    assert sources(seen)[0].node.name == "m2"
+    assert sources(replace(seen, allow=frozenset({"etcd.quorum_restore=m1"})))[0].node.name == first
+
+
 def test_a_survivor_is_better_than_any_snapshot() -> None:
     each = (
         facts(1, **ALONE),
