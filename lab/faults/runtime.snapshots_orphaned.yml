@@ -1,6 +1,6 @@
 says: |
-  As after a power loss, containerd's snapshotter has directories that its database does not know, and every import fails with
-  "failed to rename … file exists". containerd would remove them with the next snapshot; an immutable file in each prevents that.
+  As after a power loss, containerd's snapshotter has directories that its database does not know, and every new snapshot fails with
+  "failed to rename … file exists". containerd would remove one with each attempt; an immutable file in each prevents that.
 nodes: [m2]
 steps:
   - sh: |

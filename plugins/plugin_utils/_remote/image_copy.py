@@ -64,7 +64,7 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
             yield Part(lines=(f"{refusal}",))
     trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
     if trials:  # old ones may be left that the runtime does not use
-        yield work.outcome(min(trials, key=lambda answer: bool(answer.failure)), step.title)
+        yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
         yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
 

@@ -124,13 +124,17 @@ kr_orphans() {
   kr_did "moved $kr_first and later snapshots, which containerd does not know, to $kr_to"
 }
 
-kr_load() {
+# kr_past_orphans COMMAND: one that makes snapshots, and again if orphans were in its way. KR_LAST_WORDS: of its error.
+kr_past_orphans() {
   kr_tries=3
-  until kr_said=$(kr_import 2>&1); do
-    kr_tries=$((kr_tries - 1))
-    [ "$kr_tries" -gt 0 ] && kr_orphans "$kr_said" ||
-      kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  until kr_said=$("$1" 2>&1); do
+    kr_tries=$((kr_tries - 1)) KR_LAST_WORDS=$(printf '%s\n' "$kr_said" | tail -n 1)
+    [ "$kr_tries" -gt 0 ] && kr_orphans "$kr_said" || return 1
   done
+}
+
+kr_load() {
+  kr_past_orphans kr_import || kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $KR_LAST_WORDS"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
   [ "$KR_ARG_RUNTIME" = docker ] ||
@@ -195,16 +199,20 @@ kr_trial_remove() {
   esac >/dev/null 2>&1 || :
 }
 
+kr_trial_start() {
+  kr_trial_remove
+  case $KR_ARG_RUNTIME in
+    docker) kr_limit 60 docker run -d --network none --name kuberevive-pause "$KR_ARG_IMAGE" </dev/null ;;
+    *) kr_ctr 60 run -d --null-io "$KR_ARG_IMAGE" kuberevive-pause ;;
+  esac
+}
+
 # A program that cannot be executed exits right after its start, so it is asked for a second later. A container
 # that does not even start proves nothing: the kubelet may use another runtime or snapshotter than the default.
 kr_trial() {
-  kr_trial_remove
-  kr_said=$(case $KR_ARG_RUNTIME in
-    docker) kr_limit 60 docker run -d --network none --name kuberevive-pause "$KR_ARG_IMAGE" </dev/null ;;
-    *) kr_ctr 60 run -d --null-io "$KR_ARG_IMAGE" kuberevive-pause ;;
-  esac 2>&1) || {
+  kr_past_orphans kr_trial_start || {
     kr_trial_remove
-    kr_note "could not tell whether $KR_ARG_IMAGE runs: $(printf '%s\n' "$kr_said" | tail -n 1)"
+    kr_note "could not tell whether $KR_ARG_IMAGE runs: $KR_LAST_WORDS"
     return 0
   }
   sleep 1

@@ -99,14 +99,15 @@ def test_an_image_goes_from_store_to_store(machine: Machine, runtime: str) -> No
     assert not Path(file).exists()
 
 
-def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine) -> None:
+@pytest.mark.parametrize("do", ["load", "trial"])
+def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine, do: str) -> None:
     snapshots = machine.root / "io.containerd.snapshotter.v1.overlayfs" / "snapshots"
     for name in ("5", "48", "49", "100", "new-7"):
         (snapshots / name / "fs").mkdir(parents=True)
     said = f"ctr: failed to rename: rename {snapshots}/new-1 {snapshots}/49: file exists"
     machine.program(
         "ctr",
-        f'case " $* " in *" ls "*) echo a:1 ;; *) [ ! -e {snapshots}/49 ] || {{ echo "{said}" >&2; exit 1; }} ;; esac',
+        f'case " $* " in *" ls "*) echo kuberevive-pause RUNNING ;; *) [ ! -e {snapshots}/49 ] || {{ echo "{said}" >&2; exit 1; }} ;; esac',
     )
     args = {
         "runtime": "containerd",
@@ -115,7 +116,7 @@ def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine
         "peer": "m2",
         "file": "f",
     }
-    answer = machine.run("image.sh", do="load", **args)
+    answer = machine.run("image.sh", do=do, **args)
     assert (answer.done, sorted(each.name for each in snapshots.iterdir())) == (True, ["48", "5", "new-7"]), answer
     assert sorted(each.name for each in machine.root.glob("kuberevive-*/snapshots-*/*")) == ["100", "49"]
 
