@@ -163,3 +163,5 @@ minor_changes:
   - >-
     ``rollback`` also undoes changes of the roles, bindings and ConfigMaps of kubeadm, and of admission webhooks. It lists the
     repairs that changed only the API or etcd, and so does ``runs``.
+  - >-
+    ``rollback`` enables swap again, and unloads the kernel modules that the run has loaded.

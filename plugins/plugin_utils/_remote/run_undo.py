@@ -32,10 +32,15 @@ __all__ = ["SCRIPTS", "apply", "kept", "read", "undo_in", "words"]
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
 _OBJECTS = "api.sh x509.sh admin.sh object_lib.sh object_undo.sh"
 _ETCD = "etcd_quorum_restore"
+_SWITCHES = {
+    "swapon": "enable the swap area",
+    "rmmod": "unload the kernel module",
+    "modprobe": "load the kernel module",
+}
 _NOTHING = {
     "back": "",
     "away": "",
-    "units": "",
+    "switches": "",
     "settings": "",
     "host_name": "",
     "addresses": "",
@@ -109,9 +114,9 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
         method, body = change.request
         request = {"do": "write", "path": path, "method": method, "body": coded(body)}
         yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
-    if undo.back or undo.away or undo.units or undo.settings or undo.host_name or undo.addresses:
+    if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
         kubelet = _node(work).kubelet
-        names = ("back", "away", "units", "settings", "host_name", "addresses")
+        names = ("back", "away", "switches", "settings", "host_name", "addresses")
         args = {name: getattr(undo, name) for name in names} | {"kubelet": undo.restarts_kubelet}
         args["healthz"] = kubelet.healthz_at if kubelet else ""
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
@@ -144,9 +149,8 @@ def words(undo: Undo) -> list[str]:
         for path, change in undo.objects
     ]
     found += [f"restore {path}" for path in undo.back] + [f"remove {path}, which did not exist" for path in undo.away]
-    found += [f"systemctl {each}" for each in undo.units] + [
-        f"set {each.replace(' ', ' to ')}" for each in undo.settings
-    ]
+    found += [f"{_SWITCHES.get(word, word)} {name}" for word, name in (each.split(" ", 1) for each in undo.switches)]
+    found += [f"set {each.replace(' ', ' to ')}" for each in undo.settings]
     found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
     found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
     found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]

@@ -152,7 +152,7 @@ SWAP_OFF = register(
         answers=("host.swap_on",),
         scripts="swap_off.sh",
         limit=1800,
-        undo=Undoing("if_named", "the kubelet would not start after the next boot"),
+        undo=Undoing("if_named", "the kubelet would not start again"),
         doc="""Disable swap, also after a reboot.
 
 Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that

@@ -26,7 +26,11 @@ __all__ = [
 ]
 
 _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|snapshot|left) ")
-_OPPOSITE = {"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"}  # words for systemctl
+# Not swapon: only the repair checks that the swapped pages fit into memory.
+_OPPOSITE = {
+    **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
+    **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon"},
+}
 CERTIFICATES = "certs_renew"
 _AN_UNDO = "run_undo"
 _OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the API
@@ -58,7 +62,7 @@ class Undo:
 
     back: tuple[str, ...] = ()  # files that get their earlier content
     away: tuple[str, ...] = ()  # files that did not exist
-    units: tuple[str, ...] = ()  # words for systemctl: disable NAME, unmask NAME
+    switches: tuple[str, ...] = ()  # of units, kernel modules and swap, the last change first: disable NAME, rmmod NAME
     settings: tuple[str, ...] = ()  # of the kernel, as KEY VALUE
     certificates: bool = False  # those of the control plane are put back as well, and proven like new ones
     host_name: str = ""
@@ -128,7 +132,7 @@ def undo_of(
     return Undo(
         back=tuple(path for path in others if files[path].before != "missing"),
         away=tuple(path for path in others if files[path].before == "missing"),
-        units=tuple(dict.fromkeys(word for text in texts if (word := _unit(text)))),
+        switches=tuple(dict.fromkeys(words for text in reversed(texts) if (words := _opposite(text)))),
         settings=tuple(
             f"{m[1]} {1 - int(m[2])}"
             for text in texts
@@ -176,9 +180,9 @@ def _path(text: str) -> str:
     return path if word in ("put", "backup", "object") else ""
 
 
-def _unit(text: str) -> str:
-    word, __, unit = text.partition(" ")
-    return f"{_OPPOSITE[word]} {unit}" if word in _OPPOSITE else ""
+def _opposite(text: str) -> str:
+    word, __, name = text.partition(" ")
+    return f"{_OPPOSITE[word]} {name}" if word in _OPPOSITE else ""
 
 
 def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, FileChange]) -> str:

@@ -179,6 +179,9 @@ kr_one_disk() {
     kr_disk=$(kr_df "$1" 6) && [ -n "$kr_disk" ] && [ "$kr_disk" = "$(kr_df "$2" 6)" ]
 }
 
+# kr_unescaped PATH: as the kernel's tables write it, with octal numbers for blanks.
+kr_unescaped() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
+
 # kr_mib KIB
 kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
 

@@ -3,7 +3,7 @@
 # list    every run: its size in KiB, and the steps that it took
 # tell    of run KR_ARG_ID its journal, its records of objects, and of each file that it changed: what it is now,
 #         before, and as it was written
-# undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_UNITS are words for systemctl,
+# undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_SWITCHES (see kr_switch),
 #         KR_ARG_SETTINGS of the kernel, KR_ARG_HOST_NAME is the machine's again, KR_ARG_ADDRESSES (with their
 #         interfaces) go, KR_ARG_KUBELET: starts again, and KR_ARG_HEALTHZ is where it says how it is
 KR_HOMES='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive'
@@ -87,6 +87,24 @@ kr_remove() {
   kr_did "removed $1, which did not exist before"
 }
 
+# kr_switch "WORD NAME": swapon, rmmod, modprobe, or a word for systemctl. A swap area is named as in /proc/swaps.
+kr_switch() {
+  kr_word=${1%% *} kr_name=${1#* }
+  case $kr_word in
+    swapon)
+      ! cut -d' ' -f1 /proc/swaps | grep -qxF -- "$kr_name" || return 0
+      set -- swapon "$(kr_unescaped "$kr_name")" ;;
+    rmmod)
+      grep -q "^$kr_name " /proc/modules || return 0
+      set -- rmmod "$kr_name" ;;
+    modprobe) set -- modprobe "$kr_name" ;;
+    *) set -- systemctl "$kr_word" "$kr_name" ;;
+  esac
+  kr_said=$(kr_limit 30 "$@" 2>&1 </dev/null) || kr_fail "$* failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  kr_journal "$kr_word $kr_name"
+  kr_did "$*"
+}
+
 # kr_came_to ADDRESS: whether the connection by which this runs did: sudo itself still knows.
 kr_came_to() {
   kr_p=$$
@@ -120,13 +138,11 @@ kr_undo() {
   kr_each "$KR_ARG_BACK" kr_undo_ready
   kr_each "$KR_ARG_BACK" kr_return
   kr_each "$KR_ARG_AWAY" kr_remove
-  [ -z "$KR_ARG_UNITS" ] || printf '%s\n' "$KR_ARG_UNITS" | while read -r kr_word kr_unit; do
-    kr_limit 30 systemctl "$kr_word" "$kr_unit" >/dev/null 2>&1 || kr_fail "systemctl $kr_word $kr_unit failed"
-    kr_journal "$kr_word $kr_unit"
-    kr_did "systemctl $kr_word $kr_unit"
-  done || exit $?
+  kr_each "$KR_ARG_SWITCHES" kr_switch
   [ -z "$KR_ARG_SETTINGS" ] || printf '%s\n' "$KR_ARG_SETTINGS" | while read -r kr_key kr_to; do
-    echo "$kr_to" >"/proc/sys/$(printf %s "$kr_key" | tr . /)" || kr_fail "$kr_key could not be set"
+    kr_at=/proc/sys/$(printf %s "$kr_key" | tr . /)
+    [ -e "$kr_at" ] || [ "$kr_to" != 0 ] || continue # it has gone with its module
+    echo "$kr_to" >"$kr_at" || kr_fail "$kr_key could not be set"
     kr_journal "$kr_key $kr_to"
     kr_did "set $kr_key to $kr_to"
   done || exit $?

@@ -2,8 +2,6 @@
 # Switches off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them) and keeps it off: fstab, systemd units.
 # Writes only: /etc/fstab.
 
-kr_plain() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
-
 KR_LF='
 '
 
@@ -28,7 +26,7 @@ kr_swap_now() {
     [ -n "$kr_name" ] || continue
     kr_used=$(while read -r kr_n _ _ kr_u _; do [ "$kr_n" = "$kr_name" ] && echo "$kr_u"; done </proc/swaps)
     [ -n "$kr_used" ] || continue # off by now
-    kr_limit 300 swapoff "$(kr_plain "$kr_name")" || kr_fail "swapoff $kr_name failed"
+    kr_limit 300 swapoff "$(kr_unescaped "$kr_name")" || kr_fail "swapoff $kr_name failed"
     kr_journal "swapoff $kr_name"
     kr_did "disabled swap: $kr_name"
   done || exit $?

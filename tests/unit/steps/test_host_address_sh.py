@@ -91,7 +91,7 @@ def test_another_node_is_only_asked(machine: Machine) -> None:
 
 
 def test_the_undo_removes_it_unless_a_boot_did(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
-    nothing = dict.fromkeys(("back", "away", "units", "settings", "host_name", "kubelet", "healthz"), "")
+    nothing = dict.fromkeys(("back", "away", "switches", "settings", "host_name", "kubelet", "healthz"), "")
     monkeypatch.setenv("PATH", f"{machine.root}/bin", prepend=":")
     (machine.root / "addresses").write_text("2: eth0 inet 10.0.0.103/24 scope global eth0\n")
     machine.run("host_address.sh", **ARGS)
@@ -118,7 +118,7 @@ def test_the_undo_takes_no_address_that_the_node_needs(
     machine: Machine, monkeypatch: pytest.MonkeyPatch, there: str, at: str, login: str, code: str
 ) -> None:
     """By then the operator may have made it the node's own; the inventory may have a name instead of an address."""
-    nothing = dict.fromkeys(("back", "away", "units", "settings", "host_name", "kubelet", "healthz"), "")
+    nothing = dict.fromkeys(("back", "away", "switches", "settings", "host_name", "kubelet", "healthz"), "")
     monkeypatch.setenv("PATH", f"{machine.root}/bin", prepend=":")
     monkeypatch.setenv("SSH_CONNECTION", f"10.0.0.9 50000 {login} 22")
     (machine.root / "addresses").write_text(there)

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import step
+from builders.sh_files import sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
@@ -16,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo i
     Undo,
 )
 
-NOTHING = dict.fromkeys(("back", "away", "units", "settings", "host_name", "addresses", "kubelet", "healthz"), "")
+NOTHING = dict.fromkeys(("back", "away", "switches", "settings", "host_name", "addresses", "kubelet", "healthz"), "")
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
 RUNS = [f"202612{day:02}T031500Z-0a1b2c3d" for day in range(1, 15)]
 
@@ -84,6 +85,21 @@ def test_without_room_for_all_files_none_is_changed(shell: list[str], tmp_path: 
     assert not answer.changed
     assert sorted(os.listdir(changed)) == ["new", "old name"]
     assert (changed / "old name").read_text() == "new\n"
+
+
+@pytest.mark.parametrize("is_done", [False, True])
+def test_swap_and_modules_become_as_they_were_unless_they_are(shell: list[str], tmp_path: Path, is_done: bool) -> None:
+    (tmp_path / "swaps").write_text("Filename Type\n/my file\n" + ("/my\\040swap   file\n" if is_done else ""))
+    (tmp_path / "modules").write_text("br_netfilter2 1\n" + ("" if is_done else "br_netfilter 1\n"))
+    script = sh_file("run_undo.sh").read_text()
+    for table in ("swaps", "modules"):
+        script = script.replace(f"/proc/{table}", f"{tmp_path}/{table}")
+    (tmp_path / "undo.sh").write_text(f'kr_limit() {{ shift; printf "%s|" "$@" >>{tmp_path}/asked; }}\n{script}')
+    (tmp_path / "asked").touch()
+    args = {**NOTHING, "switches": "swapon /my\\040swap\nrmmod br_netfilter", "settings": "net.gone.with_it 0"}
+    answer = step(shell, tmp_path, f"{tmp_path}/undo.sh", **args, do="undo", id="run1")
+    assert (answer.done, answer.changed) == (True, not is_done), answer
+    assert (tmp_path / "asked").read_text() == ("" if is_done else "swapon|/my swap|rmmod|br_netfilter|")
 
 
 def test_the_runs_of_a_node_are_listed(shell: list[str], tmp_path: Path, changed: Path) -> None:

@@ -46,7 +46,7 @@ def test_files_units_and_settings_become_as_they_were() -> None:
     assert found == Undo(
         back=("/etc/fstab", "/etc/hostname"),
         away=("/etc/sysctl.d/zz-kuberevive.conf",),
-        units=("disable kubelet", "unmask dev-sdb.swap"),
+        switches=("unmask dev-sdb.swap", "swapon /swapfile", "disable kubelet"),
         settings=("net.ipv4.ip_forward 0",),
         host_name="localhost",
         addresses=("10.0.0.3/24 eth0",),
@@ -89,8 +89,14 @@ def test_certificates_are_left_to_those_who_prove_them() -> None:
 def test_an_undo_can_be_undone() -> None:
     changes = journal("run_undo: disable kubelet", "run_undo: net.ipv4.ip_forward 0", "run_undo: host name a, was b")
     found = undo_of(changes, {})
-    assert (found.units, found.settings, found.host_name) == (("enable kubelet",), ("net.ipv4.ip_forward 1",), "b")
+    assert (found.switches, found.settings, found.host_name) == (("enable kubelet",), ("net.ipv4.ip_forward 1",), "b")
     assert found.restarts_kubelet
+
+
+def test_a_kernel_module_is_unloaded_and_loaded_again_but_swap_is_not_disabled_without_its_check() -> None:
+    assert undo_of(journal("bridge_netfilter: modprobe br_netfilter"), {}, ["all"]).switches == ("rmmod br_netfilter",)
+    undone = journal("run_undo: rmmod br_netfilter", "run_undo: swapon /swapfile")
+    assert undo_of(undone, {}).switches == ("modprobe br_netfilter",)
 
 
 def test_what_the_node_would_lack_is_undone_by_name_alone() -> None:
