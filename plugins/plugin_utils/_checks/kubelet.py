@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_own
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import has_cut_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import was_reset
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import STRAY, shadows
@@ -110,7 +111,7 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         )
     elif not _has_damaged_flags(node, cluster):
         yield Ok()
-    if kubelet.flags_env and kubelet.flags_env.state == "torn":
+    if kubelet.flags_env and has_cut_flags(kubelet):
         summary = "the kubelet's flags (kubeadm-flags.env) are cut off"
         yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
     elif flags_lost(node, cluster) and kubelet.flags_env:
@@ -119,8 +120,7 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _has_damaged_flags(node: Node, cluster: Cluster) -> bool:
-    file = facts_of(node, KubeletFacts).flags_env
-    return file is not None and (file.state == "torn" or flags_lost(node, cluster))
+    return has_cut_flags(facts_of(node, KubeletFacts)) or flags_lost(node, cluster)
 
 
 def flags_lost(node: Node, cluster: Cluster) -> bool:

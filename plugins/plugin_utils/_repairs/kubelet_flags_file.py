@@ -83,8 +83,7 @@ def _beside(other: str, addresses: list[str]) -> str:
 
 
 def effect_flags_file(node: Node, args: Mapping[str, Any]) -> Node:
-    """The file is whole."""
+    """The file is whole, and what the kubelet has said of the damaged one does not apply any more."""
     kubelet = facts_of(node, KubeletFacts)
-    return replace(
-        node, kubelet=replace(kubelet, flags_env=kubelet.flags_env and replace(kubelet.flags_env, state="ok"))
-    )
+    whole = kubelet.flags_env and replace(kubelet.flags_env, state="ok")
+    return replace(node, kubelet=replace(kubelet, flags_env=whole, log_tail=()))

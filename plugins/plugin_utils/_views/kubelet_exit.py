@@ -8,7 +8,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
+__all__ = ["has_cut_flags", "needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
 
 
 _CGROUP = "configured to not run on a host using cgroup v1"
@@ -24,8 +24,17 @@ def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:
     return (found[1], found[2]) if found else ("", "")
 
 
+def has_cut_flags(kubelet: KubeletFacts) -> bool:
+    """Whether kubeadm-flags.env is cut off, maybe in the name or the value of a flag."""
+    return kubelet.flags_env is not None and kubelet.flags_env.state == "torn"
+
+
 def rejected_flag(kubelet: KubeletFacts) -> str:
-    """The flag that caused its last exit, without its dashes; empty: something else did, or it runs."""
+    """The flag that caused its last exit, without its dashes; empty: something else did, it runs, or it may be half of a flag."""
+    return "" if has_cut_flags(kubelet) else _unknown_flag(kubelet)
+
+
+def _unknown_flag(kubelet: KubeletFacts) -> str:
     match = _UNKNOWN.search(kubelet.log_tail[-1]) if kubelet.log_tail and not kubelet.healthy else None
     return match[1] if match else ""
 
@@ -45,7 +54,8 @@ def rejects_cgroup(kubelet: KubeletFacts) -> bool:
 def needed_to_start(node: Node, cluster: Cluster) -> list[str]:
     """The kinds of repair without which this kubelet would not start, or not with all that it had."""
     kubelet = facts_of(node, KubeletFacts)
-    kinds: list[str] = ["kubelet_flags"] if rejected_flag(kubelet) else []
+    of_flags = "kubelet_flags_file" if has_cut_flags(kubelet) else "kubelet_flags"
+    kinds = [of_flags] if _unknown_flag(kubelet) else []
     kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or rejected_driver(kubelet)[1] else []
     cert = kubelet.client
     if kubelet.config_named and (not kubelet.config_kind_ok or lost_settings(node, cluster)):

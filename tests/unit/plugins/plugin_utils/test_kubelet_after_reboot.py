@@ -93,6 +93,18 @@ def test_flags_without_an_effect_are_removed_and_others_named(version: str, flag
     assert ("pod-infra-container-image" in gone) is (version == "v1.36.3"), "this kubelet still has it"
 
 
+@pytest.mark.parametrize("half", ["node-i", "container-runtime"])
+def test_half_of_a_flag_in_a_file_that_is_cut_off_is_not_one_that_the_kubelet_has_lost(half: str) -> None:
+    file = facts_of(changed().node("w1"), KubeletFacts).flags_env
+    assert file is not None
+    down = {"running": False, "healthz": "", "active": "activating", "log_tail": (_LINE.format(half),)}
+    subject = changed(flags_env=replace(file, state="torn"), **down)
+    findings = judge(subject)[0]
+    assert [each.code for each in findings if not each.cause] == ["kubelet.config_missing"]
+    steps, refusals = plan(subject, findings)
+    assert ([step.kind for step in steps], refusals) == (["kubelet_flags_file", "kubelet_start"], ())
+
+
 def _without_workers(node: Node) -> Node:
     assert node.controllers is not None
     nodes = tuple(n for n in node.controllers.nodes if not n.name.startswith("w"))
