@@ -15,6 +15,7 @@ from scenarios.undo import after_undo, hashes
 
 pytestmark = pytest.mark.only.with_args(lambda story: story.undone)
 _RESTORE = "etcd_quorum_restore"
+_STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
 
 
@@ -28,7 +29,8 @@ def _steps(story: Story, when: str) -> list[dict[str, Any]]:
         fates[_RESTORE] = fates["etcd_member_replace"] = "undone"
     elif any(step["kind"] == _RESTORE for step in done):
         fates["etcd_member_replace"] = "needless"
-    return [step for step in done if fates[step["kind"]] == when]
+    is_lasting = [step["kind"] not in _STARTS or "enabled" in step["msg"] for step in done]
+    return [s for s, lasts in zip(done, is_lasting, strict=True) if (fates[s["kind"]] if lasts else "needless") == when]
 
 
 def _changed(story: Story, name: str) -> dict[str, str]:

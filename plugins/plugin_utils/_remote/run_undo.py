@@ -116,8 +116,8 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
         yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
     if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
         kubelet = _node(work).kubelet
-        names = ("back", "away", "switches", "settings", "host_name", "addresses")
-        args = {name: getattr(undo, name) for name in names} | {"kubelet": undo.restarts_kubelet}
+        names = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
+        args = {name: getattr(undo, name) for name in names}
         args["healthz"] = kubelet.healthz_at if kubelet else ""
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
     if undo.modes:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
+from typing import Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import ObjectChange
@@ -74,10 +75,11 @@ class Undo:
     kept: tuple[tuple[str, str], ...] = ()  # repairs that are not, and why
 
     @property
-    def restarts_kubelet(self) -> bool:
-        """Whether the kubelet reads something of it only when it starts."""
-        kinds = [registry.KINDS.get(kind) for kind in self.kinds]
-        return any(kind is None or kind.phase == "kubelet" for kind in kinds)
+    def kubelet(self) -> Literal["", "restart", "prove"]:
+        """It reads its files only when it starts. Without a repair it need not be healthy: the operator was told, and has named it."""
+        if any(kind in registry.KINDS and registry.KINDS[kind].phase == "kubelet" for kind in self.kinds):
+            return "restart"
+        return "prove" if _AN_UNDO in self.kinds else ""
 
 
 def changes_of(journal: str) -> tuple[Change, ...]:

@@ -35,12 +35,17 @@ kr_kubelet_healthy() {
   else grep -qiE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "${1##*:}") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; fi
 }
 
-# kr_new_kubelet WHY ADDRESS:PORT: restarts it and waits until it is healthy; containers keep running.
-kr_new_kubelet() {
+# kr_kubelet_anew WHY: restarts it; containers keep running.
+kr_kubelet_anew() {
   kr_limit 90 systemctl restart kubelet.service </dev/null >/dev/null 2>&1 ||
     kr_fail "the kubelet could not be restarted"
   kr_journal "restart kubelet"
   kr_did "restarted the kubelet$1"
+}
+
+# kr_new_kubelet WHY ADDRESS:PORT: the same, and waits until it is healthy.
+kr_new_kubelet() {
+  kr_kubelet_anew "$1"
   kr_wait 60 "the kubelet to be healthy" kr_kubelet_healthy "$2" ||
     kr_fail "the kubelet does not become healthy after its restart"
 }

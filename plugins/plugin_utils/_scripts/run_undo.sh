@@ -5,7 +5,7 @@
 #         before, and as it was written
 # undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_SWITCHES (see kr_switch),
 #         KR_ARG_SETTINGS of the kernel, KR_ARG_HOST_NAME is the machine's again, KR_ARG_ADDRESSES (with their
-#         interfaces) go, KR_ARG_KUBELET: starts again, and KR_ARG_HEALTHZ is where it says how it is
+#         interfaces) go, KR_ARG_KUBELET: restart, or prove, which also waits until it is healthy at KR_ARG_HEALTHZ
 KR_HOMES='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive'
 
 kr_one_line() { base64 | tr -d '\n'; }
@@ -157,9 +157,8 @@ kr_undo() {
     kr_limit 5 ip -4 addr del "$kr_at" dev "$kr_on" || kr_fail "the address $kr_at could not be removed"
     kr_did "removed the address $kr_at from $kr_on"
   done || exit $?
-  if [ -n "$KR_ARG_KUBELET" ] && [ "$(kr_limit 10 systemctl is-active kubelet.service)" = active ]; then
-    kr_new_kubelet "" "$KR_ARG_HEALTHZ"
-  fi
+  [ -n "$KR_ARG_KUBELET" ] && [ "$(kr_limit 10 systemctl is-active kubelet.service)" = active ] || return 0
+  if [ "$KR_ARG_KUBELET" = prove ]; then kr_new_kubelet "" "$KR_ARG_HEALTHZ"; else kr_kubelet_anew ""; fi
 }
 
 NL='

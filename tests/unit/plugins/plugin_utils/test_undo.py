@@ -52,7 +52,7 @@ def test_files_units_and_settings_become_as_they_were() -> None:
         addresses=("10.0.0.3/24 eth0",),
         kinds=("service_start", "swap_off", "ip_forward", "host_name", "host_address", "kubelet_start"),
     )
-    assert found.restarts_kubelet
+    assert found.kubelet == "restart"
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ def test_an_undo_can_be_undone() -> None:
     changes = journal("run_undo: disable kubelet", "run_undo: net.ipv4.ip_forward 0", "run_undo: host name a, was b")
     found = undo_of(changes, {})
     assert (found.switches, found.settings, found.host_name) == (("enable kubelet",), ("net.ipv4.ip_forward 1",), "b")
-    assert found.restarts_kubelet
+    assert found.kubelet == "prove"
 
 
 def test_a_kernel_module_is_unloaded_and_loaded_again_but_swap_is_not_disabled_without_its_check() -> None:
