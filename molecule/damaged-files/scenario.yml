@@ -16,11 +16,15 @@ follows: ["apiserver.*", "controllers.*", "node.*", "addon.*", "kubelet.*", host
 steps:
   keys_restore: [m2]
   unit_restore: [w1]
-  etcd_restart: [m2]
   kubelet_flags_file: [m2]
   kubelet_start: [m2]
-also: [kubelet_backoff_reset, controller_backoff_reset, kubelet_start, service_start]
+# The kubelet restarts an etcd that fails its probes, sooner or later than the run.
+also: [kubelet_backoff_reset, controller_backoff_reset, kubelet_start, service_start, etcd_restart]
 prove:
+  - at: m2
+    sh: |
+      began=$(ps -o lstart= -p "$(pgrep -x etcd)")
+      [ -n "$began" ] && [ "$(date -d "$began" +%s)" -ge "$(stat -c %Y /etc/kubernetes/pki/etcd/ca.crt)" ]
   - {at: m2, sh: "pgrep -af bin/kubelet | grep -q -e --node-ip=$(hostname -i)"}
 traceless: true
 everyday: false # only in make test-all: unit tests judge each file, and run the scripts in three shells

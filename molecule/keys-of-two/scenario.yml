@@ -14,10 +14,14 @@ follows: [pki.tokens_rejected, "controllers.*"]
 steps:
   keys_restore: [m2, m3]
   component_restart: [m2, m3]
-  controller_restart: [m2, m3]
   pod_tokens: [m2, m3]
-also: [kubelet_backoff_reset, controller_backoff_reset]
+also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart] # a leader exits by itself while its API server restarts
 prove:
+  - at: m2
+    sh: &loaded |
+      began=$(ps -o lstart= -p "$(pgrep -x kube-controller)")
+      [ -n "$began" ] && [ "$(date -d "$began" +%s)" -ge "$(stat -c %Y /etc/kubernetes/pki/sa.key)" ]
+  - {at: m3, sh: *loaded}
   - at: m3 # every API server accepts the token of a pod
     sh: |
       token=$(cat $(ls /var/lib/kubelet/pods/*/volumes/*projected/*/token | head -n 1))
