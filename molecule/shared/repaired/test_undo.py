@@ -51,9 +51,9 @@ def test_what_is_not_undone_is_listed(story: Story) -> None:
 
 def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> None:
     found = story.placed((each["code"], each["host"]) for each in report_of(story, "rollback")["findings"])
-    kept = {code for when in ("never", "needless") for step in _steps(story, when) for code in step["codes"]}
     undone = {code for step in _steps(story, "undone") for code in step["codes"]}
-    due = {(code, host) for code, host in story.finds if code in undone or code not in kept} if undone else set()
+    is_whole = undone and not _steps(story, "never")
+    due = {(code, host) for code, host in story.finds if is_whole or code in undone}
     assert due - found == set()
     left = {(each["code"], each["host"]) for each in report_of(story, "converge-1")["findings"]}
     assert {
