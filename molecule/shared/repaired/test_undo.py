@@ -62,9 +62,10 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
 
 
 def test_each_file_is_as_before_unless_a_repair_that_is_not_undone_has_recorded_it(story: Story) -> None:
-    undone = {step["kind"] for step in _steps(story, "undone")} | {"run_undo"}
+    kept = {step["kind"] for step in _steps(story, "never")}
+    kept |= {"etcd_hold", "etcd_member_replace"} if kept & {_RESTORE, "etcd_member_replace"} else set()
     for name in story.on:
-        texts = [each.text for each in changes_of(after_undo(story, name).journal) if each.kind not in undone]
+        texts = [each.text for each in changes_of(after_undo(story, name).journal) if each.kind in kept]
         named = {word for text in texts for word in text.split()}
         assert [path for path in _changed(story, name) if path not in named] == [], name
 

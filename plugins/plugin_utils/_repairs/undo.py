@@ -27,7 +27,6 @@ __all__ = [
 ]
 
 _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|snapshot|left) ")
-# Not swapon: only the repair checks that the swapped pages fit into memory.
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
     **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon"},
@@ -77,7 +76,8 @@ class Undo:
     @property
     def kubelet(self) -> Literal["", "restart", "prove"]:
         """It reads its files only when it starts. Without a repair it need not be healthy: the operator was told, and has named it."""
-        if any(kind in registry.KINDS and registry.KINDS[kind].phase == "kubelet" for kind in self.kinds):
+        of_files = (kind for kind in self.kinds if kind in registry.KINDS and kind != "kubelet_start")
+        if any(registry.KINDS[kind].phase == "kubelet" for kind in of_files):
             return "restart"
         return "prove" if _AN_UNDO in self.kinds else ""
 
@@ -189,6 +189,8 @@ def _opposite(text: str) -> str:
 
 def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, FileChange]) -> str:
     """Why these files cannot be as before; empty: they can."""
+    if any(text.startswith("swapon ") for text in texts):
+        return "it has enabled swap: run the repair again, which checks that the swapped pages fit into memory"
     for path in paths:
         file = files.get(path)
         if file is None:

@@ -100,7 +100,12 @@ kr_switch() {
     modprobe) set -- modprobe "$kr_name" ;;
     *) set -- systemctl "$kr_word" "$kr_name" ;;
   esac
-  kr_said=$(kr_limit 30 "$@" 2>&1 </dev/null) || kr_fail "$* failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
+  if ! kr_said=$(kr_limit 30 "$@" 2>&1 </dev/null); then
+    kr_said="$* failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
+    # The area may be gone, the module in use: no later run could do better.
+    case $kr_word in swapon | rmmod) kr_note "not undone: $kr_said" ;; *) kr_fail "$kr_said" ;; esac
+    return 0
+  fi
   kr_journal "$kr_word $kr_name"
   kr_did "$*"
 }

@@ -102,6 +102,16 @@ def test_swap_and_modules_become_as_they_were_unless_they_are(shell: list[str], 
     assert (tmp_path / "asked").read_text() == ("" if is_done else "swapon|/my swap|rmmod|br_netfilter|")
 
 
+@pytest.mark.parametrize(("switch", "goes_on"), [("swapon /gone", True), ("unmask a.swap", False)])
+def test_a_swap_area_that_is_gone_does_not_stop_the_undo(
+    shell: list[str], tmp_path: Path, switch: str, goes_on: bool
+) -> None:
+    (tmp_path / "fails.sh").write_text("kr_limit() { echo no such file; return 1; }\n")
+    answer = step(shell, tmp_path, f"{tmp_path}/fails.sh {SCRIPTS}", **{**NOTHING, "switches": switch}, do="undo")
+    assert (answer.rc == 0) is goes_on
+    assert f"{switch} failed: no such file" in (answer.lines[0] if goes_on else answer.failure)
+
+
 def test_the_runs_of_a_node_are_listed(shell: list[str], tmp_path: Path, changed: Path) -> None:
     answer = step(shell, tmp_path, SCRIPTS, **NOTHING, do="list")
     size, _, packed = answer.values["run1"].partition(" ")

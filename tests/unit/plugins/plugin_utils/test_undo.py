@@ -95,8 +95,14 @@ def test_an_undo_can_be_undone() -> None:
 
 def test_a_kernel_module_is_unloaded_and_loaded_again_but_swap_is_not_disabled_without_its_check() -> None:
     assert undo_of(journal("bridge_netfilter: modprobe br_netfilter"), {}, ["all"]).switches == ("rmmod br_netfilter",)
-    undone = journal("run_undo: rmmod br_netfilter", "run_undo: swapon /swapfile")
-    assert undo_of(undone, {}).switches == ("modprobe br_netfilter",)
+    assert undo_of(journal("run_undo: rmmod br_netfilter"), {}).switches == ("modprobe br_netfilter",)
+    found = undo_of(journal("run_undo: rmmod br_netfilter", "run_undo: swapon /swapfile"), {})
+    assert (found.switches, found.kubelet, [kind for kind, __ in found.kept]) == ((), "", ["run_undo"])
+
+
+def test_a_kubelet_is_not_restarted_to_be_disabled() -> None:
+    found = undo_of(journal("kubelet_start: enable kubelet.service"), {}, ["all"])
+    assert (found.switches, found.kubelet) == (("disable kubelet.service",), "")
 
 
 def test_what_the_node_would_lack_is_undone_by_name_alone() -> None:
