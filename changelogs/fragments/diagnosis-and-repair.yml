@@ -164,4 +164,7 @@ minor_changes:
     ``rollback`` also undoes changes of the roles, bindings and ConfigMaps of kubeadm, and of admission webhooks. It lists the
     repairs that changed only the API or etcd, and so does ``runs``.
   - >-
+    A kubelet that has started with a damaged ``kubeadm-flags.env`` gets that file back. It was taken for one with a removed flag, another
+    cgroup driver or a changed host name.
+  - >-
     ``rollback`` enables swap again, and unloads the kernel modules that the run has loaded.

@@ -10,7 +10,8 @@ short_description: Recreate the kubelet's kubeadm-flags.env from those of other 
 version_added: 0.1.0
 description:
   - Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in nothing but
-    their names and addresses. A flag that only this node had is lost.
+    their names and addresses. A flag that only this node had is lost. If its certificate has another name than the machine,
+    C(--hostname-override) is set to that.
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
     M(kuberevive.cluster.kubelet_start).
 options:

@@ -7,10 +7,17 @@ from __future__ import annotations
 
 import re
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found, Ok, Verdict, check
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
+    Found,
+    NotApplicable,
+    Ok,
+    Verdict,
+    check,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import rejected_driver
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -31,6 +38,8 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     """
     kubelet = facts_of(node, KubeletFacts)
     own, other = rejected_driver(kubelet)
+    if own and has_damaged_flags(node, cluster):
+        return NotApplicable("the damaged kubeadm-flags.env may have named the driver")
     if own:
         summary = f"the kubelet exits immediately, because its cgroup driver is {own}, and that of Docker {other}"
         return Found("critical", summary, (kubelet.log_tail[-1],), refs=("K16",))

@@ -20,11 +20,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_own
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import has_cut_flags
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import (
+    has_cut_flags,
+    has_damaged_flags,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import was_reset
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import STRAY, shadows
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
 
@@ -109,32 +111,14 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             (f"{kubelet.config.path} ends in the middle of a line, but those of other nodes continue",),
             refs=("H20",),
         )
-    elif not _has_damaged_flags(node, cluster):
+    elif not has_damaged_flags(node, cluster):
         yield Ok()
     if kubelet.flags_env and has_cut_flags(kubelet):
         summary = "the kubelet's flags (kubeadm-flags.env) are cut off"
         yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
-    elif flags_lost(node, cluster) and kubelet.flags_env:
+    elif has_damaged_flags(node, cluster) and kubelet.flags_env:
         summary = "the kubelet's flags (kubeadm-flags.env) are missing, although other nodes have them"
         yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
-
-
-def _has_damaged_flags(node: Node, cluster: Cluster) -> bool:
-    return has_cut_flags(facts_of(node, KubeletFacts)) or flags_lost(node, cluster)
-
-
-def flags_lost(node: Node, cluster: Cluster) -> bool:
-    """Whether kubeadm-flags.env is empty or missing here, while a peer has one whose version is not known to differ."""
-    own = facts_of(node, KubeletFacts)
-    if own.flags_env is None or own.flags_env.usable:
-        return False
-    return bool({kubelet_version(node, cluster), ""} & _versions_with_flags(cluster))
-
-
-@once
-def _versions_with_flags(cluster: Cluster) -> frozenset[str]:
-    nodes = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
-    return frozenset(kubelet_version(n, cluster) for n in nodes)
 
 
 @check("kubelet.embedded_admin_credential", needs=("kubelet",))

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import Heartbeats, heartbeats, unread
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     called,
@@ -92,6 +93,8 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("no certificate of this cluster tells which node this is")
     if not is_renamed(kubelet):
         return Ok()
+    if has_damaged_flags(node, cluster):
+        return NotApplicable("the damaged kubeadm-flags.env may have named the node")
     if why := next((w for name in (names[0], kubelet.hostname) if (w := may_be_taken(node, name, cluster))), ""):
         return CouldNotTell(f"the host name is {kubelet.hostname}, the certificate that of {names[0]}, and {why}")
     return Found(

@@ -21,7 +21,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     for peer in peers:
         try:
             text = fetched(work, peer, [path])[path].decode(errors="replace")
-            texts.add(adapted(text, step.args["name"], step.args["addresses"]))
+            texts.add(adapted(text, step.args["name"], step.args["addresses"], step.args["override"]))
         except Refuse as no:
             raise StepRefused("no_source", f"{path} of {peer} cannot be used, because {no.reason}") from None
     if len(texts) > 1:

@@ -24,10 +24,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import last_keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import (
-    has_cut_flags,
-    needed_to_start,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import is_renamed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
@@ -148,7 +146,7 @@ def _restart_needs(node: Node, cluster: Cluster) -> list[str]:
     at_start = {
         "swap_off": node.host is not None and node.host.active_swaps and kubelet.fail_swap_on,
         "host_name": is_renamed(kubelet),
-        "kubelet_flags_file": has_cut_flags(kubelet),
+        "kubelet_flags_file": has_damaged_flags(node, cluster),
         "its drop-in 10-kubeadm.conf": kubelet.standalone,
     }
     return [*needed_to_start(node, cluster), *(name for name, is_needed in at_start.items() if is_needed)]

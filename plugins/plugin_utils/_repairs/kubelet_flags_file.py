@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import OF_PODS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import name_to_sign
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import certified, name_to_sign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__ = ["adapted", "effect_flags_file", "plan_flags_file"]
@@ -30,7 +30,7 @@ _BY_HAND = "write it manually, with the file of another node as an example"
 def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """The peers have the same version and container runtime; those of the node's own group are preferred."""
     kubelet = facts_of(node, KubeletFacts)
-    name, why = name_to_sign(node, cluster)
+    name, why = name_to_sign(_as_certified(node), cluster)
     if why or kubelet.flags_env is None:
         raise Refuse(why or "the unit of the kubelet names no such file")
     whole = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
@@ -39,8 +39,24 @@ def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if not peers:
         raise Refuse(f"no other node with this version and container runtime has {kubelet.flags_env.path}: {_BY_HAND}")
     own = [a for on, a in kubelet.addresses if a not in kubelet.floating and not on.startswith(OF_PODS)]
-    args = {"path": kubelet.flags_env.path, "peers": [n.name for n in peers[:_ASKED]], "name": name, "addresses": own}
+    args: dict[str, Any] = {
+        "path": kubelet.flags_env.path,
+        "peers": [n.name for n in peers[:_ASKED]],
+        "name": name,
+        "addresses": own,
+    }
+    args["override"] = kubelet.hostname not in ("", name)
     return Planned(f"recreate {kubelet.flags_env.path} from those of the other nodes", args)
+
+
+def _as_certified(node: Node) -> Node:
+    """With the name in its certificate alone, if there is one: the damaged file may have overridden the host name."""
+    kubelet = facts_of(node, KubeletFacts)
+    names = certified(kubelet)
+    if len(names) != 1:
+        return node
+    sources = tuple(f"{source}={names[0]}" for source in ("client certificate", "--hostname-override"))
+    return replace(node, kubelet=replace(kubelet, name_sources=sources))
 
 
 def _alike(one: Node, other: Node, cluster: Cluster) -> bool:
@@ -49,12 +65,15 @@ def _alike(one: Node, other: Node, cluster: Cluster) -> bool:
     return len(versions) == 1 and len({n.runtime.kind if n.runtime else "" for n in (one, other)}) == 1
 
 
-def adapted(text: str, name: str, addresses: list[str]) -> str:
-    """Another node's file with the name and the address of this one. Raises Refuse, which quotes no value."""
+def adapted(text: str, name: str, addresses: list[str], override: bool = False) -> str:
+    """Another node's file with the name and the address of this one. Raises Refuse, which quotes no value.
+
+    override: the name is not the host name.
+    """
     line = _LINE.fullmatch(text)
     if line is None:
         raise Refuse(f"it is not as kubeadm writes it: {_BY_HAND}")
-    words = []
+    words = {f"--hostname-override={name}"} if override else set()
     for word in line[1].split():
         flag, __, value = word.removeprefix("--").partition("=")
         if flag == "node-ip":
@@ -64,7 +83,7 @@ def adapted(text: str, name: str, addresses: list[str]) -> str:
         elif flag not in _COMMON or not value:
             what = f"--{flag}" if word.startswith("--") else "a value"
             raise Refuse(f"it has {what}, which may be for that node only: {_BY_HAND}")
-        words.append(f"--{flag}={value}")
+        words.add(f"--{flag}={value}")
     return f'KUBELET_KUBEADM_ARGS="{" ".join(sorted(words))}"\n'
 
 
@@ -84,6 +103,6 @@ def _beside(other: str, addresses: list[str]) -> str:
 
 def effect_flags_file(node: Node, args: Mapping[str, Any]) -> Node:
     """The file is whole, and what the kubelet has said of the damaged one does not apply any more."""
-    kubelet = facts_of(node, KubeletFacts)
+    kubelet = facts_of(_as_certified(node), KubeletFacts)
     whole = kubelet.flags_env and replace(kubelet.flags_env, state="ok")
     return replace(node, kubelet=replace(kubelet, flags_env=whole, log_tail=()))

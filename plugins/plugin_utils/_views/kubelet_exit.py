@@ -6,9 +6,14 @@ import re
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import (
+    has_cut_flags,
+    has_damaged_flags,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import is_renamed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["has_cut_flags", "needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
+__all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
 
 
 _CGROUP = "configured to not run on a host using cgroup v1"
@@ -22,11 +27,6 @@ def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:
     """The kubelet's cgroup driver and Docker's, if it last exited because they differ; else two empty strings."""
     found = _DIFFERS.search(kubelet.log_tail[-1]) if kubelet.log_tail and not kubelet.healthy else None
     return (found[1], found[2]) if found else ("", "")
-
-
-def has_cut_flags(kubelet: KubeletFacts) -> bool:
-    """Whether kubeadm-flags.env is cut off, maybe in the name or the value of a flag."""
-    return kubelet.flags_env is not None and kubelet.flags_env.state == "torn"
 
 
 def rejected_flag(kubelet: KubeletFacts) -> str:
@@ -54,9 +54,12 @@ def rejects_cgroup(kubelet: KubeletFacts) -> bool:
 def needed_to_start(node: Node, cluster: Cluster) -> list[str]:
     """The kinds of repair without which this kubelet would not start, or not with all that it had."""
     kubelet = facts_of(node, KubeletFacts)
-    of_flags = "kubelet_flags_file" if has_cut_flags(kubelet) else "kubelet_flags"
-    kinds = [of_flags] if _unknown_flag(kubelet) else []
-    kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or rejected_driver(kubelet)[1] else []
+    kinds = ["kubelet_flags"] if rejected_flag(kubelet) else []
+    driver = rejected_driver(kubelet)[1]
+    if has_damaged_flags(node, cluster) and (driver or is_renamed(kubelet) or (_unknown_flag(kubelet) and not kinds)):
+        kinds.append("kubelet_flags_file")  # it may have had the driver, the name, or the rest of that flag
+        driver = ""
+    kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or driver else []
     cert = kubelet.client
     if kubelet.config_named and (not kubelet.config_kind_ok or lost_settings(node, cluster)):
         kinds.append("kubelet_config")

@@ -12,6 +12,7 @@ from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import adapted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step, facts_of
@@ -91,18 +92,6 @@ def test_flags_without_an_effect_are_removed_and_others_named(version: str, flag
     gone = set(steps[0].args["flags"])
     assert removed <= gone
     assert ("pod-infra-container-image" in gone) is (version == "v1.36.3"), "this kubelet still has it"
-
-
-@pytest.mark.parametrize("half", ["node-i", "container-runtime"])
-def test_half_of_a_flag_in_a_file_that_is_cut_off_is_not_one_that_the_kubelet_has_lost(half: str) -> None:
-    file = facts_of(changed().node("w1"), KubeletFacts).flags_env
-    assert file is not None
-    down = {"running": False, "healthz": "", "active": "activating", "log_tail": (_LINE.format(half),)}
-    subject = changed(flags_env=replace(file, state="torn"), **down)
-    findings = judge(subject)[0]
-    assert [each.code for each in findings if not each.cause] == ["kubelet.config_missing"]
-    steps, refusals = plan(subject, findings)
-    assert ([step.kind for step in steps], refusals) == (["kubelet_flags_file", "kubelet_start"], ())
 
 
 def _without_workers(node: Node) -> Node:
@@ -207,3 +196,29 @@ def test_other_cgroup_drivers_that_differ_are_reported_with_the_setting() -> Non
     (stray,) = judge(changed(stray_container="kubepods-pod1.slice:cri-containerd:2"))[0]
     assert (stray.code, stray.severity) == ("runtime.cgroup_driver", "warning")
     assert any("SystemdCgroup = true below [plugins." in line for line in stray.evidence)
+
+
+_DOWN = {"running": False, "healthz": "", "active": "activating"}
+
+
+@pytest.mark.parametrize(
+    ("state", "facts"),
+    [
+        ("torn", {**_DOWN, "log_tail": (_LINE.format("node-i"),)}),
+        ("torn", {**_DOWN, "log_tail": (_LINE.format("container-runtime"),)}),
+        ("torn", {"hostname": "dhcp-7", "name_sources": ("client certificate=w1", "--hostname-override=w")}),
+        ("empty", {**_DOWN, "log_tail": (_DRIVER,)}),
+        ("empty", RENAMED),
+    ],
+)
+def test_what_follows_from_damaged_flags_is_repaired_by_restoring_them(state: Any, facts: dict[str, Any]) -> None:
+    """It is not taken for a flag that the version has lost, another driver of Docker, or a changed host name."""
+    file = facts_of(changed().node("w1"), KubeletFacts).flags_env
+    assert file is not None
+    subject = changed(flags_env=replace(file, state=state), **facts)
+    findings = judge(subject)[0]
+    assert [each.code for each in findings if not each.cause] == ["kubelet.config_missing"]
+    steps, refusals = plan(subject, findings)
+    assert ([step.kind for step in steps], refusals) == (["kubelet_flags_file", "kubelet_start"], ())
+    text = adapted('KUBELET_KUBEADM_ARGS=""', *(steps[0].args[name] for name in ("name", "addresses", "override")))
+    assert text == f'KUBELET_KUBEADM_ARGS="{"--hostname-override=w1" if "hostname" in facts else ""}"\n'
