@@ -16,6 +16,7 @@ from scenarios.undo import after_undo, hashes
 pytestmark = pytest.mark.only.with_args(lambda story: story.undone)
 _RESTORE = "etcd_quorum_restore"
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
+_HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
 _OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
 
 
@@ -63,10 +64,10 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
 
 def test_each_file_is_as_before_unless_a_repair_that_is_not_undone_has_recorded_it(story: Story) -> None:
     kept = {step["kind"] for step in _steps(story, "never")}
-    kept |= {"etcd_hold", "etcd_member_replace"} if kept & {_RESTORE, "etcd_member_replace"} else set()
+    kept |= {"etcd_member_replace"} if _RESTORE in kept else set()
     for name in story.on:
-        texts = [each.text for each in changes_of(after_undo(story, name).journal) if each.kind in kept]
-        named = {word for text in texts for word in text.split()}
+        changes = changes_of(after_undo(story, name).journal)
+        named = {word for each in changes if each.kind in kept or _HELD in each.text for word in each.text.split()}
         assert [path for path in _changed(story, name) if path not in named] == [], name
 
 
