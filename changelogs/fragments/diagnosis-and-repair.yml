@@ -7,6 +7,8 @@ minor_changes:
     Playbooks for single repairs: ``free-disk-space``, ``renew-certificates``, ``repair-kubelet``,
     ``repair-etcd-member``, ``sync-encryption-config``, ``recreate-rbac``, ``fix-apiserver-probes``.
   - >-
+    Repairs that only concern their own node run side by side, and only what they can change is inspected again.
+  - >-
     Each repair is also a module that inspects the cluster first, without a planned step.
   - >-
     Control planes that run as systemd units are supported like static pods.

@@ -66,7 +66,7 @@ class ActionModule(StepBase):
         if proof is None or proof.why:
             return False
         age = (datetime.now(timezone.utc) - proof.at).total_seconds()
-        changed = not self._task.check_mode and self.store.step_since(proof.at)
+        changed = not self._task.check_mode and any(self.store.steps(since=proof.at))
         return 0 <= age <= float(self._task.args.get("max_age") or 0) and not changed
 
     def _keys(self, client: EncryptionClient, node: Node) -> None:

@@ -15,6 +15,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
@@ -128,6 +129,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
     return {
         "steps": per_host,
         "kinds": list(dict.fromkeys(step.kind for step in steps)),
+        "rounds": rounds(steps),
         "order": report.order(judgement, leaders(cluster), {n.name for n in cluster.workers}),
         "findings": [{"code": f.code, "host": f.host, "severity": f.severity} for f in judgement.findings],
         "refused": [to_plain(r) for r in judgement.refusals],

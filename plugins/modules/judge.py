@@ -51,6 +51,12 @@ kinds:
   elements: str
   returned: always
   sample: [certs_renew, kubeconfig_refresh]
+rounds:
+  description: The same kinds, in groups that can run at the same time. A host has at most one step in each group.
+  type: list
+  elements: list
+  returned: always
+  sample: [[disk_space, swap_off], [service_start]]
 order:
   description: Hosts that the play of each phase runs on.
   type: dict

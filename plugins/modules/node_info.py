@@ -29,7 +29,7 @@ options:
     default: false
   max_age:
     description:
-      - Seconds for which this run's last inspection of the node is reused, unless a step ran since on any node.
+      - Seconds for which this run's last inspection of the node is reused. The layers that a step may have changed are read again.
       - An unreachable node is tried again, except in check mode, or if the consent C(host.gone=HOST) names it.
       - V(0) always inspects the node.
     type: float

@@ -68,6 +68,13 @@ class Node:
     rbac: RbacFacts | None = None
     controllers: ControllersFacts | None = None
     distribution: str = ""  # set if it is not a kubeadm node; nothing else is known about it then
+    kept_from: dict[str, datetime] = field(
+        default_factory=dict
+    )  # layer -> when it was read, if that was before seen_at
+
+    def seen(self, layer: str) -> datetime | None:
+        """When that layer was read."""
+        return self.kept_from.get(layer, self.seen_at)
 
     @property
     def is_master(self) -> bool:

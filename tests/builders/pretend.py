@@ -6,7 +6,6 @@ import os
 import re
 import time
 from pathlib import Path
-from typing import Any
 
 from ansible.plugins.connection import ConnectionBase
 
@@ -44,10 +43,11 @@ class Connection(ConnectionBase):  # type: ignore[misc]  # ansible-core has no t
         step = re.findall(r"^KR_STEP=(\S+)$", in_data.decode(), re.MULTILINE)[0]
         kind = step.partition("@")[0]
         log = Path(os.environ["PRETEND_LOG"])
-        together: dict[str, Any] = dict(pair.split("=") for pair in os.environ["PRETEND_TOGETHER"].split())
+        pairs = (pair.split("=") for pair in os.environ["PRETEND_TOGETHER"].split())
+        kinds, wanted = next((pair for pair in pairs if kind in pair[0].split("|")), (kind, "1"))
         _write(log, f"begin {step}")
         until = time.monotonic() + 60
-        while log.read_text(encoding="utf-8").count(f"begin {kind}@") < int(together.get(kind, 1)):
+        while len(re.findall(f"begin (?:{kinds})@", log.read_text(encoding="utf-8"))) < int(wanted):
             if time.monotonic() > until:
                 return 0, b"@failed waited in vain for the others\n", b""
             time.sleep(0.05)

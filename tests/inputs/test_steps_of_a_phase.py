@@ -20,8 +20,10 @@ PLANNED = {
     "m2": ["swap_off", "component_restart", "kubelet_config"],
     "m3": ["swap_off", "component_restart", "kubelet_config", "kubelet_checkpoint", "kubelet_start"],
     "w1": ["swap_off", "kubelet_config", "kubelet_start"],
-    "w2": [],
+    "w2": ["ip_forward"],
+    "w3": [],
 }
+ROUNDS = [["swap_off", "ip_forward"], *([kind] for kind in PLANNED["m1"][1:])]
 FAILS = ("component_restart@m2", "kubelet_checkpoint@m3", "kubelet_start@m3", "kubelet_start@w1")
 
 
@@ -39,7 +41,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[list[str], str]:
     registry.load()
     folder = tmp_path_factory.mktemp("played")
     judgement = {
-        "kinds": PLANNED["m1"],
+        "rounds": ROUNDS,
         "steps": {host: [step(kind, host) for kind in kinds] for host, kinds in PLANNED.items() if kinds},
     }
     take = {
@@ -59,7 +61,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[list[str], str]:
     env = {key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")}
     env |= {"ANSIBLE_NOCOLOR": "1", "LC_ALL": "C.UTF-8", "ANSIBLE_CONNECTION_PLUGINS": str(ROOT / "tests" / "builders")}
     env |= {"PRETEND_LOG": str(folder / "log"), "PRETEND_FAILS": " ".join(FAILS)}
-    env |= {"PRETEND_TOGETHER": "swap_off=4 kubelet_config=3"}
+    env |= {"PRETEND_TOGETHER": "swap_off|ip_forward=5 kubelet_config=3"}
     argv = [sys.executable, "-m", "ansible", "playbook", "-i", str(folder / "hosts.json"), str(folder / "play.yml")]
     done = subprocess.run(argv, cwd=ROOT, env=env, capture_output=True, text=True, timeout=300, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -77,9 +79,15 @@ def test_nodes_take_a_step_side_by_side(played: tuple[list[str], str]) -> None:
     assert began == ["begin"] * 4 + ["end"] * 4
 
 
-def test_no_node_begins_the_next_kind_before_all_have_ended_this_one(played: tuple[list[str], str]) -> None:
-    kinds = [line.partition(" ")[2].partition("@")[0] for line in played[0]]
-    assert kinds == sorted(kinds, key=PLANNED["m1"].index)
+def test_no_node_begins_the_next_round_before_all_have_ended_this_one(played: tuple[list[str], str]) -> None:
+    number = {kind: at for at, kinds in enumerate(ROUNDS) for kind in kinds}
+    rounds = [number[line.partition(" ")[2].partition("@")[0]] for line in played[0]]
+    assert rounds == sorted(rounds)
+
+
+def test_the_kinds_of_a_round_run_side_by_side(played: tuple[list[str], str]) -> None:
+    assert "begin ip_forward@w2" in played[0][:5]
+    assert [line.split()[0] for line in played[0][:5]] == ["begin"] * 5
 
 
 def test_a_step_that_wants_to_be_alone_is_taken_on_one_node_at_a_time(played: tuple[list[str], str]) -> None:

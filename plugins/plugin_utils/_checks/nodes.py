@@ -287,9 +287,10 @@ def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
     since, kubelet = _rewound(cluster), facts_of(node, KubeletFacts)
     if not since or not kubelet.running:
         return NotApplicable("etcd was not restored from older data" if not since else "the kubelet is not running")
-    if kubelet.active_for is None or node.seen_at is None:
+    seen = node.seen("kubelet")
+    if kubelet.active_for is None or seen is None:
         return CouldNotTell("systemd does not report when the kubelet started")
-    now = node.seen_at.timestamp()
+    now = seen.timestamp()
     if now - kubelet.active_for > since or since > now:  # a clock was wrong then
         return Ok()
     return Found(

@@ -77,10 +77,11 @@ def merge(old: Node | None, new: Node) -> Node:
         layer: getattr(old, layer) for layer in LAYERS if layer not in new.sections and layer in old.sections
     }
     states = {**{layer: old.sections[layer] for layer in kept}, **new.sections}
+    kept_from = {layer: at for layer in kept if (at := old.seen(layer))}
     skew = new.clock_skew if "host" in new.sections else old.clock_skew
     if old.etcd is not None and new.etcd is not None and new.etcd.fsyncs is None:
         kept["etcd"] = replace(new.etcd, fsyncs=old.etcd.fsyncs, hashes=old.etcd.hashes)  # asked once a run
-    return replace(new, sections=states, clock_skew=skew, **kept)
+    return replace(new, sections=states, clock_skew=skew, kept_from=kept_from, **kept)
 
 
 def _state(section: Section) -> str:

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import assemble
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import ask
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import changed_by, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
@@ -43,7 +44,7 @@ def look(
     """Inspects the hosts in parallel. Returns the facts of the first, and the size of its answer in bytes. An unreachable node is a
     fact, not an error.
 
-    max_age: seconds for which the facts of this run are reused (0 bytes then), if no step was applied on any node since.
+    max_age: seconds for which the facts of this run are reused (0 bytes then), except for the layers that a step may have changed.
     """
     first = _in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)
@@ -109,11 +110,13 @@ def _inspect(
         check_mode = bool(action._task.check_mode)
         # Each attempt waits for the timeout of SSH. A repair keeps trying a host that may still be booting.
         is_off = known is not None and not known.reachable and (check_mode or _is_gone(action, host, task_vars))
-        if known is not None and max_age and (is_off or _fresh(known, sections, store, max_age, check_mode)):
+        due = () if max_age and is_off else _due(known, sections, max_age, _masters(task_vars), check_mode)
+        if known is not None and not due:
             node, newest, size = known, known, 0
         else:
-            node, size = _ask(action, host, sections, task_vars, known)
+            node, size = _ask(action, host, due, task_vars, known)
             newest = merge(known, node)
+            node = node if due == sections else newest
         # A later play of the same run may have fewer hosts than --limit allows.
         inside = host in (task_vars.get("ansible_play_hosts_all") or ()) or (known is not None and not known.outside)
         store.put_node(replace(newest, outside=not inside))
@@ -124,13 +127,17 @@ def _is_gone(action: Any, host: str, task_vars: Mapping[str, Any]) -> bool:
     return gone_consent(host) in list(action._templar.template(task_vars.get("kuberevive_allow") or []))
 
 
-def _fresh(known: Node, asked: tuple[str, ...], store: RunStore, max_age: float, check_mode: bool) -> bool:
-    if known.seen_at is None or not known.reachable:
-        return False
-    if any(known.sections.get(layer) != "ok" for layer in asked):
-        return False
-    age = (datetime.now(timezone.utc) - known.seen_at).total_seconds()
-    return 0 <= age <= max_age and (check_mode or not store.step_since(known.seen_at))
+def _due(
+    known: Node | None, asked: tuple[str, ...], max_age: float, masters: list[str], check_mode: bool
+) -> tuple[str, ...]:
+    """The layers that cannot be reused. What --check has recorded has changed no node."""
+    if known is None or not max_age or not is_recent(known, asked, datetime.now(timezone.utc), max_age):
+        return asked
+    if check_mode:
+        return ()
+    store = RunStore.of_this_run()
+    changed = {at: changed_by(store.steps(since=at), known.name, masters) for at in set(map(known.seen, asked))}
+    return tuple(layer for layer in asked if layer in changed[known.seen(layer)])
 
 
 def _ask(

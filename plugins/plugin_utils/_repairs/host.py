@@ -31,7 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.units im
     plane_units,
     startable,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node, facts_of
 
 __all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "runtime_runs"]
 
@@ -110,6 +110,7 @@ DISK_SPACE = register(
         _effect_disk,
         answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
         scripts="ladder.sh disk_space.sh",
+        touches=LAYERS,
         limit=1200,
         undo=Undoing("never", "the files that it removed have no backup"),
         doc="""Free space on a full disk.
@@ -151,6 +152,7 @@ SWAP_OFF = register(
         _effect_swap,
         answers=("host.swap_on",),
         scripts="swap_off.sh",
+        touches=LAYERS,
         limit=1800,
         undo=Undoing("if_named", "the kubelet would not start again"),
         doc="""Disable swap, also after a reboot.
@@ -178,6 +180,7 @@ register(
         _plan_forwarding,
         answers=("host.ip_forward_off",),
         scripts="kernel_setting.sh",
+        touches=("host",),
         limit=60,
         undo=Undoing("if_named", "pods of this node could not connect to anything"),
         doc="""Turn on IPv4 forwarding, also after a reboot.
@@ -202,6 +205,7 @@ register(
         _plan_bridge,
         answers=("host.bridge_unfiltered",),
         scripts="kernel_setting.sh",
+        touches=("host",),
         limit=60,
         undo=Undoing("if_named", "pods of this node could not connect to anything"),
         doc="""Pass the traffic of a bridge between pods to iptables.

@@ -82,6 +82,7 @@ register(
         _effect,
         answers=("pki.key_readable",),
         scripts="key_mode.sh",
+        touches=("pki",),
         limit=60,
         undo=Undoing("if_named", "every user of the node could read private keys again"),
         doc="""Take private keys from users who do not need them.

@@ -40,7 +40,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import logs_in_as_admin
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
 
@@ -73,6 +73,7 @@ register(
         effect_flags,
         answers=("kubelet.flag_rejected",),
         scripts="kubelet_lib.sh kubelet_flags.sh",
+        touches=LAYERS,
         then="kubelet_start",
         undo=Undoing("if_named", "the kubelet would not start"),
         doc="""Remove flags that a kubelet does not have any more.
@@ -94,6 +95,7 @@ register(
         effect_flags,
         answers=("kubelet.cgroup_outdated", Case("kubelet.cgroup_driver", when=_exits)),
         scripts="kubelet_lib.sh kubelet_driver.sh kubelet_setting.sh",
+        touches=LAYERS,
         then="kubelet_start",
         undo=Undoing("if_named", "the kubelet would not start"),
         doc="""Let the kubelet run with the cgroups of the machine.
@@ -114,6 +116,7 @@ register(
         effect_host_name,
         answers=("kubelet.host_name_changed",),
         scripts="kubelet_lib.sh host_name.sh",
+        touches=LAYERS,
         then="kubelet_start",
         undo=Undoing("if_named", "the kubelet's certificate is for the present name"),
         doc="""Restore the host name under which a node joined the cluster.
@@ -133,6 +136,7 @@ register(
         effect_config,
         answers=(Case("kubelet.config_missing", when=critical),),
         scripts="kubelet_lib.sh kubelet_config.sh",
+        touches=LAYERS,
         moves=_CONFIG,
         then="kubelet_start",
         undo=Undoing("if_named", "the kubelet would not start"),
@@ -179,6 +183,7 @@ register(
         effect_kubeconfig,
         answers=("kubelet.kubeconfig_missing",),
         scripts="kubelet_lib.sh kubelet_kubeconfig.sh",
+        touches=LAYERS,
         moves=_CONFIG,
         then="kubelet_start",
         undo=Undoing("if_named", "the kubelet would not start"),
@@ -251,6 +256,7 @@ register(
         effect_checkpoint,
         answers=("kubelet.checkpoint_broken",),
         scripts="kubelet_lib.sh kubelet_checkpoint.sh",
+        touches=LAYERS,
         moves=_CHECKPOINT,
         then="kubelet_start",
         undo=Undoing("never", "the kubelet could not read the earlier file"),

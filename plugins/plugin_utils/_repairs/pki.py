@@ -359,6 +359,7 @@ register(
         _after_refresh,
         answers=("pki.admin_kubeconfig_stale", Case("pki.user_kubeconfig_stale", when=_users_copies, consent=_USERS)),
         scripts="x509.sh kubeconfig_refresh.sh",
+        touches=("pki",),
         moves=_copies,
         undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
         doc="""Update the client certificate in old copies of admin.conf.

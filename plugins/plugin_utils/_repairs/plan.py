@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
@@ -22,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     once,
 )
 
-__all__ = ["plan"]
+__all__ = ["plan", "rounds"]
 
 
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
@@ -39,6 +40,25 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
     )
     more, refused = _decide_all(cluster, _by_step(following))
     return tuple(sorted(steps + more, key=_rank)), tuple(refusals + refused)
+
+
+def rounds(steps: Iterable[Step]) -> list[list[str]]:
+    """The kinds of these planned steps, in groups that run at the same time. A node has at most one step in each."""
+    hosts: dict[str, set[str]] = {}
+    for step in steps:
+        hosts.setdefault(step.kind, set()).add(step.host)
+
+    def is_independent(one: str, other: str) -> bool:
+        first, second = registry.KINDS[one], registry.KINDS[other]
+        return bool(first.touches and second.touches) and first.phase == second.phase and not hosts[one] & hosts[other]
+
+    found: list[list[str]] = []
+    for kind in hosts:
+        if found and all(is_independent(kind, other) for other in found[-1]):
+            found[-1].append(kind)
+        else:
+            found.append([kind])
+    return found
 
 
 def _decide_all(

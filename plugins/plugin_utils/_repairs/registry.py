@@ -124,6 +124,9 @@ class StepKind:
     alone: bool | Callable[[Mapping[str, Any]], bool] = (
         False  # applied to one node at a time, always or with these args
     )
+    # The layers of its own node that it can change, if it neither needs nor changes another node, and starts nothing. Such repairs
+    # run side by side, and only these layers are inspected again. Empty: it may change anything on any node.
+    touches: tuple[str, ...] = ()
     signs: bool = False  # issues certificates: refused while this node's clock is wrong
     holds: bool = False  # only keeps something from starting: allowed even if the mount of the data is missing
     then: str = ""  # the kind that must follow on the same host, because this one leaves something stopped

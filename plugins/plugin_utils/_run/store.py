@@ -132,9 +132,9 @@ class RunStore:
         """What a step did."""
         self._add("steps", report)
 
-    def steps(self) -> Iterator[StepReport]:
-        """What every step did, in order."""
-        return (from_plain(StepReport, data) for data in self._all("steps"))
+    def steps(self, since: datetime | None = None) -> Iterator[StepReport]:
+        """What every step did, in order; since: only those that ended after it."""
+        return (from_plain(StepReport, data) for data in self._all("steps", since.strftime(_STAMP) if since else ""))
 
     def add_wait(self, wait: Wait) -> None:
         """What was waited for."""
@@ -178,19 +178,14 @@ class RunStore:
         path = self.directory / "encryption"
         return from_plain(EncryptionProof, json.loads(path.read_text(encoding="utf-8"))) if path.exists() else None
 
-    def step_since(self, moment: datetime) -> bool:
-        """Whether any step ended after that moment (what --check recorded changed no node)."""
-        mark = moment.strftime(_STAMP)
-        return any(path.name > mark for path in (self.directory / "steps").iterdir() if not path.name.startswith("."))
-
     def _add(self, folder: str, data: Step | StepReport | Wait) -> None:
         stamp = datetime.now(timezone.utc).strftime(_STAMP)
         name = f"{stamp}-{os.getpid()}-{secrets.token_hex(2)}"
         self._write(self.directory / folder / name, json.dumps(to_plain(data)))
 
-    def _all(self, folder: str) -> Iterator[dict[str, Any]]:
+    def _all(self, folder: str, after: str = "") -> Iterator[dict[str, Any]]:
         for path in sorted((self.directory / folder).iterdir()):
-            if not path.name.startswith("."):
+            if not path.name.startswith(".") and path.name > after:
                 yield json.loads(path.read_text(encoding="utf-8"))
 
     def _write(self, path: Path, content: str | bytes, exclusive: bool = False) -> None:

@@ -148,5 +148,6 @@ def _listens(node: Node, to: Unreached) -> bool:
         began, listens = container.created if container is not None else 0, etcd.listening is True
     else:
         return False
-    lately = not began or node.seen_at is None or node.seen_at.timestamp() - began < _STARTED
+    seen = node.seen("etcd")  # with the API server, and with the connections of a control plane node
+    lately = not began or seen is None or seen.timestamp() - began < _STARTED
     return listens and not (to.how == "refused" and lately)

@@ -154,5 +154,5 @@ def _age(lease: Lease, reported_by: Node, cluster: Cluster) -> float | None:
     skew = _skews(cluster).get(holder)
     if skew is None and reported_by.controllers is not None and reported_by.controllers.now:
         return reported_by.controllers.now - lease.renewed.timestamp()
-    seen = reported_by.seen_at or cluster.now
+    seen = reported_by.seen("controllers") or cluster.now
     return seen.timestamp() - (lease.renewed.timestamp() - (skew or 0.0))

@@ -2,13 +2,13 @@
 - name: Repair the node
   when: survey_judgement.steps[inventory_hostname] | default([]) | length > 0
   vars:
-    survey_step: "{{ survey_judgement.steps[inventory_hostname] | selectattr('kind', 'equalto', survey_kind) | first | default({}) }}"
+    survey_step: "{{ survey_judgement.steps[inventory_hostname] | selectattr('kind', 'in', survey_round) | first | default({}) }}"
   block:
     - name: Run the planned steps
       ansible.builtin.include_tasks: step.yml
-      loop: "{{ survey_judgement.kinds }}" # the same for every node, so that they run a step in parallel
+      loop: "{{ survey_judgement.rounds }}" # the same for every node, so that they work in parallel
       loop_control:
-        loop_var: survey_kind
+        loop_var: survey_round
   rescue:
     - name: Record the failed step
       kuberevive.cluster.step_failed:
@@ -18,7 +18,7 @@
     - name: Start the kubelet if the failed step stopped it
       when: survey_failed.kind != 'kubelet_start'
       vars:
-        survey_kind: kubelet_start
+        survey_round: [kubelet_start]
       block:
         - name: Start the kubelet if the plan includes it
           ansible.builtin.include_tasks: step.yml

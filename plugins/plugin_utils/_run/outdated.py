@@ -1,0 +1,31 @@
+"""Which layers of a node's last inspection have to be read again. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from datetime import datetime
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
+
+__all__ = ["changed_by", "is_recent"]
+
+
+def is_recent(node: Node, layers: Iterable[str], now: datetime, max_age: float) -> bool:
+    """Whether all these layers were read in full, at most max_age seconds ago."""
+    times = (node.seen(layer) if node.sections.get(layer) == "ok" else None for layer in layers)
+    return node.reachable and all(at is not None and 0 <= (now - at).total_seconds() <= max_age for at in times)
+
+
+def changed_by(steps: Iterable[StepReport], host: str, masters: Collection[str]) -> set[str]:
+    """The layers of that host that these steps may have changed."""
+    changed: set[str] = set()
+    for step in steps:
+        touches = KINDS[step.kind].touches if step.state == "done" and step.kind in KINDS else ()
+        # Every node notices what happens to etcd or to an API server.
+        if not touches or (step.host in masters and {"etcd", "apiserver"} & set(touches)):
+            return set(LAYERS)
+        if step.host == host:
+            changed.update(touches)
+    return changed

@@ -1,0 +1,55 @@
+"""Repairs that only concern their own node: which run at the same time, and how old the layers are that were not read again."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta, timezone
+
+import pytest
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import is_recent
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node, Step
+
+registry.load()
+START = datetime(2026, 12, 26, 3, tzinfo=timezone.utc)
+
+
+def at(seconds: int) -> datetime:
+    """After the first inspection."""
+    return START + timedelta(seconds=seconds)
+
+
+@pytest.mark.parametrize(
+    ("planned", "expected"),
+    [
+        ("disk_space@m2 swap_off@m3 ip_forward@w1", "disk_space+swap_off+ip_forward"),
+        ("disk_space@m2 swap_off@m2 swap_off@m3 ip_forward@w1", "disk_space swap_off+ip_forward"),
+        ("disk_space@m2 swap_off@m3 ip_forward@m2", "disk_space+swap_off ip_forward"),
+        ("disk_space@m2 unit_restore@m1 swap_off@m3", "disk_space unit_restore swap_off"),
+        ("kubelet_flags@w1 kubelet_config@m1 kubelet_start@m2", "kubelet_flags+kubelet_config kubelet_start"),
+        ("swap_off@m3 key_mode@m1", "swap_off key_mode"),
+        ("", ""),
+    ],
+)
+def test_only_independent_steps_on_different_nodes_share_a_round(planned: str, expected: str) -> None:
+    pairs = (each.split("@") for each in planned.split())
+    steps = [Step(kind, registry.KINDS[kind].phase, host, "", (), {}) for kind, host in pairs]
+    assert " ".join("+".join(kinds) for kinds in rounds(steps)) == expected
+
+
+def test_a_repair_that_touches_only_its_node_has_no_part_on_another_and_need_not_be_alone() -> None:
+    own = [kind for kind in registry.KINDS.values() if kind.touches]
+    assert own
+    assert [k.kind for k in own if k.alone or not k.scripts or not set(k.touches) <= set(LAYERS)] == []
+
+
+def test_a_layer_does_not_become_younger_when_another_is_read() -> None:
+    node = Node("m1", ("masters",), START, sections=dict.fromkeys(LAYERS, "ok"))
+    for seconds, layer in ((4, "host"), (8, "pki")):
+        node = merge(node, Node("m1", ("masters",), at(seconds), sections={layer: "ok"}))
+    assert [node.seen(layer) for layer in ("controllers", "host", "pki")] == [START, at(4), at(8)]
+    assert is_recent(node, LAYERS, at(10), 10)
+    assert not is_recent(node, LAYERS, at(11), 10)
+    assert is_recent(node, ("host", "pki"), at(11), 10)
