@@ -27,7 +27,7 @@ LEFT_OUT = {
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
 }
 _NODES = ("m1", "m2", "m3", "w1")
-_MOMENTS = (5, 75)  # seconds after the start of the run
+_LATEST = 50  # seconds after the start of the first repair
 
 
 @dataclass(frozen=True)
@@ -39,7 +39,7 @@ class Draw:
     faults: tuple[str, ...]  # in the order of their injection, each on its default nodes
     event: str
     node: str  # where the event happens, if on a node
-    moment: int
+    moment: float  # seconds after the start of the first repair
 
     @property
     def encryption(self) -> str:
@@ -54,4 +54,6 @@ def draw(seed: int) -> Draw:
     faults = sorted(names, key=lambda name: random.Random(f"{seed} {name}").random())[: chance.randint(1, 4)]
     faults.sort(key=lambda name: not name.startswith(("addon.", "node.", "rbac.")))  # these need an API server
     profile = "current" if seed % 2 else "legacy"
-    return Draw(seed, profile, tuple(faults), chance.choice(EVENTS), chance.choice(_NODES), chance.randint(*_MOMENTS))
+    event, node = chance.choice(EVENTS), chance.choice(_NODES)
+    moment = round(_LATEST * chance.random() ** 3, 1)  # mostly early: many runs end soon after their only repair
+    return Draw(seed, profile, tuple(faults), event, node, moment)

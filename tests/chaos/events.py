@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import shutil
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
+from glob import glob
 
 from chaos.draw import Draw
 from kr_lab.node import halt, node_sh
@@ -15,6 +17,7 @@ from scenarios.story import Story
 
 __all__ = ["disturbed"]
 
+_PAUSE = 0.1  # seconds between two questions whether it is time
 _CUT = 30  # seconds without a network
 
 
@@ -23,20 +26,27 @@ def disturbed(story: Story, drawn: Draw, during: list[float]) -> bool:
 
     during: gets the monotonic seconds at which an event on a node began and ended.
     """
-    at = time.monotonic() + drawn.moment
+    folder = story.out / "disturbed"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    env = {"ANSIBLE_LOCAL_TEMP": str(folder / "tmp")}
+    began: list[float] = []
+
+    def is_time() -> bool:
+        if not began and glob(f"{folder}/tmp/*/kuberevive/lock"):  # taken for the first repair
+            began.append(time.monotonic())
+        return bool(began) and time.monotonic() >= began[0] + drawn.moment
+
     if drawn.event.endswith("killed"):
-        folder = story.out / "disturbed"
-        folder.mkdir(exist_ok=True)
-        env = {**environment(), "ANSIBLE_LOCAL_TEMP": str(folder / "tmp")}
         argv, only = command(story, story.playbook, folder), "ssh" if drawn.event == "ssh killed" else ""
         with suppress(EndedBefore):
-            cut_off(argv, env, folder / "output.txt", lambda: time.monotonic() >= at, only=only)
+            cut_off(argv, {**environment(), **env}, folder / "output.txt", is_time, only=only)
             return True
         return False
     with ThreadPoolExecutor(1) as beside:
-        run = beside.submit(play, story, story.playbook, "disturbed")
-        with suppress(TimeoutError):
-            run.result(drawn.moment)
+        run = beside.submit(play, story, story.playbook, "disturbed", env=env)
+        while not run.done() and not is_time():
+            wait([run], _PAUSE)
         is_running = not run.done()
         during.append(time.monotonic())
         _happen(story, drawn)

@@ -59,7 +59,13 @@ def recap(text: str) -> dict[str, dict[str, int]]:
 
 
 def play(
-    story: Story, playbook: str, name: str, *arguments: str, inventory: Path | None = None, debug: bool = False
+    story: Story,
+    playbook: str,
+    name: str,
+    *arguments: str,
+    inventory: Path | None = None,
+    debug: bool = False,
+    env: dict[str, str] | None = None,
 ) -> Run:
     """Run a playbook against the scenario's lab; output and report stay in tests/output/<scenario>/<name>*."""
     folder = story.out / name
@@ -68,7 +74,7 @@ def play(
     done = subprocess.run(
         command(story, playbook, folder, *arguments, inventory=inventory, debug=debug),
         cwd=ROOT,
-        env=environment(debug),
+        env={**environment(debug), **(env or {})},
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
