@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass
 
-from kr_lab.faults import catalogue
+from kr_lab.faults import Fault, catalogue
 
 __all__ = ["EVENTS", "LEFT_OUT", "Draw", "draw"]
 
@@ -50,10 +50,24 @@ class Draw:
 def draw(seed: int) -> Draw:
     """A fault that is added to the catalogue changes only the draws that it wins, so a seed stays what it was."""
     chance = random.Random(seed)
-    names = [fault.name for fault in catalogue() if fault.name not in LEFT_OUT]
-    faults = sorted(names, key=lambda name: random.Random(f"{seed} {name}").random())[: chance.randint(1, 4)]
-    faults.sort(key=lambda name: not name.startswith(("addon.", "node.", "rbac.")))  # these need an API server
+    known = {fault.name: fault for fault in catalogue()}
+    names = sorted(set(known) - set(LEFT_OUT), key=lambda name: random.Random(f"{seed} {name}").random())
+    first = next(name for name in names if not _is_harmless(known[name]))  # else there is no repair to disturb
+    faults = [first, *(name for name in names if name != first)][: chance.randint(1, 4)]
+    faults.sort(key=lambda name: (not _needs_api(known[name], known), not _is_harmless(known[name])))
     profile = "current" if seed % 2 else "legacy"
     event, node = chance.choice(EVENTS), chance.choice(_NODES)
     moment = round(_LATEST * chance.random() ** 3, 1)  # mostly early: many runs end soon after their only repair
     return Draw(seed, profile, tuple(faults), event, node, moment)
+
+
+def _is_harmless(fault: Fault) -> bool:
+    return fault.says.startswith(("Nothing is broken", "No fault"))
+
+
+def _needs_api(fault: Fault, known: dict[str, Fault]) -> bool:
+    """Whether it cannot be injected after another one has stopped the API servers."""
+    return any(
+        _needs_api(known[step.what], known) if step.verb == "fault" else "kubectl" in str(step.what)
+        for step in fault.steps
+    )

@@ -7,7 +7,7 @@ import pytest
 from chaos import draw as drawing
 from chaos.draw import EVENTS, LEFT_OUT, draw
 from chaos.watch import Sample, quorum_of
-from kr_lab.faults import Fault, catalogue
+from kr_lab.faults import Fault, Step, catalogue
 
 
 @pytest.fixture
@@ -49,3 +49,14 @@ def test_a_new_fault_changes_only_the_draws_that_have_it(faults: list[Fault]) ->
 def test_the_quorum(answers: str, event: tuple[float, ...], verdict: str) -> None:
     samples = [Sample(5 * number, answer.strip("-")) for number, answer in enumerate(answers)]
     assert quorum_of(samples, "a", event) == verdict
+
+
+def test_each_draw_has_something_to_repair_and_begins_with_what_needs_the_api(faults: list[Fault]) -> None:
+    faults[:] = [
+        Fault("a.off", "", (), (Step("power", "off", "nodes", ()),)),
+        Fault("b.deleted", "", (), (Step("sh", "kubectl delete ns b", "nodes", ()),)),
+        Fault("c.includes", "Nothing is broken: it is unusual.", (), (Step("fault", "b.deleted", "nodes", ()),)),
+    ]
+    drawn = {draw(seed).faults for seed in range(100)}
+    assert ("c.includes",) not in drawn
+    assert {each for each in drawn if len(each) == 3} == {("c.includes", "b.deleted", "a.off")}
