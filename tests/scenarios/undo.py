@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import asdict, dataclass
 
 from scenarios.nodes import ask, digest
 from scenarios.runs import Run, play
 from scenarios.story import Story
 
-__all__ = ["AfterUndo", "after_undo", "hashes", "undo"]
+__all__ = ["AfterUndo", "after_undo", "attributes", "hashes", "undo"]
 
 _HOMES = "/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive"
 _JOURNALS = f"find {_HOMES} -maxdepth 2 -name journal -exec cat {{}} +"
 _BACKUPS = f"find {_HOMES} -type f -size -2M -exec sha256sum {{}} +"
+_ATTRIBUTES = re.compile(r"(/.+) ([0-7]{1,4} \S+:\S+ [a-z] .*)")
 
 
 @dataclass(frozen=True)
@@ -22,6 +24,7 @@ class AfterUndo:
 
     files: dict[str, str]  # path -> sha256
     backups: dict[str, str]  # the same, of all runs
+    attributes: dict[str, str]  # path -> mode, owner, type and the target of a link
     journal: str  # of all runs
 
 
@@ -30,13 +33,18 @@ def hashes(lines: list[str]) -> dict[str, str]:
     return {line[66:]: line[:64] for line in lines if line[64:67] == "  /"}
 
 
+def attributes(lines: list[str]) -> dict[str, str]:
+    """Path -> mode, owner, type and the target of a link, from the lines of a digest."""
+    return {found[1]: found[2] for line in lines if (found := _ATTRIBUTES.fullmatch(line))}
+
+
 def undo(story: Story, repair: Run) -> bool:
     """Whether anything was undone. That includes the repairs that the operator has to name."""
     asked = {"kuberevive_run": repair.report["run"], "kuberevive_undo": story.settings.get("kuberevive_undo", ["all"])}
     run = play(story, "rollback", "rollback", "-e", json.dumps(asked))
     for name, lines in digest(story).items():
         backups = hashes(ask(story, name, _BACKUPS, rc=None).splitlines())
-        node = AfterUndo(hashes(lines), backups, ask(story, name, _JOURNALS, rc=None))
+        node = AfterUndo(hashes(lines), backups, attributes(lines), ask(story, name, _JOURNALS, rc=None))
         (story.out / "rollback" / f"{name}.json").write_text(json.dumps(asdict(node)), encoding="utf-8")
     return run.changed > 0
 

@@ -11,13 +11,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import changes_of, title_of
 from scenarios.runs import report_of
 from scenarios.story import Story
-from scenarios.undo import after_undo, hashes
+from scenarios.undo import after_undo, attributes, hashes
 
 pytestmark = pytest.mark.only.with_args(lambda story: story.undone)
 _RESTORE = "etcd_quorum_restore"
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
 _OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
+_CURRENT = "/var/lib/kubelet/pki/kubelet-client-current.pem"  # its link to the newest of them
 
 
 def _steps(story: Story, when: str) -> list[dict[str, Any]]:
@@ -34,9 +35,21 @@ def _steps(story: Story, when: str) -> list[dict[str, Any]]:
     return [s for s, lasts in zip(done, is_lasting, strict=True) if (fates[s["kind"]] if lasts else "needless") == when]
 
 
+def _broken(story: Story, name: str) -> list[str]:
+    return list(json.loads((story.out / "broken.json").read_text(encoding="utf-8"))[name])
+
+
+def _recorded(story: Story, name: str) -> set[str]:
+    """The paths in the journal of repairs that are not undone."""
+    kept = {step["kind"] for step in _steps(story, "never")}
+    kept |= {"etcd_member_replace"} if _RESTORE in kept else set()
+    changes = changes_of(after_undo(story, name).journal)
+    return {word for each in changes if each.kind in kept or _HELD in each.text for word in each.text.split()}
+
+
 def _changed(story: Story, name: str) -> dict[str, str]:
     """The files that differ between the broken node and the one after the undo, with their earlier hash if they existed."""
-    before = hashes(json.loads((story.out / "broken.json").read_text(encoding="utf-8"))[name])
+    before = hashes(_broken(story, name))
     now = after_undo(story, name).files
     assert len(before) > 50
     paths = (path for path in before | now if before.get(path) != now.get(path))
@@ -63,12 +76,16 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
 
 
 def test_each_file_is_as_before_unless_a_repair_that_is_not_undone_has_recorded_it(story: Story) -> None:
-    kept = {step["kind"] for step in _steps(story, "never")}
-    kept |= {"etcd_member_replace"} if _RESTORE in kept else set()
     for name in story.on:
-        changes = changes_of(after_undo(story, name).journal)
-        named = {word for each in changes if each.kind in kept or _HELD in each.text for word in each.text.split()}
-        assert [path for path in _changed(story, name) if path not in named] == [], name
+        assert set(_changed(story, name)) - _recorded(story, name) == set(), name
+
+
+def test_modes_owners_and_links_are_as_before(story: Story) -> None:
+    for name in story.on:
+        before, now = attributes(_broken(story, name)), after_undo(story, name).attributes
+        assert len(before) > 3
+        compared = set(before) & set(now) - _recorded(story, name) - {_CURRENT}
+        assert {path: now[path] for path in compared} == {path: before[path] for path in compared}, name
 
 
 def test_each_file_that_is_not_as_before_has_a_backup(story: Story) -> None:
