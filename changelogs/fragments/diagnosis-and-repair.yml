@@ -1,4 +1,16 @@
 ---
+bugfixes:
+  - >-
+    Backups, renewed certificates and the archive of a mail queue are flushed to the disk before the originals are
+    replaced or removed, so that they outlast a power cut.
+  - >-
+    A kubelet configuration that ends in NUL bytes or in the middle of a value is restored.
+  - >-
+    No etcd member is released while a script of a killed run may still be restoring etcd, and no kubelet is enabled
+    while a reboot would start a lost member.
+  - >-
+    The next run finishes more kinds of interrupted repair: the second etcd member after a restore, a restored unit
+    file, restored kubelet flags, a replaced encryption configuration, and a change of the API server's probes.
 minor_changes:
   - >-
     ``diagnose`` reports the problems of a cluster over SSH, root cause first; ``recover-power-loss`` repairs them in

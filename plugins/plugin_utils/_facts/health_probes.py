@@ -112,7 +112,7 @@ def anonymous_paths(flag: str, configuration: str) -> tuple[str, ...] | None:
             raise ValueError("it is not an AuthenticationConfiguration")
         anonymous = document.get("anonymous")
     if isinstance(anonymous, dict):
-        if not anonymous.get("enabled"):
+        if not anonymous.get("enabled") or flag.lower() == "false":  # with both, kube-apiserver does not start
             return ()
         conditions = anonymous.get("conditions")
         return tuple(str(each.get("path", "")) for each in conditions) if conditions else None

@@ -214,6 +214,12 @@ kr_host_errors() {
   done
 }
 
+# kr_host_repairing: whether a script has the lock of the control plane (see kr_alone). It outlives a killed run.
+kr_host_repairing() {
+  { read -r kr_w </run/kuberevive/control_plane.lock; } 2>/dev/null && [ -L "/proc/$kr_w/fd/9" ] || return 0
+  case $(readlink "/proc/$kr_w/fd/9") in */control_plane.lock) kr_val repairing yes ;; esac
+}
+
 kr_section_host() {
   date "+val${TAB}node_time$TAB%s.%N"
   read -r kr_w </proc/sys/kernel/hostname
@@ -228,6 +234,7 @@ kr_section_host() {
   kr_val machine "$kr_w $(readlink /proc/self/ns/pid) ${kr_id%"${kr_id#????????????????}"}"
   # Whether a run repairs the cluster (see run_lock.sh), and the time by the same clock.
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
+  kr_host_repairing
   kr_val runtime "$KR_RUNTIME_UNIT"
   kr_switched failSwapOn fail-swap-on
   kr_val fail_swap_on "$KR_PICK"

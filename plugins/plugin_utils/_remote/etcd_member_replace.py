@@ -23,12 +23,13 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     def own(do: str, **more: str) -> Part:
         return work.outcome(work.pipe(_SCRIPTS, {**step.args, "do": do, **more}), step.title)
 
-    etcd.gate()
-    if history := step.args.get("history"):
-        yield same_history(etcd, **history)
-    yield own("room", db_size=str(etcd.db_size()))
-    yield snapshot(work, step.args)
-    yield from etcd.readd()
+    if not etcd.is_promoted():  # one of two voters would not pass the gate, and nothing is to be removed any more
+        etcd.gate()
+        if history := step.args.get("history"):
+            yield same_history(etcd, **history)
+        yield own("room", db_size=str(etcd.db_size()))
+        yield snapshot(work, step.args)
+        yield from etcd.readd()
     yield own("start", **etcd.added())
     yield etcd.promote()
     yield etcd.prove()  # before the last part: if it fails, the next run finds the replacement unfinished and verifies it again

@@ -36,6 +36,13 @@ class EtcdMembers(EtcdClient):
                 f"this play runs on {named} at once, but etcd members must be changed one at a time (serial: 1)",
             )
 
+    def is_promoted(self) -> bool:
+        """Whether an earlier run has come so far that the new member votes. Not if the peer does not answer yet."""
+        if not self.args.get("readd"):
+            return False
+        entry = entry_of(self.args["peer_urls"], gateway.members(self.ask_peer("/v3/cluster/member/list")))
+        return entry is not None and entry.id == self.args["readd"] and not entry.learner
+
     def gate(self) -> None:
         """Wait for a quorum: the cluster may still be starting after its kubelets were started."""
         why = wait(180, self._closed)

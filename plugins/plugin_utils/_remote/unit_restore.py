@@ -14,6 +14,8 @@ __all__ = ["apply"]
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """They are encrypted on the way, because a drop-in may have the password of a proxy."""
-    for source in [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]:
+    sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
+    if step.args["useless"]:  # first: with whole files, the next run would not know that it runs without its flags
+        yield work.outcome(work.pipe("kubelet_lib.sh kubelet_stop.sh", {}), step.title)
+    for source in sources:
         yield copied(work, source, source.path, step.title, secret=True, cut=source.path in step.args["cut"])
-    yield work.outcome(work.pipe("kubelet_lib.sh unit_reload.sh", {"useless": step.args["useless"]}), step.title)

@@ -272,6 +272,10 @@ def with_new_data(node: Node, args: Mapping[str, Any]) -> Node:
 
 def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Refused beside a cluster of one, which a restore that was cut short may have left: the held ones would be a second quorum."""
+    if busy := next((n.name for n in cluster.masters if n.host is not None and n.host.is_being_repaired), ""):
+        raise Refuse(
+            f"a repair of an earlier run is still running on {busy}, and may be restoring etcd: run again when it has ended"
+        )
     alone = [
         n for n in cluster.masters if n is not node and n.etcd and n.etcd.linearizable and len(n.etcd.members) == 1
     ]

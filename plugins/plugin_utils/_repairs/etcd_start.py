@@ -9,7 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import exclusion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
-__all__ = ["start_args", "start_problem", "unheld", "unheld_of_etcd"]
+__all__ = ["start_args", "start_problem", "unheld", "unheld_of_etcd", "unheld_of_kubelet"]
 
 
 def start_problem(node: Node, cluster: Cluster) -> str:
@@ -48,8 +48,13 @@ def start_args(node: Node, cluster: Cluster) -> dict[str, str]:
 
 def unheld(node: Node, cluster: Cluster) -> str:
     """Masters whose lost members must be held before this node's container runtime starts: a running kubelet then starts etcd."""
+    return unheld_of_kubelet(node, cluster) if view.kubelet_is_running(node) else ""
+
+
+def unheld_of_kubelet(node: Node, cluster: Cluster) -> str:
+    """The same before its kubelet may start, for example at the next boot."""
     args = start_args(node, cluster)
-    if not view.kubelet_is_running(node) or not args["etcd_manifest"]:
+    if not args["etcd_manifest"]:
         return ""
     return node.name if args["etcd_lost"] else args["etcd_loose"]
 

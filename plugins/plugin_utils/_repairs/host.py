@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk, HostFacts, Unit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld, unheld_of_kubelet
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,
@@ -240,9 +240,8 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     if not done:
         raise Refuse("all services are enabled, or are started after etcd was repaired")
     waits = unheld(node, cluster) if {host.runtime_unit, RESOLVER_UNIT} & set(start) else ""
-    return Planned(
-        ", ".join(done), {"start": start, "enable": enable, "begin": begin, "attempt": attempt, "unheld": waits}
-    )
+    args = {"start": start, "enable": enable, "begin": begin, "attempt": attempt, "unheld": waits}
+    return Planned(", ".join(done), {**args, "lost": unheld_of_kubelet(node, cluster)})
 
 
 def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:

@@ -150,7 +150,9 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         content = config.content if config else ""
         # Where the file can be read but is cut off, the step looks for the last setting that belongs there.
         last = last_setting(content) if lost_settings(node, cluster) else ""
-        args = {"path": path, "content": content, "last": last}
+        own = kubelet.config
+        rejected = f"{own.size} {own.mtime}" if own and not kubelet.config_kind_ok and not kubelet.healthy else ""
+        args = {"path": path, "content": content, "last": last, "rejected": rejected}
         return Planned(f"restore {path} from {peer.name}", args)
     why = "; ".join(f"{briefly(names)}: {reason}" for reason, names in reasons.items())
     raise Refuse(f"no other node has a kubelet configuration that can be copied{f': {why}' if why else ''}")

@@ -77,6 +77,8 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     if setting := rejected_setting(kubelet):
         raise Refuse(f"the kubelet exits immediately with its configuration: {setting}. Correct it first")
     for kind in (*(["runtime_database"] if corruption(node) else []), *needed_to_start(node, cluster)):
+        if kind == "kubelet_flags" and kubelet.active == "inactive":
+            continue  # a run that was interrupted may have repaired its flags since it logged that
         try:
             if kind == "kubelet_credential" and (why := clock_problem(node, cluster)):
                 raise Refuse(why)

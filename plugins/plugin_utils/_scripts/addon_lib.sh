@@ -11,6 +11,7 @@ kr_addon_keep() {
   shift
   kr_kubectl get "configmap/$kr_map" "$@" --ignore-not-found -o json >"$KR_KEPT_MAP" && [ -s "$KR_KEPT_MAP" ] ||
     kr_refuse no_backup "ConfigMap $kr_map could not be backed up"
+  kr_flush "$KR_KEPT_MAP"
   printf '@backup %s\n' "$KR_BACKUP"
 }
 

@@ -18,6 +18,7 @@ case $KR_CODE in
       kr_refuse no_room "there is no place on this node to back up its content: free some space first"
     printf '%s\n' "$KR_BODY" | grep -v '^@code=' >"$KR_BACKUP/extension-apiserver-authentication.json" ||
       kr_refuse no_room "there is no space on this node to back up its content: free some space first"
+    kr_flush "$KR_BACKUP/extension-apiserver-authentication.json"
     printf '@backup %s\n' "$KR_BACKUP"
     kr_with 8 DELETE "$KR_AT" -H 'Content-Type: application/json' --data "{\"preconditions\":{\"uid\":\"$kr_uid\"}}"
     case $KR_CODE in 200 | 404 | 409) ;; *) kr_fail "could not delete it: $(kr_answered)" ;; esac

@@ -114,6 +114,10 @@ kr_signed_by() {
 kr_sign() {
   rm -f "$KR_WORK/new.key" "$KR_WORK/new.csr" "$KR_WORK/new.crt"
   kr_old=$(kr_cert "$KR_KIND" "$KR_PATH" | kr_x509 -noout -text 2>/dev/null)
+  if [ -z "$kr_old$KR_CN" ]; then # kubeadm has cut it off: its subject and its usages are gone
+    echo "$KR_PATH has become unreadable" >"$KR_WORK/error"
+    return 1
+  fi
   kr_new_key "$kr_old" >"$KR_WORK/new.key"
   if ! kr_ca_of_key "$KR_CA" "$KR_CAKEY" >"$KR_WORK/signer.crt"; then
     echo "$KR_CAKEY does not match $KR_CA" >"$KR_WORK/error"
@@ -278,6 +282,8 @@ kr_renew() {
   else
     kr_rows kr_rebuild
     kr_kubeadm
+    # shellcheck disable=SC2086 # a list of paths
+    kr_flush $KR_FILES # kubeadm overwrites them in place
     KR_FAILED= # what kubeadm repaired
   fi
   kr_rows kr_certs_prove

@@ -146,6 +146,12 @@ kr_pack_mail() {
       kr_note "not changed: $kr_count mails in $kr_queue: there is no space in $kr_box to archive them"
       continue
     fi
+    if ! kr_mail_to_disk; then
+      rm -f "$kr_tar" "$kr_list"
+      kr_note "not changed: $kr_count mails in $kr_queue: there is no space in /var/lib/kuberevive to archive them"
+      continue
+    fi
+    kr_flush "$kr_tar" "${kr_tar%/*}"
     xargs rm -f <"$kr_list"
     rm -f "$kr_list"
     sha256sum "$kr_tar" >>"$kr_box/sha256"
@@ -153,6 +159,24 @@ kr_pack_mail() {
     kr_size=$(kr_human "$(stat -c %s "$kr_tar")")
     kr_did "moved $kr_count undelivered mails from $kr_queue into one archive ($kr_size)"
   done || exit $?
+}
+
+# kr_mail_to_disk: an archive in memory would not outlast a reboot. The first mails give their inodes to it, and come
+# back if that is not enough.
+kr_mail_to_disk() {
+  kr_lasting=/var/lib/kuberevive/$KR_RUN/files$kr_queue.tar.gz
+  [ "$kr_tar" != "$kr_lasting" ] || return 0
+  head -n 100 "$kr_list" | xargs rm -f
+  if mkdir -p "${kr_lasting%/*}" && cp "$kr_tar" "$kr_lasting"; then
+    rm -f "$kr_tar"
+    kr_tar=$kr_lasting
+    return 0
+  fi
+  rm -f "$kr_lasting"
+  rmdir -p "${kr_lasting%/*}" 2>/dev/null
+  head -n 100 "$kr_list" | sed 's#^/##' | xargs tar -xzpf "$kr_tar" -C / ||
+    kr_fail "mails of $kr_queue are only in $kr_tar, which is in memory: copy it to a disk"
+  return 1
 }
 
 kr_small_line() {
@@ -199,6 +223,7 @@ kr_move_backups() {
     [ -f "/run/kuberevive/$KR_RUN/$kr_list" ] &&
       sed "s,/run/kuberevive/,/var/lib/kuberevive/," "/run/kuberevive/$KR_RUN/$kr_list" >>"$kr_home/$kr_list" || :
   done
+  kr_flush_tree "$kr_home"
   rm -rf "/run/kuberevive/${KR_RUN:?}"
 }
 

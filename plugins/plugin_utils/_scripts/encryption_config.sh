@@ -15,6 +15,10 @@ else
     rmdir "$KR_ARG_FILE" ||
       kr_refuse not_empty "$KR_ARG_FILE should be a file, but is a directory that is not empty: move it away"
   fi
+  if kr_since kube-apiserver; then # as keys_put.sh does: the next run restarts it if this one is interrupted
+    kr_tick
+    echo "kube-apiserver $KR_TICK" >>/run/kuberevive/replaced-keys || kr_fail "could not write to /run/kuberevive"
+  fi
   printf %s "$KR_ARG_CONTENT" | base64 -d | kr_put "$KR_ARG_FILE" "$KR_ARG_MODE" "$KR_ARG_OWNER" || exit 4
   kr_same || kr_fail "$KR_ARG_FILE does not contain what was written to it"
   kr_did "wrote $KR_ARG_WHAT to $KR_ARG_FILE (mode $KR_ARG_MODE, $KR_ARG_OWNER)"

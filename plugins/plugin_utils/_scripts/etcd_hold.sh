@@ -90,15 +90,13 @@ kr_back_manifest() {
   kr_did "restored $2"
 }
 
-# kr_member_note WHY: the evidence is lost with the hold (kubelet deletes the log), so it is written down beside
-# the data's state: only once etcd has exited, as it counts as long as the data is no newer.
+# kr_member_note WHY [SECONDS]: the evidence is lost with the hold (kubelet deletes the log), so it is written down
+# beside the data's state. It counts as long as the data has that size and is no newer than now, plus these seconds.
 kr_member_note() {
   [ -n "$1" ] || return 0
-  # An earlier run's reason to stop it is obsolete.
-  [ ! -e "$KR_NOTE" ] || grep -q '^restoring ' "$KR_NOTE" || return 0
   kr_wals=$(find "$KR_ARG_DATA_DIR/member/wal" -name '*.wal' 2>/dev/null | wc -l)
   kr_bytes=$(stat -c %s "$KR_ARG_DATA_DIR/member/snap/db" 2>/dev/null) || kr_bytes=0
-  printf '%s %d %d %d %s\n' "${1%% *}" "$kr_wals" "$kr_bytes" "$(date +%s)" "${1#* }" |
+  printf '%s %d %d %d %s\n' "${1%% *}" "$kr_wals" "$kr_bytes" "$(($(date +%s) + ${2:-0}))" "${1#* }" |
     kr_put "$KR_NOTE" 600 root:root || exit 4
 }
 
@@ -108,6 +106,8 @@ kr_hold() {
   if kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" || kr_startable "$KR_API_UNIT" "$KR_ARG_APISERVER_MANIFEST" ||
     kr_some kr_etcd_pids || kr_some kr_api_pids; then
     if [ -z "$KR_UNIT" ] || [ -n "$KR_ARG_APISERVER_MANIFEST" ]; then kr_kubelet_stop; fi
+    # In case the power is cut before etcd has exited. Without room for that, the hold matters more.
+    (KR_NO_JOURNAL=1 && kr_member_note "${KR_ARG_WHY:-}" 60) >/dev/null 2>&1
     if [ -n "$KR_UNIT" ]; then kr_unit_hold "$KR_UNIT"
     else kr_move_manifest "$KR_ARG_MANIFEST" "$KR_HELD_ETCD"; fi
     if [ -n "$KR_API_UNIT" ]; then kr_unit_hold "$KR_API_UNIT"

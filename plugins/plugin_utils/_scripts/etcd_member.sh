@@ -105,7 +105,6 @@ case $KR_ARG_DO in
     kr_left ;;
   removed)
     kr_hold
-    rm -f "$KR_NOTE"
     kr_member_note "${KR_ARG_WHY:-}" ;;
   room) kr_place ;;
   start) kr_start ;;

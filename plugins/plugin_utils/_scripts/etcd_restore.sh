@@ -201,6 +201,8 @@ kr_from_database() {
 # out.
 kr_not_restored() {
   kr_words=$(grep -E 'panic|rror' "$KR_TRIAL/log" | head -n 1 | cut -c1-300)
+  kr_idle=$(kr_df "$KR_TRIAL" 4) # the log is on the same disk, so it may not say that this is full
+  [ "${kr_idle:-0}" -ge 16384 ] || kr_words="no space left in $KR_ARG_DATA_DIR"
   case $1:$kr_words in
     12[4-9]:* | 13[0-9]:* | 14[0-9]:* | *'no space left'* | *'annot allocate memory'*) ;;
     *) KR_DAMAGED=$(stat -L -c '%s %Y %n' "$KR_ARG_DATABASE") ;;

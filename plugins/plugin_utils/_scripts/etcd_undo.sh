@@ -47,9 +47,7 @@ kr_undo_data() {
   rm -f "$KR_MARK"
   case $KR_JUDGED in
     '' | 'restoring '*) ;; # it had its data, and may start
-    *)
-      rm -f "$KR_NOTE"
-      kr_member_note "$KR_JUDGED" ;;
+    *) kr_member_note "$KR_JUDGED" ;;
   esac
 }
 

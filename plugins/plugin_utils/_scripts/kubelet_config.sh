@@ -1,7 +1,15 @@
 # shellcheck shell=sh
 # config.yaml as a peer has it. KR_ARG_LAST: the setting at its end, if the file is only cut off.
-if [ -s "$KR_ARG_PATH" ] && grep -q '^kind: *"\{0,1\}KubeletConfiguration' "$KR_ARG_PATH" 2>/dev/null &&
-  grep -q "^${KR_ARG_LAST:-kind}:" "$KR_ARG_PATH" 2>/dev/null; then
+# KR_ARG_REJECTED: size and time of a file that could not be parsed, and with which the kubelet does not run.
+
+# A power cut leaves NUL bytes where a file has grown, but its new content was not written yet.
+kr_config_whole() {
+  [ -s "$KR_ARG_PATH" ] && [ "$(tr -dc '\000' <"$KR_ARG_PATH" | wc -c)" -eq 0 ] &&
+    [ "$(stat -L -c '%s %Y' "$KR_ARG_PATH")" != "${KR_ARG_REJECTED:-}" ] &&
+    grep -q '^kind: *"\{0,1\}KubeletConfiguration' "$KR_ARG_PATH" && grep -q "^${KR_ARG_LAST:-kind}:" "$KR_ARG_PATH"
+}
+
+if kr_config_whole 2>/dev/null; then
   kr_journal "nothing left: $KR_ARG_PATH is a KubeletConfiguration"
 else
   kr_backup "$KR_ARG_PATH"

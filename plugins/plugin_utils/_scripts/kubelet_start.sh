@@ -76,9 +76,15 @@ kr_last_log_lines() {
     grep -E '^[EF][0-9]{4} |^Error: |failed to run Kubelet|"command failed"' | tail -n 2 | cut -c1-400 | tr '\n' ' '
 }
 
-case $(kr_limit 10 systemctl is-enabled kubelet.service </dev/null 2>/dev/null) in
+KR_ENABLED=$(kr_limit 10 systemctl is-enabled kubelet.service </dev/null 2>/dev/null) KR_OWED='' KR_DUE=''
+case $KR_ENABLED in masked*) kr_refuse masked "kubelet.service is masked, so it is not started" ;; esac
+if kr_etcd_overdue; then KR_OWED=yes; fi
+if [ -n "$KR_OWED" ] || ! kr_kubelet_healthy "$KR_ARG_HEALTHZ"; then
+  KR_DUE=yes
+  kr_no_empty_etcd # before it is enabled: the next boot would start it
+fi
+case $KR_ENABLED in
   enabled | static | indirect | generated | enabled-runtime | linked) ;;
-  masked*) kr_refuse masked "kubelet.service is masked, so it is not started" ;;
   *)
     kr_limit 30 systemctl enable kubelet.service </dev/null >/dev/null 2>&1 ||
       kr_fail "kubelet.service could not be enabled"
@@ -86,9 +92,7 @@ case $(kr_limit 10 systemctl is-enabled kubelet.service </dev/null 2>/dev/null) 
     kr_did "enabled kubelet.service"
     ;;
 esac
-if kr_etcd_overdue; then KR_OWED=yes; else KR_OWED=; fi
-if [ -n "$KR_OWED" ] || ! kr_kubelet_healthy "$KR_ARG_HEALTHZ"; then
-  kr_no_empty_etcd
+if [ -n "$KR_DUE" ]; then
   kr_stop_kubelet
   kr_stop_orphaned_apiserver
   kr_limit 10 systemctl reset-failed kubelet.service </dev/null >/dev/null 2>&1

@@ -60,6 +60,7 @@ kr_alone() {
   # busybox's flock has no -w.
   kr_wait "$2" "the other run" flock -n 9 || kr_refuse busy \
     "another run is making the same repair on this node and did not finish within $2 s: wait until it has ended"
+  { read -r kr_self _ </proc/self/stat && echo "$kr_self" >"/run/kuberevive/$1.lock"; } 2>/dev/null || : # for the probe
 }
 
 # kr_tick: monotonic seconds, unaffected by clock changes, into KR_TICK.
@@ -128,7 +129,16 @@ kr_kept() {
   return 1
 }
 
-# kr_keep PATH: a whole copy or none, in the first place that has room for it.
+# kr_flush PATH…: those that exist outlast a power cut. An old sync takes no paths.
+kr_flush() {
+  for kr_flushed do shift; [ ! -e "$kr_flushed" ] || set -- "$@" "$kr_flushed"; done
+  [ $# -eq 0 ] || sync "$@" 2>/dev/null || sync
+}
+
+# kr_flush_tree PATH: the same with all that is below it.
+kr_flush_tree() { sync -f "$1" 2>/dev/null || sync; }
+
+# kr_keep PATH: a whole copy or none, in the first place that has room for it; on the disk before PATH is changed.
 kr_keep() {
   [ -e "$1" ] || [ -L "$1" ] || return 0
   kr_kept "$1" >/dev/null && return 0 # the first version of this run is the one to keep
@@ -138,6 +148,7 @@ kr_keep() {
     if mkdir -p "${kr_k%/*}" && cp -a "$1" "$kr_k.part" && mv "$kr_k.part" "$kr_k"; then
       [ -f "$1" ] && sha256sum "$1" >>"$kr_v/sha256" 2>/dev/null
       kr_journal "backup $1"
+      if [ -d "$kr_k" ]; then kr_flush_tree "$kr_v"; else kr_flush "$kr_k" "${kr_k%/*}" "$kr_v/journal"; fi
       return 0
     fi
     rm -rf "$kr_k.part"
@@ -204,6 +215,7 @@ kr_carry() {
     kr_refuse no_room "the size of $1 could not be determined, so it is not moved to another file system"
   [ "$kr_size" -le 10240 ] || kr_room "${2%/*}" "$kr_size" "" "moving $1 to another file system"
   if ! cp -a "$1" "$2.part" || ! mv "$2.part" "$2"; then rm -rf "$2.part"; return 1; fi
+  kr_flush_tree "${2%/*}"
   rm -rf "$1"
 }
 
@@ -248,7 +260,7 @@ kr_stage() {
     rm -f "$KR_STAGED"
     kr_fail "could not write $KR_STAGED_FOR: no space, or the file system is read-only"
   fi
-  sync "$KR_STAGED" 2>/dev/null || sync
+  kr_flush "$KR_STAGED"
 }
 
 # kr_stage_behind LINK: not if it leads nowhere (a disk may be missing), nor to what an agent rewrites at any time

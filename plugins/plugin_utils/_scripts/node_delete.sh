@@ -17,6 +17,7 @@ case $KR_CODE in
     kr_file=$KR_BACKUP/node-$KR_ARG_NODE.json
     printf '%s\n' "$KR_BODY" | grep -v '^@code=' >"$kr_file" ||
       kr_refuse no_room "there is no space on this node to back up the Node object: free some space first"
+    kr_flush "$kr_file"
     printf '@backup %s\n' "$KR_BACKUP"
     kr_with 8 DELETE "/api/v1/nodes/$KR_ARG_NODE" -H 'Content-Type: application/json' \
       --data "{\"preconditions\":{\"uid\":\"$kr_uid\"}}"

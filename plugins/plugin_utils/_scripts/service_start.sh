@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Enables services, starts KR_ARG_START in their order; KR_ARG_ENABLE (kubelet) is not started here:
 # it has its own phase.
+# KR_ARG_LOST: nodes whose lost etcd members must be held before the kubelet is enabled.
 # KR_ARG_BEGIN: units of the control plane, which are not waited for: what they need may be repaired later in the run.
 # KR_ARG_ATTEMPT: what the cluster can do without, like a time service; a failed start is only reported.
 
@@ -45,7 +46,10 @@ kr_services() {
     kr_service_enable "$kr_name"
     kr_service_start "$kr_name" || kr_failed="$kr_failed${kr_failed:+; }$KR_WHY"
   done
-  for kr_name in $KR_ARG_ENABLE; do kr_service_enable "$kr_name"; done
+  for kr_name in $KR_ARG_ENABLE; do
+    if [ "$kr_name" != kubelet ] || [ -z "${KR_ARG_LOST:-}" ]; then kr_service_enable "$kr_name"
+    else kr_note "the kubelet is not enabled yet: a reboot would start etcd before that of $KR_ARG_LOST is held"; fi
+  done
   for kr_name in ${KR_ARG_BEGIN:-}; do kr_service_begin "$kr_name"; done
   for kr_name in ${KR_ARG_ATTEMPT:-}; do kr_service_start "$kr_name" || kr_note "$KR_WHY"; done
   [ -z "$kr_failed" ] || kr_fail "$kr_failed"

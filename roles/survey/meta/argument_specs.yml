@@ -142,7 +142,7 @@ argument_specs:
         elements: str
         required: true
       survey_max_age:
-        description: Seconds for which an inspection can be reused, unless a step ran since.
+        description: Seconds for which an inspection can be reused, except what a step may have changed.
         type: float
         default: "{{ ansible_check_mode | ternary(300, 10) }}"
   layer:

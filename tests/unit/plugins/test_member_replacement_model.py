@@ -60,6 +60,11 @@ def test_no_event_costs_the_quorum_and_the_next_run_finishes(size: int) -> None:
             assert played(Run(replace(world, down=world.down & {"m1"}))).world.is_repaired, world
 
 
+@pytest.mark.parametrize("down", [frozenset(), frozenset({"m1"})])
+def test_the_second_voter_after_a_restore_is_finished(down: frozenset[str]) -> None:
+    assert played(Run(World(2, entry="9", data="9", is_marked=True, down=down))).world.is_repaired
+
+
 def test_the_model_finds_what_a_new_voter_would_cost(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Run, "adds_learner", lambda self, body: False)
     with pytest.raises(AssertionError, match="has cost the quorum"):

@@ -8,9 +8,11 @@ from pathlib import Path
 
 import pytest
 from builders.captured import captured, changed
+from builders.copying import Nodes, put
 from builders.judged import judge
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
+from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pod_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
@@ -21,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile, PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash, RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import unit_restore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import (
     adapted,
     plan_flags_file,
@@ -109,16 +112,19 @@ def test_the_probe_reports_the_lengths_of_lines(shell: list[str], tmp_path: Path
     assert list(pod_needs.parse(section).lines.values()) == [(2, 0, 3, 0), (2, 1), (*[1] * 400, 0)]
 
 
-@pytest.mark.parametrize(
-    ("useless", "asked"), [("true", ["stop kubelet.service", "daemon-reload"]), ("", ["daemon-reload"])]
-)
-def test_only_a_kubelet_without_its_flags_is_stopped(
-    shell: list[str], tmp_path: Path, useless: str, asked: list[str]
+@pytest.mark.parametrize(("useless", "first"), [(True, ["stop kubelet.service"]), (False, [])])
+def test_a_unit_is_reloaded_with_its_copy_and_only_a_kubelet_without_its_flags_is_stopped_before(
+    shell: list[str], tmp_path: Path, useless: bool, first: list[str]
 ) -> None:
-    machine = Machine(tmp_path, shell)
-    machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked')
-    assert machine.run("kubelet_lib.sh unit_reload.sh", useless=useless).done
-    assert (tmp_path / "asked").read_text().splitlines() == asked
+    """After a run that is killed between two scripts, nothing would show that one of them is still due."""
+    nodes, path = Nodes(shell, tmp_path, "m2", "m3"), "/usr/lib/systemd/system/kubelet.service"
+    for host in ("m2", "m3"):
+        put(nodes, host, path, b"[Service]\n")
+    nodes.machines["m1"].program("systemctl", f'echo "$*" >>{tmp_path}/asked')
+    step = planned("unit_restore", {"paths": [path], "peers": ["m2", "m3"], "cut": [], "useless": useless})
+    assert [part.failed for part in unit_restore.apply(nodes, step) if part.failed] == []
+    assert (tmp_path / "asked").read_text().splitlines() == [*first, "daemon-reload"]
+    assert nodes.asked[-1] == ("place", "m1")
 
 
 def test_a_manifest_is_damaged_wherever_it_is_cut_off_before_its_volumes() -> None:

@@ -146,12 +146,15 @@ def test_data_that_does_not_start_is_made_anew_from_the_database(node: Node, she
     [
         ("echo 'panic: invalid page type: 0: 4' >&2; exit 2", True),
         ("echo 'Error: no space left on device' >&2; exit 1", False),
+        ("cp {bin}/full {bin}/df; exit 1", False),  # the disk has no room for the log either
     ],
 )
 def test_a_file_that_cannot_be_restored_is_not_offered_again(
     node: Node, shell: list[str], ends: str, damaged: bool
 ) -> None:
     survivor(node, "")
+    program(node.home / "bin/full", "#!/bin/sh\necho; echo / 9 9 0\n")
+    ends = ends.replace("{bin}", f"{node.home}/bin")
     program(
         node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7).replace("restore*)", f"restore*) {ends};")
     )

@@ -3,46 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
-from types import SimpleNamespace
-from typing import Any
 
 import pytest
 from ansible.errors import AnsibleError
-from builders.small_steps import Machine
-from builders.work import Work
+from builders.copying import Nodes, put
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import node_files
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepRefused
-
-
-class Nodes(Work):
-    """Each host is a directory, in which its files are."""
-
-    def __init__(self, shell: list[str], root: Path, *hosts: str) -> None:
-        super().__init__(lambda *_: "")
-        self.machines = {name: Machine(_made(root / name), shell) for name in ("m1", *hosts)}
-        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]
-
-    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
-        """The script as it is, with the node's paths in the host's directory."""
-        host = at or "m1"
-        assert script == "file_copy.sh"
-        self.asked.append((args["do"], host))
-        root = self.machines[host].root
-        here = {k: f"{root}{v}" if k in ("path", "staged") else v for k, v in args.items()}
-        return self.machines[host].run(script, **here)
-
-
-def _made(path: Path) -> Path:
-    path.mkdir(parents=True)
-    return path
-
-
-def put(nodes: Nodes, host: str, path: str, content: bytes, mode: int = 0o755) -> None:
-    file = nodes.machines[host].root / path.lstrip("/")
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_bytes(content)
-    file.chmod(mode)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 
 
 def test_a_file_of_several_pieces_arrives_as_it_is(

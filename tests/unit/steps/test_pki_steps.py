@@ -209,6 +209,15 @@ def test_what_kubeadm_makes_for_as_long_as_the_cluster_wants_is_good(host: Host,
     assert "will not expire" in openssl("x509", "-in", str(crt), "-noout", "-checkend", str(31 * 86400))
 
 
+def test_a_certificate_that_kubeadm_cut_off_is_not_signed_without_its_subject(host: Host) -> None:
+    crt, key = host.sign("apiserver", "/CN=kube-apiserver")
+    before = crt.read_text()
+    host.command("kubeadm", f": >{crt}; exit 1")
+    done = host.renew(host.row("apiserver", crt, key), command="kubeadm certs renew", names=["apiserver"])
+    assert f"{crt} has become unreadable" in done.stdout
+    assert crt.read_text() == before
+
+
 def test_keys_in_the_making_go_when_contact_is_lost_or_was(host: Host) -> None:
     ended = subprocess.Popen(["true"])
     ended.wait()

@@ -94,6 +94,14 @@ def test_flags_without_an_effect_are_removed_and_others_named(version: str, flag
     assert ("pod-infra-container-image" in gone) is (version == "v1.36.3"), "this kubelet still has it"
 
 
+def test_a_stopped_kubelet_is_started_although_its_last_words_are_about_a_flag() -> None:
+    """The run was killed after it had restored flags that were cut off."""
+    subject = changed(log_tail=(_LINE.format("container-runt"),), running=False, healthz="", active="inactive")
+    answer = decided(subject, "kubelet.down")
+    assert answer is not None
+    assert [step.kind for step in answer[0]] == ["kubelet_start"]
+
+
 def _without_workers(node: Node) -> Node:
     assert node.controllers is not None
     nodes = tuple(n for n in node.controllers.nodes if not n.name.startswith("w"))

@@ -127,6 +127,7 @@ def test_every_probe_and_what_it_does() -> None:
         ("", CONFIGURATION, ()),
         ("", CONFIGURATION.replace("false", "true"), None),
         ("", edit.allow_health(CONFIGURATION), ("/livez", "/readyz", "/healthz")),
+        ("false", edit.allow_health(CONFIGURATION), ()),  # a repair was cut off between the two
         ("", "kind: AuthenticationConfiguration\n", None),
     ],
 )

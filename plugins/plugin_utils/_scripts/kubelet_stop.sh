@@ -1,0 +1,3 @@
+# shellcheck shell=sh
+# Stops the kubelet. Needs kubelet_lib.sh.
+kr_stop_kubelet

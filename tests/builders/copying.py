@@ -1,0 +1,43 @@
+"""Nodes between which a repair copies files, through real shells."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from builders.small_steps import Machine
+from builders.work import Work
+
+__all__ = ["Nodes", "put"]
+
+
+class Nodes(Work):
+    """Each host is a directory, in which its files are."""
+
+    def __init__(self, shell: list[str], root: Path, *hosts: str) -> None:
+        super().__init__(lambda *_: "")
+        self.machines = {name: Machine(_made(root / name), shell) for name in ("m1", *hosts)}
+        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]
+
+    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
+        """The script as it is, with the node's paths in the host's directory."""
+        host = at or "m1"
+        self.asked.append((args.get("do", script), host))
+        root = self.machines[host].root
+        here = {k: f"{root}{v}" if k in ("path", "staged") else v for k, v in args.items()}
+        return self.machines[host].run(script, **here)
+
+
+def _made(path: Path) -> Path:
+    path.mkdir(parents=True)
+    return path
+
+
+def put(nodes: Nodes, host: str, path: str, content: bytes, mode: int = 0o755) -> None:
+    """A file on that host."""
+    file = nodes.machines[host].root / path.lstrip("/")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_bytes(content)
+    file.chmod(mode)
