@@ -39,17 +39,27 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
     """The runs of recover-power-loss.yml, and what the operator has done besides.
 
     It is run again while its report has a plan or asks for a consent. The operator runs fsck where a corrupted file system is
-    critical. If no node has an image any more, the operator imports the images on one of them: the lab has no registry.
+    critical. If no node has an image any more, the operator imports the images on one of them: the lab has no registry. Where the report
+    says that curl is missing, the operator installs it.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
     checked: list[str] = []
+    installed: list[str] = []
     for number in range(1, _RUNS + 1):
         runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
         asked = [name for each in run.report["refused"] for name in each["consent"].split() if name not in story.allow]
         corrupted = [host for code, host in roots(run) if code == _CORRUPTED and host not in checked]
-        if not run.rc or not (asked or run.planned or corrupted):
+        lacking = sorted(
+            {host for each in run.report["could_not_tell"] if each["lacks"] == "curl" for host in each["on"]}
+        )
+        if not run.rc or not (asked or run.planned or corrupted or lacking):
             break
+        for host in lacking:
+            lab(
+                "exec", "--name", story.lab, host, "--", "mv", "/usr/bin/curl.off", "/usr/bin/curl"
+            )  # where faults put it
+            installed.append(f"curl installed on {host}")
         for host in corrupted:
             lab("fsck", "--name", story.lab, host)
             checked.append(host)
@@ -58,7 +68,7 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
         if hosts and not imported:
             lab("import-images", "--name", story.lab, hosts[0], timeout=900)
             imported = (f"images imported on {hosts[0]}",)
-    return runs, (*story.allow, *(f"fsck on {host}" for host in checked), *imported)
+    return runs, (*story.allow, *(f"fsck on {host}" for host in checked), *imported, *installed)
 
 
 def roots(run: Run) -> list[tuple[str, str]]:
