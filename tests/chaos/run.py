@@ -9,14 +9,14 @@ import argparse
 import re
 import subprocess
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from chaos.draw import Draw, draw
 from chaos.events import disturbed
 from chaos.watch import keys, quorum_of, sampled
 from kr_lab.state import load
-from scenarios.recovery import KEPT, ends_well, is_kept, on_a_lab, repaired, result_of, roots
-from scenarios.runs import lab
+from scenarios.recovery import KEPT, asked_for, ends_well, is_kept, on_a_lab, repaired, result_of, roots
+from scenarios.runs import lab, play
 from scenarios.story import ROOT, Story, all_stories
 
 __all__ = ["Outcome", "played", "recorded"]
@@ -74,8 +74,9 @@ def played(seed: int, keep: bool = False) -> Outcome:
         was_running, consents, result, left = True, tuple[str, ...](), "hung", tuple[str, ...]()
         with sampled(cluster) as samples:
             try:
-                was_running = disturbed(story, drawn, event)
-                runs, consents = repaired(story)
+                allowed = replace(story, allow=asked_for(play(story, "diagnose", "diagnosis")))
+                was_running = disturbed(allowed, drawn, event)
+                runs, consents = repaired(allowed)
                 result = result_of(runs[-1], _named(drawn))
                 left = tuple(f"{code}@{host}" for code, host in roots(runs[-1]))
             except subprocess.TimeoutExpired as hung:

@@ -12,7 +12,7 @@ from scenarios.nodes import forget
 from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story
 
-__all__ = ["KEPT", "ends_well", "is_kept", "on_a_lab", "repaired", "result_of", "roots"]
+__all__ = ["KEPT", "asked_for", "ends_well", "is_kept", "on_a_lab", "repaired", "result_of", "roots"]
 
 KEPT = {True: "kept", False: "LOST", None: "not readable"}  # is_kept in a table
 _CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
@@ -48,7 +48,7 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
     installed: list[str] = []
     for number in range(1, _RUNS + 1):
         runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
-        asked = [name for each in run.report["refused"] for name in each["consent"].split() if name not in story.allow]
+        asked = [name for name in asked_for(run) if name not in story.allow]
         corrupted = [host for code, host in roots(run) if code == _CORRUPTED and host not in checked]
         lacking = sorted(
             {host for each in run.report["could_not_tell"] if each["lacks"] == "curl" for host in each["on"]}
@@ -69,6 +69,11 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
             lab("import-images", "--name", story.lab, hosts[0], timeout=900)
             imported = (f"images imported on {hosts[0]}",)
     return runs, (*story.allow, *(f"fsck on {host}" for host in checked), *imported, *installed)
+
+
+def asked_for(run: Run) -> tuple[str, ...]:
+    """The consents that its refusals name."""
+    return tuple(dict.fromkeys(name for each in run.report["refused"] for name in each["consent"].split()))
 
 
 def roots(run: Run) -> list[tuple[str, str]]:
