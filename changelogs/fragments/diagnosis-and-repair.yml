@@ -11,6 +11,8 @@ bugfixes:
   - >-
     The next run finishes more kinds of interrupted repair: the second etcd member after a restore, a restored unit
     file, restored kubelet flags, a replaced encryption configuration, and a change of the API server's probes.
+  - >-
+    A control plane node without ``admin.conf`` no longer makes a run wait six minutes for leases that it cannot read.
 minor_changes:
   - >-
     ``diagnose`` reports the problems of a cluster over SSH, root cause first; ``recover-power-loss`` repairs them in

@@ -38,9 +38,9 @@ def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
 def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
     """The runs of recover-power-loss.yml, and what the operator has done besides.
 
-    It is run again while its report has a plan or asks for a consent. The operator runs fsck where a corrupted file system is
-    critical. If no node has an image any more, the operator imports the images on one of them: the lab has no registry. Where the report
-    says that curl is missing, the operator installs it.
+    It is run again while its report asks for a consent, or has a plan and differs from the one before. The operator runs fsck
+    where a corrupted file system is critical. If no node has an image any more, the operator imports the images on one of them: the
+    lab has no registry. Where the report says that curl is missing, the operator installs it.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
@@ -53,7 +53,8 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
         lacking = sorted(
             {host for each in run.report["could_not_tell"] if each["lacks"] == "curl" for host in each["on"]}
         )
-        if not run.rc or not (asked or run.planned or corrupted or lacking):
+        is_stuck = number > 1 and _outcome(run) == _outcome(runs[-2])
+        if not run.rc or not (asked or (run.planned and not is_stuck) or corrupted or lacking):
             break
         for host in lacking:
             lab(
@@ -69,6 +70,10 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
             lab("import-images", "--name", story.lab, hosts[0], timeout=900)
             imported = (f"images imported on {hosts[0]}",)
     return runs, (*story.allow, *(f"fsck on {host}" for host in checked), *imported, *installed)
+
+
+def _outcome(run: Run) -> object:
+    return roots(run), sorted((step["kind"], step["host"], step["state"]) for step in run.report["done"])
 
 
 def asked_for(run: Run) -> tuple[str, ...]:

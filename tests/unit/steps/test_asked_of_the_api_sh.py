@@ -254,3 +254,14 @@ def test_a_node_object_that_cannot_be_kept_stays(machine: Machine) -> None:
     answer = machine.run(f"{ADMIN} node_delete.sh", node="m3", renewed="-")
     assert (answer.refused or ("",))[0] == "no_room"
     assert machine.asked("DELETE") == []
+
+
+def test_a_node_without_an_admin_kubeconfig_does_not_wait_for_what_it_cannot_read(
+    shell: list[str], tmp_path: Path
+) -> None:
+    """Seed 20 of tests/chaos."""
+    args = {"confs": tmp_path / "missing.conf", "healthz": "", "seconds": 0, "stuck": "", "canary": "canary"}
+    answer = Machine(tmp_path, shell).run("api.sh settle.sh", **args)
+    assert answer.done
+    assert "waits" not in answer.values
+    assert answer.values["canary"].startswith("could not be tried")
