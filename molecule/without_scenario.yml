@@ -68,7 +68,6 @@
     - apiserver.encryption_config_missing
     - apiserver.encryption_config_not_loaded
     - etcd.members_disagree
-    - kubelet.client_cert_near_expiry
     - kubelet.client_cert_not_yet_valid
     - kubelet.client_cert_untrusted
     - kubelet.serving_cert_unusable

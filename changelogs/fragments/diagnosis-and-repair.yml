@@ -2,7 +2,7 @@
 bugfixes:
   - >-
     Backups, renewed certificates and the archive of a mail queue are flushed to the disk before the originals are
-    replaced or removed, so that they outlast a power cut.
+    replaced or removed. Without a free inode, 20 mails are still only in memory for a moment.
   - >-
     A kubelet configuration that ends in NUL bytes or in the middle of a value is restored.
   - >-
@@ -13,6 +13,8 @@ bugfixes:
     file, restored kubelet flags, a replaced encryption configuration, and a change of the API server's probes.
   - >-
     A control plane node without ``admin.conf`` no longer makes a run wait six minutes for leases that it cannot read.
+  - >-
+    A client certificate of a kubelet that expires soon is replaced. Before, that only happened in its last hour.
 minor_changes:
   - >-
     ``diagnose`` reports the problems of a cluster over SSH, root cause first; ``recover-power-loss`` repairs them in

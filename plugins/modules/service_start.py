@@ -11,7 +11,8 @@ version_added: 0.1.0
 description:
   - Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its
     address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this order.
-  - The kubelet is only enabled. It is started later in a run, once its requirements are repaired.
+  - The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled while a
+    reboot would let it start an etcd member that has lost its data.
   - Control plane components that are systemd units are enabled and started without waiting for them, except if etcd would start
     without its data.
   - Masked units are not changed.

@@ -12,6 +12,7 @@ description:
   - On every node, waits until its kubelet is healthy. On control plane nodes, also until the local kube-apiserver is ready (at its
     own address, with its certificate verified), until the leases of kube-controller-manager, kube-scheduler and of every
     reachable node are renewed, and until those nodes are Ready.
+  - A control plane node without an admin kubeconfig can only wait for its kubelet and its kube-apiserver.
   - On timeout, the result lists what is still pending. The task does not fail, because the final inspection evaluates the
     end state.
 options:

@@ -44,7 +44,7 @@ class EncryptionClient:
         not the step's own.
         """
         at, sent = str(args.get("host") or ""), {**args, "what": what, "content": coded(content)}
-        written = self.work.outcome(self.work.pipe("encryption_config.sh", sent, at=at), title)
+        written = self.work.outcome(self.work.pipe("api.sh encryption_config.sh", sent, at=at), title)
         if written.failed:
             return written
         answer = self.work.pipe("api.sh component_restart.sh", dict(args), _RESTART, at)

@@ -276,7 +276,7 @@ def _effect_services(node: Node, args: Mapping[str, Any]) -> Node:
     host = facts_of(node, HostFacts)
     start, enable = (
         {*args.get("start", ()), *args.get("begin", ()), *args.get("attempt", ())},
-        set(args.get("enable", ())),
+        set(args.get("enable", ())) - ({"kubelet"} if args.get("lost") else set()),
     )
     units = [_serviced(u, u.name in start) if u.name in start | enable else u for u in host.units]
     node = replace(node, host=replace(host, units=tuple(units)))
@@ -324,7 +324,8 @@ SERVICE_START = register(
 Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its
 address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this order.
 
-The kubelet is only enabled. It is started later in a run, once its requirements are repaired.
+The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled while
+a reboot would let it start an etcd member that has lost its data.
 
 Control plane components that are systemd units are enabled and started without waiting for them, except if etcd would
 start without its data.

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__ = ["effect_credential", "plan_credential"]
 
+_HOUR = 3600  # seconds
 _DAYS = 365
 
 
@@ -49,7 +50,16 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     master, authority = _signer(node, cluster)
     title = f"issue a new client certificate for the kubelet of {name}, signed by the cluster CA on {master.name}"
     signing = {"signer": master.name, "signer_ca": authority.path, "signer_key": authority.key_path}
-    return Planned(title, {**args, **signing, "days": _days(authority, cluster)})
+    days = _days(authority, cluster)
+    return Planned(title, {**args, **signing, "days": days, "outlasts": _outlasts(kubelet, findings, days, cluster)})
+
+
+def _outlasts(kubelet: KubeletFacts, findings: tuple[Finding, ...], days: int, cluster: Cluster) -> int:
+    """Seconds for which the certificate on the node must be valid to stay: longer than one that expires soon, if a new one would be."""
+    ends = kubelet.client.not_after if kubelet.client else None
+    if ends is None or not any(f.code == "kubelet.client_cert_near_expiry" for f in findings):
+        return _HOUR
+    return max(_HOUR, min(int((ends - cluster.now).total_seconds()) + _HOUR, (days - 1) * 24 * _HOUR))
 
 
 def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:

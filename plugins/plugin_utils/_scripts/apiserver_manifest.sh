@@ -48,6 +48,7 @@ else
     [ "$(base64 <"$KR_ARG_AUTHN_FILE" | tr -d '\n')" != "$KR_ARG_AUTHN" ]; then
     kr_refuse changed "$KR_ARG_AUTHN_FILE changed after it was inspected: move it away or run again"
   fi
+  kr_have curl || kr_refuse no_curl "there is no curl on this node to verify the new kube-apiserver with: install it"
   kr_before=$(kr_started kube-apiserver) || kr_before=0
   kr_backup "$KR_ARG_FILE"
   # One that is there may be read by a kube-apiserver that does not run as root.

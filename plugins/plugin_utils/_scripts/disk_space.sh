@@ -146,12 +146,14 @@ kr_pack_mail() {
       kr_note "not changed: $kr_count mails in $kr_queue: there is no space in $kr_box to archive them"
       continue
     fi
+    kr_lasting=/var/lib/kuberevive/$KR_RUN/files$kr_queue.tar.gz
     if ! kr_mail_to_disk; then
       rm -f "$kr_tar" "$kr_list"
       kr_note "not changed: $kr_count mails in $kr_queue: there is no space in /var/lib/kuberevive to archive them"
       continue
     fi
-    kr_flush "$kr_tar" "${kr_tar%/*}"
+    kr_tar=$kr_lasting
+    kr_flush "$kr_tar"
     xargs rm -f <"$kr_list"
     rm -f "$kr_list"
     sha256sum "$kr_tar" >>"$kr_box/sha256"
@@ -161,21 +163,25 @@ kr_pack_mail() {
   done || exit $?
 }
 
-# kr_mail_to_disk: an archive in memory would not outlast a reboot. The first mails give their inodes to it, and come
-# back if that is not enough.
-kr_mail_to_disk() {
-  kr_lasting=/var/lib/kuberevive/$KR_RUN/files$kr_queue.tar.gz
-  [ "$kr_tar" != "$kr_lasting" ] || return 0
-  head -n 100 "$kr_list" | xargs rm -f
+kr_mail_copy() {
   if mkdir -p "${kr_lasting%/*}" && cp "$kr_tar" "$kr_lasting"; then
     rm -f "$kr_tar"
-    kr_tar=$kr_lasting
     return 0
   fi
   rm -f "$kr_lasting"
   rmdir -p "${kr_lasting%/*}" 2>/dev/null
-  head -n 100 "$kr_list" | sed 's#^/##' | xargs tar -xzpf "$kr_tar" -C / ||
+  return 1
+}
+
+# kr_mail_to_disk: an archive in memory would not outlast a reboot. If there is no other way, the first mails give their
+# inodes to it, and come back if that is not enough.
+kr_mail_to_disk() {
+  if [ "$kr_tar" = "$kr_lasting" ] || kr_mail_copy 2>/dev/null; then return 0; fi
+  head -n 20 "$kr_list" | xargs rm -f
+  ! kr_mail_copy || return 0
+  head -n 20 "$kr_list" | sed 's#^/##' | xargs tar -xzpf "$kr_tar" -C / ||
     kr_fail "mails of $kr_queue are only in $kr_tar, which is in memory: copy it to a disk"
+  head -n 20 "$kr_list" | while read -r kr_mail; do kr_flush "$kr_mail"; done
   return 1
 }
 

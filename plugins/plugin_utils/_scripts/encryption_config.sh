@@ -1,9 +1,17 @@
 # shellcheck shell=sh
-# Puts an EncryptionConfiguration in place of the one that is there, and keeps that one.
+# Puts an EncryptionConfiguration in place of the one that is there, and keeps that one. Needs api.sh.
 # KR_ARG_WHAT: what it is, for the operator; KR_ARG_FILE, KR_ARG_MODE, KR_ARG_OWNER; KR_ARG_CONTENT: base64, with keys:
 # only ever in this shell's memory and its pipes.
 # Writes only: what kube-apiserver is configured to read.
 kr_same() { [ -f "$KR_ARG_FILE" ] && [ "$(base64 <"$KR_ARG_FILE" | tr -d '\n')" = "$KR_ARG_CONTENT" ]; }
+
+# kr_put_noted <content: as keys_put.sh does, so that the next run restarts kube-apiserver if this one is interrupted.
+kr_put_noted() {
+  kr_stage "${KR_ARG_FILE%/*}" "$KR_ARG_FILE" "$KR_ARG_MODE" "$KR_ARG_OWNER"
+  kr_tick
+  ! kr_since kube-apiserver || echo "kube-apiserver $KR_TICK" >>/run/kuberevive/replaced-keys
+  kr_unstage
+}
 
 if kr_same; then
   kr_note "$KR_ARG_FILE is already $KR_ARG_WHAT"
@@ -15,11 +23,7 @@ else
     rmdir "$KR_ARG_FILE" ||
       kr_refuse not_empty "$KR_ARG_FILE should be a file, but is a directory that is not empty: move it away"
   fi
-  if kr_since kube-apiserver; then # as keys_put.sh does: the next run restarts it if this one is interrupted
-    kr_tick
-    echo "kube-apiserver $KR_TICK" >>/run/kuberevive/replaced-keys || kr_fail "could not write to /run/kuberevive"
-  fi
-  printf %s "$KR_ARG_CONTENT" | base64 -d | kr_put "$KR_ARG_FILE" "$KR_ARG_MODE" "$KR_ARG_OWNER" || exit 4
+  printf %s "$KR_ARG_CONTENT" | base64 -d | kr_put_noted || exit 4
   kr_same || kr_fail "$KR_ARG_FILE does not contain what was written to it"
   kr_did "wrote $KR_ARG_WHAT to $KR_ARG_FILE (mode $KR_ARG_MODE, $KR_ARG_OWNER)"
 fi

@@ -106,6 +106,7 @@ kr_hold() {
   if kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" || kr_startable "$KR_API_UNIT" "$KR_ARG_APISERVER_MANIFEST" ||
     kr_some kr_etcd_pids || kr_some kr_api_pids; then
     if [ -z "$KR_UNIT" ] || [ -n "$KR_ARG_APISERVER_MANIFEST" ]; then kr_kubelet_stop; fi
+    ! kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" || rm -f "$KR_NOTE" # it may have run since that was written
     # In case the power is cut before etcd has exited. Without room for that, the hold matters more.
     (KR_NO_JOURNAL=1 && kr_member_note "${KR_ARG_WHY:-}" 60) >/dev/null 2>&1
     if [ -n "$KR_UNIT" ]; then kr_unit_hold "$KR_UNIT"

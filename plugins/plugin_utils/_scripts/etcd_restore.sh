@@ -17,6 +17,8 @@ KR_TRIAL_PID='' KR_STOPPED='' KR_TAKEN='' KR_MADE='' KR_DAMAGED='' KR_BUMPED=''
 
 # kr_take_program: what the member runs, with its flags and settings: in its image, which ends with it.
 kr_take_program() {
+  kr_some kr_etcd_pids || [ -n "$KR_UNIT" ] || [ "$(kr_kubelet_state)" = active ] ||
+    kr_refuse not_running "neither etcd nor the kubelet runs on this node: $(kr_reason kubelet)"
   kr_wait 60 "etcd to run" kr_some kr_etcd_pids ||
     kr_refuse not_running "etcd does not run on this node, and its program is needed: $(kr_reason kubelet)"
   kr_pid=$(kr_etcd_pids | head -n 1)

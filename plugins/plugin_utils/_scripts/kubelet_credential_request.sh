@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # On the node: a key that stays here, and a request for its certificate.
+# KR_ARG_OUTLASTS: seconds for which the current one would have to be valid to stay.
 KR_CURRENT=$KR_ARG_CERT_DIR/kubelet-client-current.pem
 KR_KEY=$KR_ARG_CERT_DIR/kuberevive-$KR_RUN.key
 kr_have openssl || kr_refuse no_openssl "openssl is not installed on this node, so no key can be generated on it"
@@ -18,7 +19,7 @@ kr_request() {
     openssl req -new -key "$KR_KEY" -config /dev/stdin -sha256 -outform DER 2>/dev/null | base64 | tr -d '\n'
 }
 
-if kr_credential_good "$KR_CURRENT" "$KR_ARG_NODE_NAME" "$KR_ARG_CA_FILE"; then
+if kr_credential_good "$KR_CURRENT" "$KR_ARG_NODE_NAME" "$KR_ARG_CA_FILE" "${KR_ARG_OUTLASTS:-}"; then
   kr_value csr ""
 else
   mkdir -p "$KR_ARG_CERT_DIR" || kr_fail "could not create $KR_ARG_CERT_DIR"

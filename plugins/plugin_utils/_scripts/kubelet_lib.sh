@@ -65,12 +65,12 @@ kr_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null | sed 's/^su
 
 kr_cert_public() { kr_x509 -noout -pubkey 2>/dev/null; }
 
-# kr_credential_good FILE NODE CA: certificate and key in one file, matching, the node's own,
-# from the CA, not near expiry.
+# kr_credential_good FILE NODE CA [SECONDS]: certificate and key in one file, matching, the node's own,
+# from the CA, valid for that long (default: an hour).
 kr_credential_good() {
   [ -f "$1" ] && [ -s "$1" ] || return 1
   [ "$(kr_subject <"$1")" = "CN=system:node:$2,O=system:nodes" ] || return 1
-  kr_x509 -in "$1" -noout -checkend 3600 </dev/null >/dev/null 2>&1 || return 1
+  kr_x509 -in "$1" -noout -checkend "${4:-3600}" </dev/null >/dev/null 2>&1 || return 1
   [ "$(kr_cert_public <"$1")" = "$(openssl pkey -in "$1" -pubout </dev/null 2>/dev/null)" ] || return 1
   kr_chains "$3" "$1"
 }

@@ -129,14 +129,18 @@ kr_kept() {
   return 1
 }
 
-# kr_flush PATH…: those that exist outlast a power cut. An old sync takes no paths.
+# kr_flush FILE…: those that exist outlast a power cut. Not by sync: an old one takes no paths, and waits for every file
+# system, even a dead one.
 kr_flush() {
-  for kr_flushed do shift; [ ! -e "$kr_flushed" ] || set -- "$@" "$kr_flushed"; done
-  [ $# -eq 0 ] || sync "$@" 2>/dev/null || sync
+  for kr_flushed in "$@"; do
+    [ ! -f "$kr_flushed" ] || dd if=/dev/null of="$kr_flushed" conv=notrunc,fsync 2>/dev/null || sync "$kr_flushed"
+  done
 }
 
 # kr_flush_tree PATH: the same with all that is below it.
-kr_flush_tree() { sync -f "$1" 2>/dev/null || sync; }
+kr_flush_tree() {
+  sync -f "$1" 2>/dev/null || find "$1" -type f -exec dd if=/dev/null 'of={}' conv=notrunc,fsync \; 2>/dev/null
+}
 
 # kr_keep PATH: a whole copy or none, in the first place that has room for it; on the disk before PATH is changed.
 kr_keep() {
@@ -148,7 +152,8 @@ kr_keep() {
     if mkdir -p "${kr_k%/*}" && cp -a "$1" "$kr_k.part" && mv "$kr_k.part" "$kr_k"; then
       [ -f "$1" ] && sha256sum "$1" >>"$kr_v/sha256" 2>/dev/null
       kr_journal "backup $1"
-      if [ -d "$kr_k" ]; then kr_flush_tree "$kr_v"; else kr_flush "$kr_k" "${kr_k%/*}" "$kr_v/journal"; fi
+      if [ -L "$kr_k" ]; then :; elif [ -d "$kr_k" ]; then kr_flush_tree "$kr_k"; else kr_flush "$kr_k"; fi
+      kr_flush "$kr_v/journal"
       return 0
     fi
     rm -rf "$kr_k.part"
@@ -215,7 +220,7 @@ kr_carry() {
     kr_refuse no_room "the size of $1 could not be determined, so it is not moved to another file system"
   [ "$kr_size" -le 10240 ] || kr_room "${2%/*}" "$kr_size" "" "moving $1 to another file system"
   if ! cp -a "$1" "$2.part" || ! mv "$2.part" "$2"; then rm -rf "$2.part"; return 1; fi
-  kr_flush_tree "${2%/*}"
+  kr_flush_tree "$2"
   rm -rf "$1"
 }
 

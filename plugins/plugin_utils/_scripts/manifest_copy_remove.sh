@@ -45,6 +45,9 @@ kr_copy_back() {
 
 kr_alone control_plane 300
 [ -s "$KR_ARG_MANIFEST" ] || kr_refuse changed "$KR_ARG_MANIFEST was removed after it was inspected: run again"
+case $KR_ARG_COMPONENT:${KR_ARG_VOTER:-} in kube-apiserver:* | etcd:?*)
+  kr_have curl || kr_refuse no_curl "there is no curl on this node to verify $KR_ARG_COMPONENT with: install it" ;;
+esac
 KR_BEFORE=$(kr_started "$KR_ARG_COMPONENT") || KR_BEFORE=0
 kr_copy_each kr_copy_check
 kr_copy_each kr_backup

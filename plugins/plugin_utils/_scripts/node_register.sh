@@ -16,8 +16,8 @@ if [ -n "$KR_ARG_LABELS" ]; then
   kr_wait 90 "the node to be registered" kr_node_label ||
     kr_fail "$KR_ARG_MARK could not be marked as a control plane node: $(kr_answered)"
   kr_did "marked $KR_ARG_MARK as a control plane node, without a taint, because the cluster has no worker"
-elif [ -n "$KR_ARG_MARK" ] && ! kr_have kubeadm; then
-  kr_note "there is no kubeadm on this node: add the label and the taint of a control plane node by hand"
+elif [ -n "$KR_ARG_MARK" ] && { ! kr_have kubeadm || [ ! -s "$KR_ARG_CONF_DIR/admin.conf" ]; }; then
+  kr_note "this node lacks kubeadm or admin.conf: add the label and the taint of a control plane node by hand"
 elif [ -n "$KR_ARG_MARK" ]; then
   kr_wait 90 "the node to be registered" kr_mark ||
     kr_fail "kubeadm could not mark $KR_ARG_MARK as a control plane node"

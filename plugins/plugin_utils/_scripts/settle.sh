@@ -73,7 +73,7 @@ kr_look() {
   [ -n "$KR_ARG_ADDRESS" ] || return 0
   kr_ready_at 3 "$KR_URL" || { KR_WAITS="its kube-apiserver to be ready ($(kr_code_in "$KR_SAID"))"; return; }
   kr_read
-  [ -n "$KR_CONF" ] || return 0 # there is none, and none will come: the other nodes wait for the leases
+  [ -n "$KR_CONF" ] || return 0 # there is none, and none will come: only other nodes can wait for the leases
   case $KR_LEASES in
     *@code=200*@code=200*) ;;
     *) KR_WAITS="the leases to be readable from its kube-apiserver ($(kr_code_in "$KR_LEASES"))"; return ;;

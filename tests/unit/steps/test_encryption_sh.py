@@ -206,12 +206,12 @@ def test_a_configuration_is_written_whole_and_the_old_one_kept(shell: list[str],
     file.write_text(configuration(OTHER))
     content = base64.b64encode(configuration(KEY).encode()).decode()
     args = {"what": "the new one", "file": str(file), "mode": "640", "owner": "root:root", "content": content}
-    answer, output = run(shell, tmp_path, "encryption_config.sh", **args)
+    answer, output = run(shell, tmp_path, "api.sh encryption_config.sh", **args)
     assert answer.done, output
     assert (file.read_text(), oct(file.stat().st_mode)[-3:]) == (configuration(KEY), "640")
     assert (tmp_path / "vault" / "run1" / f"files{file}").read_text() == configuration(OTHER)
     assert content[20:60] not in output
-    again, _ = run(shell, tmp_path, "encryption_config.sh", **args)
+    again, _ = run(shell, tmp_path, "api.sh encryption_config.sh", **args)
     assert (again.done, again.changed) == (True, False)
 
 
@@ -226,7 +226,7 @@ def test_a_configuration_behind_a_link_is_written_there_unless_an_agent_writes_i
     link.symlink_to(real)
     content = base64.b64encode(configuration(KEY).encode()).decode()
     args = {"what": "the new one", "file": str(link), "mode": "640", "owner": "root:root", "content": content}
-    answer, output = run(shell, tmp_path, "encryption_config.sh", **args)
+    answer, output = run(shell, tmp_path, "api.sh encryption_config.sh", **args)
     assert ("which another program writes" in answer.failure, answer.done) == (agent, not agent), output
     assert (link.readlink(), real.read_text()) == (real, configuration(OTHER if agent else KEY))
 

@@ -31,10 +31,12 @@ def calls(machine: Machine) -> list[str]:
 def test_a_backup_is_on_the_disk_before_its_file_is_replaced(machine: Machine) -> None:
     key = machine.root / "ca.key"
     key.write_text("old")
-    script = f"{logged(machine, 'sync', 'mv')}kr_backup {key}; echo new | kr_put {key} 600 0:0"
+    script = f"{logged(machine, 'dd', 'mv')}kr_backup {key}; echo new | kr_put {key} 600 0:0"
     assert machine.run("journal.sh", script).done
     flushed = next(
-        n for n, call in enumerate(calls(machine)) if call.startswith(f"sync {machine.root}/vault/run1/files{key} ")
+        n
+        for n, call in enumerate(calls(machine))
+        if f"of={machine.root}/vault/run1/files{key} conv=notrunc,fsync" in call
     )
     assert flushed < next(n for n, call in enumerate(calls(machine)) if call.startswith("mv -f"))
 
@@ -44,14 +46,16 @@ def test_what_goes_to_another_file_system_is_on_it_before_it_is_removed(machine:
     assert machine.run(
         "journal.sh", f"{logged(machine, 'sync', 'rm')}kr_carry {machine.root}/data {machine.root}/bin/data"
     ).done
-    assert calls(machine)[:2] == [f"sync -f {machine.root}/bin", f"rm -rf {machine.root}/data"]
+    assert calls(machine)[:2] == [f"sync -f {machine.root}/bin/data", f"rm -rf {machine.root}/data"]
 
 
-def test_a_missing_file_is_no_reason_to_wait_for_every_disk(machine: Machine) -> None:
-    assert machine.run(
-        "journal.sh", f"{logged(machine, 'sync')}kr_flush /missing {machine.root}; kr_flush /missing"
-    ).done
-    assert calls(machine) == [f"sync {machine.root}"]
+def test_no_other_file_system_is_waited_for_where_sync_takes_no_paths(machine: Machine) -> None:
+    file = machine.root / "admin.conf"
+    before = (file.read_text(), file.stat().st_mtime_ns)
+    old = f'sync() {{ [ "${{1:-}}" != -f ] && echo "sync of all" >>{machine.root}/calls; }}\n{logged(machine, "dd")}'
+    assert machine.run("journal.sh", f"{old}kr_flush /missing {file}; kr_flush_tree {machine.root}/bin").done
+    assert calls(machine) == [f"dd if=/dev/null of={file} conv=notrunc,fsync"]
+    assert (file.read_text(), file.stat().st_mtime_ns) == before
 
 
 @pytest.mark.parametrize("has_room", [True, False])
@@ -89,10 +93,14 @@ def test_a_kubelet_is_not_enabled_while_it_would_start_a_lost_member(machine: Ma
     assert [call for call in calls(machine) if call.startswith("enable")] == ["enable containerd.service"]
 
 
-def test_an_api_server_is_noted_before_its_keys_are_replaced(machine: Machine) -> None:
+@pytest.mark.parametrize(("failing", "is_noted"), [("mv", True), ("chown", False)])
+def test_an_api_server_is_noted_right_before_its_keys_are_replaced(
+    machine: Machine, failing: str, is_noted: bool
+) -> None:
     args = {"what": "it", "file": machine.root / "secrets.conf", "mode": "600", "owner": "0:0", "content": "eA=="}
-    machine.run("encryption_config.sh", "kr_since() { true; }; kr_put() { exit 1; }", **args)
-    assert (machine.root / "run/replaced-keys").read_text().startswith("kube-apiserver ")
+    runs = f"kr_find_own() {{ KR_PIDS=$$; }}; {failing}() {{ false; }}"
+    assert machine.run("api.sh encryption_config.sh", runs, **args).failure
+    assert (machine.root / "run/replaced-keys").exists() is is_noted
 
 
 def test_a_member_has_its_note_from_before_its_manifest_is_moved(shell: list[str], tmp_path: Path) -> None:

@@ -260,6 +260,8 @@ def test_near_expiry_only_where_rotation_did_not_happen(days: float, age: float,
     worker = Records("w1")
     worker.pem(CURRENT, *CA.sign("system:node:w1", "system:nodes", days=days, age=age), link=DATED)
     assert ("kubelet.client_cert_near_expiry" in found(cluster_of(worker))) is expected
+    steps, _ = plan(cluster_of(worker), judge(cluster_of(worker), ("kubelet",))[0])
+    assert any(step.args.get("outlasts", 0) > days * 86400 for step in steps) is expected
 
 
 @pytest.mark.parametrize(

@@ -383,3 +383,11 @@ def test_a_file_of_another_component_beside_them_stays(node: Machine) -> None:
     assert done["rc"] == "0", done["out"]
     assert [path.read_text() for path in others] == ["another's"] * 3
     assert not (node.pki / "kubelet-client-2020-01-01-00-00-00.pem").exists()
+
+
+def test_a_certificate_that_expires_soon_is_replaced(node: Machine) -> None:
+    (node.dir / "kubelet.conf").write_text("users:\n- name: x\n  user:\n    token: t\n")
+    asked = node.request()
+    node.install(cert=node.sign(csr=asked["csr"], now=asked["now"], days="2")["cert"])
+    assert not node.request()["csr"]
+    assert node.run("kubelet_lib.sh kubelet_credential_request.sh", outlasts=str(2 * 86400 + 3600))["csr"]
