@@ -8,13 +8,14 @@ from typing import Any
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import changes_of, title_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import CERTIFICATES, changes_of, title_of
 from scenarios.runs import report_of
 from scenarios.story import Story
 from scenarios.undo import after_undo, attributes, hashes
 
 pytestmark = pytest.mark.only.with_args(lambda story: story.undone)
 _RESTORE = "etcd_quorum_restore"
+_EXPIRED = {"pki.cert_expired", "pki.kubeconfig_expired"}  # no undo puts such a certificate back
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
 _OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
@@ -31,6 +32,8 @@ def _steps(story: Story, when: str) -> list[dict[str, Any]]:
         fates[_RESTORE] = fates["etcd_member_replace"] = "undone"
     elif any(step["kind"] == _RESTORE for step in done):
         fates["etcd_member_replace"] = "needless"
+    if any(step["kind"] == CERTIFICATES and set(step["codes"]) & _EXPIRED for step in done):
+        fates[CERTIFICATES] = "never"
     is_lasting = [step["kind"] not in _STARTS or "enabled" in step["msg"] for step in done]
     return [s for s, lasts in zip(done, is_lasting, strict=True) if (fates[s["kind"]] if lasts else "needless") == when]
 

@@ -132,6 +132,28 @@ kr_walk() {
   kr_small_line
 }
 
+kr_mail_copy() {
+  if mkdir -p "${kr_lasting%/*}" && cp "$kr_tar" "$kr_lasting"; then
+    rm -f "$kr_tar"
+    return 0
+  fi
+  rm -f "$kr_lasting"
+  rmdir -p "${kr_lasting%/*}" 2>/dev/null
+  return 1
+}
+
+# kr_mail_to_disk: an archive in memory would not outlast a reboot. If there is no other way, the first mails give their
+# inodes to it, and come back if that is not enough.
+kr_mail_to_disk() {
+  if [ "$kr_tar" = "$kr_lasting" ] || kr_mail_copy 2>/dev/null; then return 0; fi
+  head -n 20 "$kr_list" | xargs rm -f
+  ! kr_mail_copy || return 0
+  head -n 20 "$kr_list" | sed 's#^/##' | xargs tar -xzpf "$kr_tar" -C / ||
+    kr_fail "mails of $kr_queue are only in $kr_tar, which is in memory: copy it to a disk"
+  head -n 20 "$kr_list" | while read -r kr_mail; do kr_flush "$kr_mail"; done
+  return 1
+}
+
 # The queue's files become one archive in the run's backup; only what is in the archive is taken away.
 kr_pack_mail() {
   kr_ladder_mail "$1" 60 | while IFS='	' read -r _ kr_count kr_how kr_queue; do
@@ -161,28 +183,6 @@ kr_pack_mail() {
     kr_size=$(kr_human "$(stat -c %s "$kr_tar")")
     kr_did "moved $kr_count undelivered mails from $kr_queue into one archive ($kr_size)"
   done || exit $?
-}
-
-kr_mail_copy() {
-  if mkdir -p "${kr_lasting%/*}" && cp "$kr_tar" "$kr_lasting"; then
-    rm -f "$kr_tar"
-    return 0
-  fi
-  rm -f "$kr_lasting"
-  rmdir -p "${kr_lasting%/*}" 2>/dev/null
-  return 1
-}
-
-# kr_mail_to_disk: an archive in memory would not outlast a reboot. If there is no other way, the first mails give their
-# inodes to it, and come back if that is not enough.
-kr_mail_to_disk() {
-  if [ "$kr_tar" = "$kr_lasting" ] || kr_mail_copy 2>/dev/null; then return 0; fi
-  head -n 20 "$kr_list" | xargs rm -f
-  ! kr_mail_copy || return 0
-  head -n 20 "$kr_list" | sed 's#^/##' | xargs tar -xzpf "$kr_tar" -C / ||
-    kr_fail "mails of $kr_queue are only in $kr_tar, which is in memory: copy it to a disk"
-  head -n 20 "$kr_list" | while read -r kr_mail; do kr_flush "$kr_mail"; done
-  return 1
 }
 
 kr_small_line() {
