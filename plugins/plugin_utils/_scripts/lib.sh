@@ -129,8 +129,8 @@ kr_kept() {
   return 1
 }
 
-# kr_flush FILE…: those that exist outlast a power cut. Not by sync: an old one takes no paths, and waits for every file
-# system, even a dead one.
+# kr_flush FILE…: those that exist outlast a power cut. Not by sync: an old one takes no paths, and waits for every
+# file system, even a dead one.
 kr_flush() {
   for kr_flushed in "$@"; do
     [ ! -f "$kr_flushed" ] || dd if=/dev/null of="$kr_flushed" conv=notrunc,fsync 2>/dev/null || sync "$kr_flushed"
