@@ -140,3 +140,9 @@ def test_a_configuration_with_a_damaged_end_is_not_taken_for_repaired(machine: M
     args = {"path": path, "content": whole, "rejected": rejected}
     assert [machine.run("kubelet_lib.sh kubelet_config.sh", **args).changed for _ in range(2)] == [True, False]
     assert path.read_text() == f"{whole}\n"
+
+
+def test_that_the_kubelet_was_stopped_is_reported_as_a_change(machine: Machine) -> None:
+    machine.program("systemctl", f'echo "$*" >>{machine.root}/calls')
+    answer = machine.run("kubelet_lib.sh kubelet_stop.sh")
+    assert (answer.changed, answer.lines, calls(machine)) == (True, ["stopped the kubelet"], ["stop kubelet.service"])

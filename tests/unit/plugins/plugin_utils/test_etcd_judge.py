@@ -30,7 +30,6 @@ from builders.parsed import parsed_controllers, parsed_etcd, parsed_host
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -291,7 +290,7 @@ def test_beside_a_cluster_of_one_no_member_is_released() -> None:
 def test_no_member_is_released_while_the_script_of_a_killed_run_may_be_restoring_etcd() -> None:
     held = cluster(*(facts(number, **SILENT, **ETCD_HELD) for number in (1, 2, 3)))
     assert "etcd_release@m1" in kinds(decide(held)[1])
-    busy = replace(held.nodes[2], host=HostFacts(0, is_being_repaired=True))
+    busy = replace(held.nodes[2], host=parsed_host(0, is_being_repaired=True))
     _, steps, refusals = decide(replace(held, nodes=(*held.nodes[:2], busy)))
     assert steps == ()
     assert {r.host for r in refusals if "is still running on m3" in r.reason} >= {"m1", "m2"}

@@ -338,7 +338,7 @@ def test_a_stopped_kubelet_alone_is_not_of_this_layer_and_is_never_started_here(
     assert found(node(unit("kubelet", active="inactive"))) == []
     host = unit("kubelet", enabled="disabled", active="inactive")
     steps, _ = plan(cluster(node(host)), tuple(found(node(host))))
-    assert steps[0].args == {"start": [], "enable": ["kubelet"], "begin": [], "attempt": [], "unheld": ""}
+    assert steps[0].args == {"start": [], "enable": ["kubelet"], "begin": [], "attempt": [], "unheld": "", "lost": ""}
     assert registry.KINDS["service_start"].after(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]
 
 

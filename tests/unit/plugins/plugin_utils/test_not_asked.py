@@ -43,6 +43,7 @@ YES_OR_NO = {
     "EtcdFacts.snapshot_named": "what the operator told the probe",
     "EtcdFacts.data_there": "data_unreadable says why nobody could look",
     "HostFacts.fail_swap_on": "kubelet's own default",
+    "HostFacts.is_being_repaired": "/proc needs no tool; without flock or room in /run, no script has a lock either",
     "HostFacts.units_known": "says itself that nobody answered",
     "Kubeconfig.context": _FILE,
     "KubeletFacts.addresses_cut": "only with addresses; where none are told, nobody could compare",
