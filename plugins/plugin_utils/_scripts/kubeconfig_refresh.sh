@@ -57,6 +57,7 @@ kr_keep_text() {
   kr_v=$(kr_backup_dir) && mkdir -p "$kr_v/files${kr_copy%/*}" && cp "$KR_WORK/conf" "$kr_v/files$kr_copy" ||
     kr_refuse no_room "no space for a backup of $kr_copy on this node: free some space first"
   kr_journal "backup $kr_copy"
+  kr_flush "$kr_v/files$kr_copy" "$kr_v/journal"
   printf '@backup %s\n' "$kr_v"
 }
 
