@@ -19,11 +19,12 @@ class Nodes(Work):
     def __init__(self, shell: list[str], root: Path, *hosts: str) -> None:
         super().__init__(lambda *_: "")
         self.machines = {name: Machine(_made(root / name), shell) for name in ("m1", *hosts)}
-        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]
+        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]  # only the id is read
 
     def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
         """The script as it is, with the node's paths in the host's directory."""
         host = at or "m1"
+        assert script == "file_copy.sh" or (script, args) == ("kubelet_lib.sh kubelet_stop.sh", {})
         self.asked.append((args.get("do", script), host))
         root = self.machines[host].root
         here = {k: f"{root}{v}" if k in ("path", "staged") else v for k, v in args.items()}

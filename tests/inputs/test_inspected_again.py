@@ -40,7 +40,7 @@ def test_only_what_a_step_can_change_is_read_again_and_only_once(
     repair = {
         "kuberevive.cluster.step": {"step": step},
         "when": f"inventory_hostname == '{host}'",
-        "failed_when": False,
+        "failed_when": False,  # a host whose step fails is to be inspected, too
     }
     play = {"hosts": "all", "gather_facts": False, "tasks": [LOOK, repair, LOOK, LOOK]}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")

@@ -18,7 +18,8 @@ kuberevive_undo: [] # noqa: var-naming[no-role-prefix]
 kuberevive_keep_runs: 10 # noqa: var-naming[no-role-prefix]
 # Id of another run that was killed while it repaired the cluster: its lock is removed.
 kuberevive_break_lock: "" # noqa: var-naming[no-role-prefix]
-# Seconds for which an inspection can be reused, except what a step may have changed. --check changes nothing.
+# Seconds for which an inspection can be reused, except what a step may have changed.
+# --check changes nothing, so it can reuse it for longer.
 survey_max_age: "{{ ansible_check_mode | ternary(300, 10) }}"
 # Whether the entry point verify writes certificates.json next to report.json.
 survey_leaves_calendar: false

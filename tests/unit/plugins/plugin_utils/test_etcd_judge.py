@@ -293,7 +293,8 @@ def test_no_member_is_released_while_the_script_of_a_killed_run_may_be_restoring
     busy = replace(held.nodes[2], host=parsed_host(0, is_being_repaired=True))
     _, steps, refusals = decide(replace(held, nodes=(*held.nodes[:2], busy)))
     assert steps == ()
-    assert {r.host for r in refusals if "is still running on m3" in r.reason} >= {"m1", "m2"}
+    assert {r.host for r in refusals if "is still running on m3" in r.reason} == {"m1", "m2"}
+    assert [r.reason for r in refusals if r.host == "m3" and "df did not answer" not in r.reason] == []
 
 
 def test_a_stuck_learner_gets_its_vote() -> None:
