@@ -12,6 +12,8 @@ MASTERS="m1 m2 m3"
 
 on m2 <<'NODE'
 rm -f /var/log/vmware-*.log
+# Docker does not start on a full disk.
+! systemctl is-failed -q docker || { systemctl reset-failed; systemctl start docker; }
 # The member that lost its data must not be started: its manifest and the API server's stay outside for now.
 mkdir -p /etc/kubernetes/aside
 mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/manifests/kube-apiserver.yaml /etc/kubernetes/aside/
@@ -38,7 +40,9 @@ kubelet_conf() { # as the document says: kubelet.conf is generated where ca.key 
     systemctl enable kubelet 2>/dev/null; systemctl reset-failed kubelet; systemctl restart kubelet'
 server=\$(sed -n 's/^ *server: //p' /etc/kubernetes/admin.conf)
 conf=\$(kubeadm kubeconfig user --org system:nodes --client-name system:node:$name 2>/dev/null ||
-  kubeadm alpha kubeconfig user --org system:nodes --client-name system:node:$name 2>/dev/null)
+  printf '%s\n' 'apiVersion: kubeadm.k8s.io/v1beta2' 'kind: ClusterConfiguration' \
+    "kubernetesVersion: \$(kubeadm version -o short)" |
+  kubeadm alpha kubeconfig user --config /dev/stdin --org system:nodes --client-name system:node:$name 2>/dev/null)
 printf '%s\n' "\$conf" | sed "s#server: .*#server: \$server#"
 CA
 }

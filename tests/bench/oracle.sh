@@ -8,7 +8,9 @@ CONFIG=$1
 MASTERS="m1 m2 m3"
 
 renew='systemctl stop kubelet; kubeadm certs renew all >/dev/null 2>&1 || kubeadm alpha certs renew all >/dev/null'
-{ printf '%s\n' 'rm -f /var/log/vmware-*.log' 'mkdir -p /etc/kubernetes/aside' \
+# Docker does not start on a full disk.
+docker='! systemctl is-failed -q docker || { systemctl reset-failed; systemctl start docker; }'
+{ printf '%s\n' 'rm -f /var/log/vmware-*.log' "$docker" 'mkdir -p /etc/kubernetes/aside' \
   'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/manifests/kube-apiserver.yaml /etc/kubernetes/aside/' \
   'rm -rf /var/lib/etcd/member' "$renew" | on m2; } &
 echo "$renew" | on m1 &

@@ -19,6 +19,7 @@ from bench.run import HERE, inventory, lab, line, playbook, print_table, run, ss
 
 Repair = Callable[[Path, Path], object]  # with the inventory and the configuration of ssh
 Times = dict[tuple[str, str], list[float]]  # by contender and finish line
+_LIMITED = ("timeout", "600")  # the yardsticks would wait for ever
 _LINES = {"leases": (), "DNS": ("dns",)}
 
 
@@ -48,8 +49,8 @@ def recovery(folder: Path, runs: int, profile: str) -> list[str]:
     contenders: dict[str, Repair] = {
         "DNS": lambda path, config: playbook(path, book, folder),
         "leases": lambda path, config: playbook(path, book, folder, *no_pods),
-        "oracle": lambda path, config: run([HERE / "oracle.sh", config]),
-        "by the book": lambda path, config: run([HERE / "by_the_book.sh", config]),
+        "oracle": lambda path, config: run([*_LIMITED, HERE / "oracle.sh", config]),
+        "by the book": lambda path, config: run([*_LIMITED, HERE / "by_the_book.sh", config]),
     }
     took = timed("incident.power_loss", contenders, folder, runs, profile, is_alive=False)
     return [
@@ -63,7 +64,7 @@ def renewal(folder: Path, runs: int, profile: str) -> list[str]:
     """All certificates of a cluster that keeps running."""
     contenders: dict[str, Repair] = {
         "ours": lambda path, config: playbook(path, "renew_certificates.yml", folder),
-        "oracle": lambda path, config: run([HERE / "oracle_renewal.sh", config]),
+        "oracle": lambda path, config: run([*_LIMITED, HERE / "oracle_renewal.sh", config]),
     }
     took = timed("pki.certs_near_expiry", contenders, folder, runs, profile, is_alive=True)
     return [
