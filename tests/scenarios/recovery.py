@@ -77,8 +77,9 @@ def _outcome(run: Run) -> object:
 
 
 def asked_for(run: Run) -> tuple[str, ...]:
-    """The consents that its refusals name."""
-    return tuple(dict.fromkeys(name for each in run.report["refused"] for name in each["consent"].split()))
+    """The consents that its refusals name, and the steps that stopped."""
+    asking = (*run.report["refused"], *run.report["done"])
+    return tuple(dict.fromkeys(name for each in asking for name in each["consent"].split()))
 
 
 def roots(run: Run) -> list[tuple[str, str]]:

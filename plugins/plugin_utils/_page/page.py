@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.expiries 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.timeline import Timeline, timeline
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import Entry, Section, Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import end, tone, verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import command, plain
@@ -82,6 +82,7 @@ def page_of(
     writer = Writer(cluster)
     refused = writer.refused(judgement.refusals, again)
     plan = writer.plan(judgement.steps, inside) if done is None else None
+    repairs = writer.done(done, again) if done is not None else None
     try:
         rows = calendar(cluster, ()).rows
     except (TypeError, ValueError, OverflowError):  # kuberevive_renew_within is no number: a warning of its own says so
@@ -92,12 +93,12 @@ def page_of(
         tone=tone(judgement),
         verdict=verdict(judgement, cluster).removeprefix("Verdict: ").capitalize(),
         ending=end(judgement, would, done or ())[1].partition(" The report above")[0],
-        to_do=_to_do(judgement, writer, plan, refused, again),
+        to_do=_to_do(judgement, writer, plan, _stopped(refused, repairs), again),
         problems=writer.problems(judgement),
         unknown=writer.could_not_tell(judgement),
         plan=plan,
         refused=refused,
-        done=writer.done(done) if done is not None else None,
+        done=repairs,
         causes=_causes(judgement.findings, writer),
         findings=[finding for __, finding in walk(judgement.findings)][:_MOST],
         left_out=max(0, len(judgement.findings) - _MOST),
@@ -107,14 +108,20 @@ def page_of(
     )
 
 
+def _stopped(refused: Section | None, repairs: Section | None) -> list[Entry]:
+    """Repairs that were refused, and those that found out only on the node that they need a consent."""
+    asking = [entry for entry in repairs.entries if entry.command] if repairs else []
+    return [*(refused.entries if refused else ()), *asking]
+
+
 def _to_do(
-    judgement: Judgement, writer: Writer, plan: Section | None, refused: Section | None, again: Collection[str]
+    judgement: Judgement, writer: Writer, plan: Section | None, stopped: list[Entry], again: Collection[str]
 ) -> list[tuple[str, str]]:
     """What the reader does next, the first thing first."""
     found: list[tuple[str, str]] = []
     if plan:
         found.append(("Run the planned repairs.", _shell(again)))
-    for entry in refused.entries if refused else ():
+    for entry in stopped:
         if entry.command:
             found.append((f"Decide whether to allow this repair: {entry.text}", _shell(entry.command)))
         elif not plan:  # else it may be possible after them

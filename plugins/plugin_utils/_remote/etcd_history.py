@@ -48,7 +48,9 @@ def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -
         if missing:
             why = f"it lacks {missing} of the quorum's changes up to revision {revision}, so the others may have been rolled back"
     raise StepRefused(
-        "history", f"{database} may have changes that the quorum lacks: {why}. To replace it anyway, allow {consent}"
+        "history",
+        f"{database} may have changes that the quorum lacks: {why}. To replace it anyway, allow {consent}",
+        consent,
     )
 
 

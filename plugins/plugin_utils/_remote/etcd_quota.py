@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes im
 
 __all__ = ["ensure_room"]
 
+_RAISE = "etcd.quota_raise"  # a consent
 _LONG = 120  # seconds: a member that was restarted with a large database
 _QUOTAS = (2 << 30, 4 << 30, 8 << 30)  # bytes: etcd's default, and up to the largest that it recommends
 
@@ -37,10 +38,11 @@ def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
     most = f"; most of it is in {args['largest']}" if args["largest"] else ""
     full = f"the current data of {human(size)} fills the quota of {human(args['quota'])}{most}: delete objects"
     if quota:
-        full += f", or allow etcd.quota_raise to raise the quota to {human(quota)}"
+        full += f", or allow {_RAISE} to raise the quota to {human(quota)}"
     if rejected:
-        raise PartFailed(f"etcd still rejects writes ({rejected}): {full}")
-    yield did(False, full)
+        yield Part(failed=f"etcd still rejects writes ({rejected}): {full}", consent=_RAISE if quota else "")
+    else:
+        yield did(False, full)
 
 
 def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> Iterator[Part]:

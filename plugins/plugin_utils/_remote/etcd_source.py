@@ -10,6 +10,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 
 __all__ = ["stored_members"]
 
+_FOREIGN = "etcd.snapshot_foreign"  # a consent
+
 
 def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
     """Peer URLs of others in the file, also of members that were removed: the inventory may lack control plane nodes.
@@ -23,7 +25,8 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
             return []  # the members of that cluster may keep running
         raise StepRefused(
             "other_cluster",
-            f"{args['database']} is from another cluster, {why}: name another snapshot, or allow etcd.snapshot_foreign",
+            f"{args['database']} is from another cluster, {why}: name another snapshot, or allow {_FOREIGN}",
+            _FOREIGN,
         )
     return [url for url in urls if url not in args["peer_urls"]]
 

@@ -42,9 +42,11 @@ _MARGIN = 60  # additional seconds for the connection before the controller stop
 class StepRefused(Exception):
     """The step must not be applied now; nothing was changed."""
 
-    def __init__(self, code: str, reason: str) -> None:
+    def __init__(self, code: str, reason: str, consent: str = "") -> None:
+        """consent: the name that allows it; empty: it cannot be allowed."""
         super().__init__(reason)
         self.code = code
+        self.consent = consent
 
 
 class Answer:
@@ -143,7 +145,9 @@ class StepBase(ActionBase):
         except StepRefused as refusal:
             # After a change it is a failure, not a refusal: the report must show what was changed.
             refused = "" if done.changed else refusal.code
-            done = replace(done, failed=f"{step.title}: {'refused: ' if refused else ''}{refusal}")
+            done = replace(
+                done, failed=f"{step.title}: {'refused: ' if refused else ''}{refusal}", consent=refusal.consent
+            )
         except AnsibleError as error:  # for example, sudo fails
             done = replace(done, failed=f"{step.title}: {error}")
         finally:
@@ -256,7 +260,7 @@ class StepBase(ActionBase):
     def outcome(self, answer: Answer, title: str) -> Part:
         """The result of a script; title: of the step or of this part."""
         if answer.refused and not answer.late:
-            raise StepRefused(*answer.refused)
+            raise StepRefused(*answer.refused, answer.values.get("consent", ""))
         why = answer.late or answer.failure
         if not why and (not answer.done or answer.rc != 0):
             why = " / ".join((answer.rest or answer.lines)[-3:]) or f"exit code {answer.rc}"

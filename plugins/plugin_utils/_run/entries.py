@@ -152,21 +152,24 @@ class Writer:
         how = "; the command below a reason allows it" if any(consents) else ""
         return Section(f"Refused{how}:", entries, True) if entries else None
 
-    def done(self, done: Collection[StepReport]) -> Section:
-        """One entry for a repair, however many nodes it was made on; the reason if it was not made."""
+    def done(self, done: Collection[StepReport], again: Collection[str]) -> Section:
+        """One entry for a repair, however many nodes it was made on; if it was not made, the reason, and the command that allows it."""
         steps: dict[tuple[str, str, str], list[StepReport]] = {}  # a step has a report for each of its parts
         for each in done:
             steps.setdefault((each.host, each.title, each.state), []).append(each)
         kinds: dict[tuple[str, str], list[NodeMessage[list[StepReport]]]] = {}
         for (host, title, state), parts in steps.items():
-            why = f": {parts[-1].msg}" if parts[-1].undone else ""
+            why = f": {parts[-1].why}" if parts[-1].undone else ""
             kinds.setdefault((parts[0].kind, state), []).append(NodeMessage(host, f"{title}{why}", parts))
         entries = []
         for (__, state), said in kinds.items():
             for same in self.wording.by_text(said):
                 lines = tuple(f"{part.host}: {line}" for part in same.items[0] for line in (*part.lines, *part.diff))
                 tone: Tone = "critical" if same.items[0][-1].undone else ""
-                entries.append(Entry(f"{state} {self.names.short(same.hosts)}: {same.text}", "", tone, lines))
+                consents = {parts[-1].consent for parts in same.items} - {""}
+                words = rerun.allowing(again, {*self.allowed, *consents}) if consents else ()
+                text = f"{state} {self.names.short(same.hosts)}: {same.text}"
+                entries.append(Entry(text, "", tone, lines, command=words))
         backups: dict[str, list[str]] = {}
         for each in done:
             if each.backup:

@@ -36,7 +36,7 @@ def in_full(
     """done: what the steps of a run did, at its end; None: before it, when the plan is shown. The rest: see as_text."""
     yield Line("")
     if done is not None:
-        yield from _done(done)
+        yield from _done(done, cluster, again)
     yield from _findings(judgement)
     yield from _unproven(judgement.unproven)
     yield from _unknown_lines(judgement.unknown)
@@ -116,12 +116,16 @@ def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[
         yield from (Line(""), Line("Refused:"))
     for refusal in refusals:
         yield Line(f"  {refusal.host}: {refusal.reason} ({', '.join(refusal.codes)})", "warning")
-        if refusal.consent:
-            yield Line("      to allow it:")
-            yield from command(rerun.allowing(again, {*cluster.allow, *refusal.consent.split()}))
+        yield from _allowing(refusal.consent, cluster, again)
 
 
-def _done(done: Collection[StepReport]) -> Iterator[Line]:
+def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
+    if consent:
+        yield Line("      to allow it:")
+        yield from command(rerun.allowing(again, {*cluster.allow, *consent.split()}))
+
+
+def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
     if not done:
         yield Line("No repair was needed.")
         return
@@ -135,7 +139,8 @@ def _done(done: Collection[StepReport]) -> Iterator[Line]:
         for line in step.lines:
             yield Line(f"            {line}")
         if step.undone:
-            yield Line(f"            {step.msg}", "critical")
+            yield Line(f"            {step.why}", "critical")
+            yield from _allowing(step.consent, cluster, again)
     kept = dict.fromkeys(f"{step.host}:{step.backup}" for step in done if step.backup)
     if kept:
         yield from (Line(""), Line("Backups: " + ", ".join(kept)))

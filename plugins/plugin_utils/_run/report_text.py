@@ -97,7 +97,7 @@ def _one_screen(
         writer.refused(judgement.refusals, again),
     ]
     if done is not None:
-        sections.insert(0, writer.done(done))
+        sections.insert(0, writer.done(done, again))
     end = [Line(verdict(judgement, cluster), tone(judgement)), *last]
     lines: list[Line] = []
     for view in _VIEWS:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Literal
 
@@ -22,12 +22,13 @@ class Part:
     backup: str = ""  # the directory on the node that keeps what was there before
     failed: str = ""  # why it did not finish, or empty
     diff: tuple[str, ...] = ()  # "PATH" and the lines of it that differ, with - or + before them; never a secret
+    consent: str = ""  # the name in kuberevive_allow with which it would not have failed
 
     def then(self, part: Part) -> Part:
         """Both together."""
         changed, lines = self.changed or part.changed, (*self.lines, *part.lines)
         diff = (*self.diff, *part.diff)
-        return Part(changed, lines, part.backup or self.backup, part.failed or self.failed, diff)
+        return Part(changed, lines, part.backup or self.backup, part.failed or self.failed, diff, part.consent)
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,7 @@ class StepReport:
     began: datetime | None = None  # UTC
     ended: datetime | None = None
     diff: tuple[str, ...] = ()  # as in Part
+    consent: str = ""  # as in Part
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
@@ -52,7 +54,13 @@ class StepReport:
         msg = done.failed or "; ".join(done.lines) or f"{step.title}: no change was needed"
         if state == "would":
             msg = f"would {step.title}"
-        return cls(step.kind, step.host, step.title, step.codes, state, done.lines, done.backup, msg, diff=done.diff)
+        whole = cls(step.kind, step.host, step.title, step.codes, state, done.lines, done.backup, msg)
+        return replace(whole, diff=done.diff, consent=done.consent)
+
+    @property
+    def why(self) -> str:
+        """Why it is undone, for a place that has its title and state already."""
+        return self.msg.removeprefix(f"{self.title}: ").removeprefix("refused: ")
 
     @property
     def undone(self) -> bool:

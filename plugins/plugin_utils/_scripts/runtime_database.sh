@@ -6,12 +6,17 @@
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps those of pods.
 # If it does not start, says its crash (kr_crash_words, of the probe).
 kr_old_data=$KR_ARG_ROOT/kuberevive-$KR_RUN
-kr_allow="allow runtime.database_corrupted"
+
+# kr_refuse_loss CODE TEXT: KR_ARG_SHARED would accept it.
+kr_refuse_loss() {
+  kr_value consent runtime.database_corrupted
+  kr_refuse "$1" "$2: allow runtime.database_corrupted"
+}
 
 kr_of_kubernetes_only() {
   for kr_d in "$KR_ARG_ROOT"/io.containerd.runtime.v2.task/*; do
     case $KR_ARG_UNIT:${kr_d##*/} in containerd:k8s.io | docker:moby | docker:plugins.moby | *:'*') continue ;; esac
-    kr_refuse other_owner "containerd also has the namespace ${kr_d##*/}, which would lose its containers: $kr_allow"
+    kr_refuse_loss other_owner "containerd also has the namespace ${kr_d##*/}, which would lose its containers"
   done
   [ "$KR_ARG_UNIT" = docker ] || return 0
   # Docker keeps its containers and images itself, unless it uses the image store of containerd.
@@ -22,13 +27,13 @@ kr_of_kubernetes_only() {
     '' | containerd)
       [ -e "$1" ] || [ -e "$2" ] || return 0
       [ -n "$KR_ARG_SUPPLIED" ] ||
-        kr_refuse no_images "Docker would lose its images, which no other node has: $kr_allow"
+        kr_refuse_loss no_images "Docker would lose its images, which no other node has"
       ;;
   esac
   for kr_f in "$KR_ARG_DOCKER_ROOT"/containers/*/config.v2.json; do
     grep -qs '"Labels"' "$kr_f" && ! grep -q '"io.kubernetes.pod.name"' "$kr_f" || continue
     kr_f=${kr_f%/*}
-    kr_refuse other_owner "the container ${kr_f##*/} is not one of Kubernetes, and may need what is moved: $kr_allow"
+    kr_refuse_loss other_owner "the container ${kr_f##*/} is not one of Kubernetes, and may need what is moved"
   done
 }
 

@@ -55,8 +55,9 @@ def test_the_snapshot_of_another_cluster_needs_consent(
     }
     args["authorities"] = [public_sha256(load_pems(pems["own"])[0])]
     if refused:
-        with pytest.raises(StepRefused, match=refused):
+        with pytest.raises(StepRefused, match=refused) as refusal:
             stored_members(work, args)
+        assert refusal.value.consent == "etcd.snapshot_foreign"
     assert stored_members(work, {**args, "foreign": bool(refused)}) == []
 
 
@@ -110,5 +111,6 @@ def test_a_member_is_only_replaced_unasked_if_the_quorum_has_its_history(
     if same:
         assert not same_history(*asked).failed
     else:
-        with pytest.raises(StepRefused, match=r"allow etcd\.member_data_lost"):
+        with pytest.raises(StepRefused, match=r"allow etcd\.member_data_lost") as refusal:
             same_history(*asked)
+        assert refusal.value.consent == "etcd.member_data_lost"

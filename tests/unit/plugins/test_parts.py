@@ -291,9 +291,7 @@ def test_a_quota_that_the_data_itself_fills_is_raised_with_consent_one_member_at
         assert list(steps)[-1].lines[0].startswith("the quota of etcd is 4.0 GiB")
         assert done == [f"m{n} /{n}.yaml {4 << 30}" for n in (2, 3, 1)]
         return
-    with pytest.raises(
-        PartFailed,
-        match=r"1\.9 GiB fills the quota of 2\.0 GiB; most of it is in /registry/secrets .* allow etcd.quota_raise",
-    ):
-        list(steps)
-    assert done == []
+    stopped = next(part for part in steps if part.failed)
+    assert "1.9 GiB fills the quota of 2.0 GiB; most of it is in /registry/secrets " in stopped.failed
+    assert "allow etcd.quota_raise" in stopped.failed
+    assert (stopped.consent, done) == ("etcd.quota_raise", [])

@@ -206,6 +206,14 @@ def test_at_the_end_stands_what_was_done_and_what_failed() -> None:
     ]
 
 
+@pytest.mark.parametrize("full", [False, True])
+def test_a_step_that_needs_a_consent_is_named_once_and_with_the_command_that_allows_it(full: bool) -> None:
+    step = StepReport("x", "m2", "replace it", (), "refused", msg="replace it: refused: it is ahead", consent="a.b")
+    said = "\n".join(shown(show="end", done=[step], full=full))
+    assert (said.count("replace it"), said.count("refused"), said.count("it is ahead")) == (1, 1, 1)
+    assert """-e '{"kuberevive_allow": ["a.b"]}'""" in said
+
+
 def test_a_crowded_report_keeps_its_sentences_and_loses_evidence_first() -> None:
     proof = tuple(f"{n} {'proof ' * 9}" for n in range(9))
     problems = [Finding(f"x.n{n}", "m1", "critical", f"problem {n}", proof) for n in range(18)]

@@ -51,6 +51,16 @@ def test_refused_is_refused() -> None:
         outcome("@refused changed run again\n", 3)
 
 
+def test_the_report_of_a_refused_step_has_the_consent_that_its_script_names(monkeypatch: pytest.MonkeyPatch) -> None:
+    store = SimpleNamespace(steps=lambda: iter(()), add_step=lambda report: None, running=nullcontext)
+    monkeypatch.setattr(RunStore, "of_this_run", lambda: store)
+    monkeypatch.setattr(StepBase, "apply", lambda *_: iter([outcome("@value consent a.b\n@refused loss no\n", 3)]))
+    step = StepBase.__new__(StepBase)
+    step._task = SimpleNamespace(check_mode=False)
+    report = step.do(planned("runtime_database", {}, "m2"), {})["kuberevive"]
+    assert (report["state"], report["consent"]) == ("refused", "a.b")
+
+
 class Frozen(StepBase):
     """A step whose connection never answers."""
 
