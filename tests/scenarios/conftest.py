@@ -10,7 +10,7 @@ import pytest
 
 from scenarios.client import CLIENT
 from scenarios.pool import Pool
-from scenarios.story import Story, all_stories
+from scenarios.story import Story, all_stories, plays_all
 
 _MOST = 5  # labs at once: each needs a subnet, and one scenario takes three
 _NODES = 6  # for each core, in make test-all
@@ -34,7 +34,7 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
         pytest.exit("tests before the lab scenarios have failed: no lab was started", returncode=1)
     # Most of a scenario is waiting, but every node takes processor time even then: more of them finish fewer scenarios.
     cores, wanted = os.cpu_count() or 1, int(os.environ.get("KUBEREVIVE_LABS") or 0)
-    if os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and not wanted:
+    if plays_all() and not wanted:
         made = Pool(selected(request.session.items), _MOST, _NODES * cores)
     else:
         made = Pool(selected(request.session.items), wanted or max(1, min(_MOST, cores // 2)))

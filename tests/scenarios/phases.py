@@ -86,7 +86,7 @@ def converge(story: Story) -> bool:
             _try_snapshots(story)
         with served(story, story.served and first) as tallies, meanwhile(story, first):
             run = _run(story, number, debug)
-        if story.undone and first and run.rc == expected_rc(story) and undo(story, run):
+        if story.is_undone and first and run.rc == expected_rc(story) and undo(story, run):
             run = play(story, story.playbook, "repaired-again", debug=debug)
     if first:
         home(story)

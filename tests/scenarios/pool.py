@@ -19,7 +19,7 @@ from threading import Condition, Thread, get_ident
 from kr_lab.golden import vacant_indexes
 from kr_lab.state import Lab
 from scenarios.memory import passed, remember
-from scenarios.story import INHERITED, ROOT, Story
+from scenarios.story import INHERITED, ROOT, Story, plays_all
 
 __all__ = ["Pool", "Result"]
 
@@ -142,7 +142,7 @@ def _down(*labs: str) -> None:
 
 def _played_before(story: Story) -> Result | None:
     """Where all are played one need not pass twice on the same tree."""
-    seconds = passed(story) if os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and not story.must_fail else 0
+    seconds = passed(story) if plays_all() and not story.must_fail else 0
     if not seconds:
         return None
     _say(f"scenario {story.name}: passed before on this tree, in {seconds:.0f} s")

@@ -19,6 +19,7 @@ __all__ = [
     "all_stories",
     "is_first_shard_of_all",
     "of_this_process",
+    "plays_all",
     "read_story",
 ]
 
@@ -132,6 +133,11 @@ class Story:
         return self.playbook == "renew-certificates" or self.kills > 0
 
     @property
+    def is_undone(self) -> bool:
+        """Whether this play includes the undo. make test has no time for it."""
+        return self.undone and (not self.everyday or plays_all())
+
+    @property
     def is_successful(self) -> bool:
         """Whether the repair's exit code is 0."""
         return self.ends == "healthy" and not self.fails
@@ -186,8 +192,11 @@ def of_this_process() -> Story:
     return read_story(ROOT / "molecule" / os.environ["MOLECULE_SCENARIO_NAME"] / "scenario.yml")
 
 
+def plays_all() -> bool:
+    """Whether this is make test-all."""
+    return os.environ.get("KUBEREVIVE_SCENARIOS") == "all"
+
+
 def is_first_shard_of_all() -> bool:
     """Whether the tests that are no scenario, and need a lab of their own, are played."""
-    return os.environ.get("KUBEREVIVE_SCENARIOS") == "all" and (os.environ.get("KUBEREVIVE_SHARD") or "1/").startswith(
-        "1/"
-    )
+    return plays_all() and (os.environ.get("KUBEREVIVE_SHARD") or "1/").startswith("1/")

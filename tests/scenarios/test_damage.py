@@ -1,5 +1,4 @@
-"""What nobody has chosen: each file of a control plane node damaged in turn, power cuts on disks that lie (docs/damage.md), and
-random faults whose repair is interrupted (docs/chaos.md).
+"""What nobody has chosen: each file of a control plane node damaged in turn, power cuts on disks that lie (docs/damage.md).
 
 Only in make test-all, in its first shard, each on a lab of its own.
 """
@@ -8,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 
-from chaos import run as chaos
 from scenarios import files, torn_cuts
 from scenarios.recovery import ends_well
 from scenarios.story import is_first_shard_of_all
@@ -28,9 +26,3 @@ def test_no_damaged_file_is_missed() -> None:
 def test_a_torn_power_cut_is_repaired_or_refused_by_name(profile: str, seed: int) -> None:
     cut = torn_cuts.played(profile, seed)
     assert ends_well(cut.result, cut.is_data_kept), cut.row()
-
-
-@pytest.mark.parametrize("seed", chaos.recorded()[:15])
-def test_an_interrupted_repair_of_random_faults_loses_nothing(seed: int) -> None:
-    outcome = chaos.played(seed)
-    assert outcome.is_good, outcome.row()

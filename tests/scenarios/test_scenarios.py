@@ -11,10 +11,10 @@ import pytest
 
 from scenarios.memory import shard
 from scenarios.pool import Pool
-from scenarios.story import Story, all_stories
+from scenarios.story import Story, all_stories, plays_all
 
 _TODAY = shard(
-    [s for s in all_stories() if s.everyday or os.environ.get("KUBEREVIVE_SCENARIOS") == "all"],
+    [s for s in all_stories() if s.everyday or plays_all()],
     os.environ.get("KUBEREVIVE_SHARD") or "1/1",
 )
 
