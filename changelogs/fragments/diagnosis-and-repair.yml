@@ -1,6 +1,12 @@
 ---
 bugfixes:
   - >-
+    ``rollback`` restores a file that is a mount of its own, removes a file that one repair created and another changed, and
+    does not try to restore certificates that were missing or damaged.
+  - >-
+    A repair that finds out only on the node that it needs a consent is reported with the command that allows it, and
+    ``report.json`` has the name of that consent.
+  - >-
     Backups, renewed certificates and the archive of a mail queue are flushed to the disk before the originals are
     replaced or removed. Without a free inode, 20 mails are still only in memory for a moment.
   - >-

@@ -46,6 +46,9 @@ def undo(story: Story, repair: Run) -> bool:
         backups = hashes(ask(story, name, _BACKUPS, rc=None).splitlines())
         node = AfterUndo(hashes(lines), backups, attributes(lines), ask(story, name, _JOURNALS, rc=None))
         (story.out / "rollback" / f"{name}.json").write_text(json.dumps(asdict(node)), encoding="utf-8")
+    for step in repair.report["done"]:
+        if step["kind"] == "swap_off":  # a kubelet only minds swap when it starts
+            ask(story, step["host"], "systemctl restart kubelet", rc=None)
     return run.changed > 0
 
 

@@ -13,9 +13,14 @@ from scenarios.runs import report_of
 from scenarios.story import Story
 from scenarios.undo import after_undo, attributes, hashes
 
-pytestmark = pytest.mark.only.with_args(lambda story: story.undone)
+pytestmark = pytest.mark.only.with_args(lambda story: story.is_undone)
 _RESTORE = "etcd_quorum_restore"
-_EXPIRED = {"pki.cert_expired", "pki.kubeconfig_expired"}  # no undo puts such a certificate back
+# No undo puts such a certificate back.
+_UNUSABLE = {
+    *("pki.cert_expired", "pki.kubeconfig_expired", "pki.cert_not_yet_valid"),
+    *("pki.cert_unreadable", "pki.cert_untrusted", "pki.admin_conf_missing"),
+}
+_SWAP = "host.swap_on"  # it may only be back when the kubelet has been restarted, after the report of the undo
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
 _OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
@@ -32,10 +37,13 @@ def _steps(story: Story, when: str) -> list[dict[str, Any]]:
         fates[_RESTORE] = fates["etcd_member_replace"] = "undone"
     elif any(step["kind"] == _RESTORE for step in done):
         fates["etcd_member_replace"] = "needless"
-    if any(step["kind"] == CERTIFICATES and set(step["codes"]) & _EXPIRED for step in done):
-        fates[CERTIFICATES] = "never"
-    is_lasting = [step["kind"] not in _STARTS or "enabled" in step["msg"] for step in done]
-    return [s for s, lasts in zip(done, is_lasting, strict=True) if (fates[s["kind"]] if lasts else "needless") == when]
+
+    def fate(step: dict[str, Any]) -> str:
+        if step["kind"] == CERTIFICATES and set(step["codes"]) & _UNUSABLE:
+            return "never"
+        return "needless" if step["kind"] in _STARTS and "enabled" not in step["msg"] else fates[step["kind"]]
+
+    return [step for step in done if fate(step) == when]
 
 
 def _broken(story: Story, name: str) -> list[str]:
@@ -44,7 +52,7 @@ def _broken(story: Story, name: str) -> list[str]:
 
 def _recorded(story: Story, name: str) -> set[str]:
     """The paths in the journal of repairs that are not undone."""
-    kept = {step["kind"] for step in _steps(story, "never")}
+    kept = {step["kind"] for step in _steps(story, "never") if name == step["host"] or step["kind"] != CERTIFICATES}
     kept |= {"etcd_member_replace"} if _RESTORE in kept else set()
     changes = changes_of(after_undo(story, name).journal)
     return {word for each in changes if each.kind in kept or _HELD in each.text for word in each.text.split()}
@@ -70,8 +78,13 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
     found = story.placed((each["code"], each["host"]) for each in report_of(story, "rollback")["findings"])
     undone = {code for step in _steps(story, "undone") for code in step["codes"]}
     is_whole = undone and not _steps(story, "never")
-    due = {(code, host) for code, host in story.finds if is_whole or code in undone}
-    assert due - found == set()
+    restarted = {
+        code for step in _steps(story, "needless") for code in step["codes"]
+    } - undone  # a restart repairs them
+    due = {(code, host) for code, host in story.finds if (is_whole or code in undone) and code not in restarted}
+    assert {code for code, _ in due - found} <= {_SWAP}
+    again = report_of(story, "repaired-again")["done"] if due - found else []
+    assert due - found - {(code, step["host"]) for step in again for code in step["codes"]} == set()
     left = {(each["code"], each["host"]) for each in report_of(story, "converge-1")["findings"]}
     assert {
         (code, host) for code, host in found - story.finds - story.placed(left) if not story.may_follow(code)

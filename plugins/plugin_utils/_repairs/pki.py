@@ -101,6 +101,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "added": added,
         **signing_args(node, cluster, chosen),
         "all": [c.name for c in chosen],
+        "unusable": next((c.name for c in chosen if broken(c) or future(c, now) or is_foreign(c, node)), ""),
         # With a new certificate, a lost member could rejoin, or be filled by this one.
         "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
     }

@@ -26,7 +26,7 @@ __all__ = [
     "with_etcd",
 ]
 
-_NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|snapshot|left) ")
+_NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapshot|left) ")
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
     **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon"},
@@ -115,6 +115,8 @@ def undo_of(
     registry.load()
     objects = objects or {}
     files = {**files, **{path: FileChange(*each.fingerprints) for path, each in objects.items()}}
+    created = {change.text.removeprefix("created ") for change in changes if change.text.startswith("created /")}
+    files = {path: replace(file, before="missing") if path in created else file for path, file in files.items()}
     kinds = [k for k in repairs_of(changes) if _undoing(k).when != "needless"]
     done = {kind: [change.text for change in changes if change.kind == kind] for kind in kinds}
     paths = {kind: [path for text in texts if (path := _path(text))] for kind, texts in done.items()}
@@ -191,6 +193,8 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
     """Why these files cannot be as before; empty: they can."""
     if any(text.startswith("swapon ") for text in texts):
         return "it has enabled swap: run the repair again, which checks that the swapped pages fit into memory"
+    if name := next((text.removeprefix("unusable ") for text in texts if text.startswith("unusable ")), ""):
+        return f"the earlier certificate {name} was missing, damaged or not accepted"
     for path in paths:
         file = files.get(path)
         if file is None:

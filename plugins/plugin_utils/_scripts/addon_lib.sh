@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # For repairs of add-ons, by default in kube-system. Needs admin.sh. Their ConfigMaps stay on the node.
 
-kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@"; }
+kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" --cache-dir=/run/kuberevive/kubectl; }
 
 # kr_addon_keep NAME [KIND/NAME…]: backs up that ConfigMap, and those of the objects that exist, into KR_KEPT_MAP.
 kr_addon_keep() {

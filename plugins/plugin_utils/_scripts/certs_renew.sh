@@ -2,6 +2,7 @@
 # Renews certificates of one master: by kubeadm if it can, by openssl from the CA if it cannot, and proves each.
 # KR_ARG_WORKING: not empty if the cluster works and must keep working, see certs_health.sh.
 # KR_ARG_EARLIER: a run whose copies of the files come back instead of new ones, see run_undo.
+# KR_ARG_UNUSABLE: the name of a certificate that is missing, damaged or not accepted, so that no undo must restore it.
 # Rows: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster|days (see _repairs/pki.py). SANs: those that it
 # has to have beside its own.
 # Writes only: the same identity again, in the place that the flag names.
@@ -299,6 +300,7 @@ kr_renew() {
     kr_lost=${KR_LOST:+, but for$KR_LOST}
     kr_fail "the new certificates are not in use, so the old ones were restored$kr_lost: $KR_UNHEALTHY"
   fi
+  [ -z "${KR_ARG_UNUSABLE:-}" ] || kr_journal "unusable $KR_ARG_UNUSABLE"
   for kr_b in $KR_FILES; do
     kr_wrote "$kr_b"
     [ ! -L "$kr_b" ] || kr_wrote "$(readlink -f "$kr_b")"

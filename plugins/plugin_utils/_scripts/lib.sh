@@ -142,7 +142,17 @@ kr_flush_tree() {
   sync -f "$1" 2>/dev/null || find "$1" -type f -exec dd if=/dev/null 'of={}' conv=notrunc,fsync \; 2>/dev/null
 }
 
+# kr_is_written PATH: by this run.
+kr_is_written() {
+  for kr_root in /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive; do
+    [ -f "$kr_root/$KR_RUN/written" ] && kr_private "$kr_root" || continue
+    ! cut -f2- "$kr_root/$KR_RUN/written" | grep -qxF -- "$1" || return 0
+  done
+  return 1
+}
+
 # kr_keep PATH: a whole copy or none, in the first place that has room for it; on the disk before PATH is changed.
+# If the run has written it without a copy, it has created it, and an undo removes it.
 kr_keep() {
   [ -e "$1" ] || [ -L "$1" ] || return 0
   kr_kept "$1" >/dev/null && return 0 # the first version of this run is the one to keep
@@ -151,7 +161,7 @@ kr_keep() {
     kr_k=$kr_v/files$1
     if mkdir -p "${kr_k%/*}" && cp -a "$1" "$kr_k.part" && mv "$kr_k.part" "$kr_k"; then
       [ -f "$1" ] && sha256sum "$1" >>"$kr_v/sha256" 2>/dev/null
-      kr_journal "backup $1"
+      if kr_is_written "$1"; then kr_journal "created $1"; else kr_journal "backup $1"; fi
       if [ -L "$kr_k" ]; then :; elif [ -d "$kr_k" ]; then kr_flush_tree "$kr_k"; else kr_flush "$kr_k"; fi
       kr_flush "$kr_v/journal"
       return 0

@@ -66,17 +66,27 @@ kr_each() {
   printf '%s\n' "$1" | while IFS= read -r kr_path; do [ -z "$kr_path" ] || "$2" "$kr_path"; done || exit $?
 }
 
-# kr_undo_ready PATH: its earlier content is beside it, with mode, owner and time.
+# kr_beside PATH: where its earlier content waits, into KR_STAGED. With a dot, or the kubelet would read a manifest.
+kr_beside() { KR_STAGED=${1%/*}/.${1##*/}.kuberevive; }
+kr_unready() { kr_beside "$1"; rm -rf "$KR_STAGED"; }
+
+# kr_undo_ready PATH: its earlier content is beside it and on the disk, with mode, owner and time.
 kr_undo_ready() {
   kr_before "$1" || kr_fail "there is no backup of $1"
-  mkdir -p "${1%/*}" && rm -rf "$1.kuberevive" && cp -a "$KR_BEFORE" "$1.kuberevive" && return 0
+  if mkdir -p "${1%/*}" && kr_unready "$1" && cp -a "$KR_BEFORE" "$KR_STAGED"; then
+    [ -L "$KR_STAGED" ] || kr_flush "$KR_STAGED"
+    return 0
+  fi
   kr_each "$KR_ARG_BACK" kr_unready
   kr_fail "there is no space for the earlier $1, so nothing was changed"
 }
-kr_unready() { rm -rf "$1.kuberevive"; }
 
+# kr_return PATH: a file that is a mount of its own, as /etc/hostname may be, can only be written in its place.
 kr_return() {
-  mv -f "$1.kuberevive" "$1" || kr_fail "could not restore $1"
+  kr_beside "$1"
+  if cut -d' ' -f2 /proc/mounts | grep -qxF -- "$1"; then
+    cat "$KR_STAGED" >"$1" && touch -r "$KR_STAGED" "$1" && rm -f "$KR_STAGED"
+  else mv -f "$KR_STAGED" "$1"; fi || { kr_each "$KR_ARG_BACK" kr_unready; kr_fail "could not restore $1"; }
   kr_wrote "$1"
   kr_did "restored $1"
 }
@@ -163,8 +173,12 @@ kr_undo() {
     kr_did "removed the address $kr_at from $kr_on"
   done || exit $?
   [ -n "$KR_ARG_KUBELET" ] && [ "$(kr_limit 10 systemctl is-active kubelet.service)" = active ] || return 0
-  if [ "$KR_ARG_KUBELET" = prove ]; then kr_new_kubelet "" "$KR_ARG_HEALTHZ"; else kr_kubelet_anew ""; fi
+  [ "$KR_ARG_KUBELET" != prove ] || { kr_new_kubelet "" "$KR_ARG_HEALTHZ"; return; }
+  kr_kubelet_anew ""
+  kr_wait 30 "the kubelet to be healthy or to exit" kr_kubelet_decided || : # the report says which
 }
+
+kr_kubelet_decided() { ! kr_own_process kubelet || kr_kubelet_healthy "$KR_ARG_HEALTHZ"; }
 
 NL='
 '

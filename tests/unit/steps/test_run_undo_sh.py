@@ -62,6 +62,37 @@ def test_what_a_run_changed_becomes_as_it_was_and_the_undo_can_be_undone(
     assert again.kinds == ("run_undo",)
 
 
+def test_a_file_that_one_repair_created_and_another_changed_is_removed(
+    shell: list[str], tmp_path: Path, changed: Path
+) -> None:
+    (tmp_path / "more.sh").write_text(f"kr_backup {changed}/new\necho newer | kr_put {changed}/new 600 root:root\n")
+    assert step(shell, tmp_path, str(tmp_path / "more.sh"), run="run1", kind="hosts_entry").rc == 0
+    undo = told(step(shell, tmp_path, SCRIPTS, **NOTHING, do="tell", id="run1"))
+    assert (undo.back, undo.away) == ((f"{changed}/old name",), (f"{changed}/new",))
+
+
+def test_a_file_that_is_a_mount_is_restored_in_its_place(shell: list[str], tmp_path: Path, changed: Path) -> None:
+    file = changed / "new"
+    (tmp_path / "vault" / "run1" / "files" / str(file)[1:]).write_text("once\n")
+    (tmp_path / "mounts").write_text(f"/dev/sda1 {file} ext4 rw 0 0\n")
+    (tmp_path / "undo.sh").write_text(sh_file("run_undo.sh").read_text().replace("/proc/mounts", f"{tmp_path}/mounts"))
+    inode = file.stat().st_ino
+    assert step(shell, tmp_path, f"{tmp_path}/undo.sh", **{**NOTHING, "back": str(file)}, do="undo", id="run1").done
+    assert (file.read_text(), file.stat().st_ino, sorted(os.listdir(changed))) == ("once\n", inode, ["new", "old name"])
+
+
+def test_what_cannot_be_restored_leaves_no_copy_that_a_kubelet_would_read(
+    shell: list[str], tmp_path: Path, changed: Path
+) -> None:
+    (tmp_path / "mv.sh").write_text(
+        f'mv() {{ case $2 in *.kuberevive) ls {changed} >{tmp_path}/seen; return 1 ;; *) command mv "$@" ;; esac; }}\n'
+    )
+    args = {**NOTHING, "back": f"{changed}/old name"}
+    answer = step(shell, tmp_path, f"{tmp_path}/mv.sh {SCRIPTS}", **args, do="undo", id="run1")
+    assert answer.failure == f"could not restore {changed}/old name"
+    assert (tmp_path / "seen").read_text().splitlines() == sorted(os.listdir(changed)) == ["new", "old name"]
+
+
 @pytest.mark.parametrize("lost", ["backup", "by hand"])
 def test_what_nobody_can_put_back_rightly_is_not_undone(
     shell: list[str], tmp_path: Path, changed: Path, lost: str

@@ -143,3 +143,10 @@ def test_the_mode_of_a_key_comes_back_where_it_is_named() -> None:
     changes = journal("key_mode: mode /etc/a key 600, was 644")
     assert undo_of(changes, {}).modes == ()
     assert undo_of(changes, {}, ["key_mode"]) == Undo(modes=("600|644|/etc/a key",), kinds=("key_mode",))
+
+
+def test_certificates_stay_if_an_earlier_one_was_unusable() -> None:
+    """An empty kubeconfig has not expired, and was written to a working node."""
+    changes = journal("certs_renew: backup /a", "certs_renew: unusable scheduler.conf", "certs_renew: put /a")
+    why = "the earlier certificate scheduler.conf was missing, damaged or not accepted"
+    assert undo_of(changes, {"/a": AS_WRITTEN}) == Undo(kept=(("certs_renew", why),))
