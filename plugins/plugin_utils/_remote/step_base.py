@@ -109,6 +109,9 @@ class StepBase(ActionBase):
     KIND: str = ""
     LIMIT: int = 600  # seconds that one script may take on the node
     _has_lock = False  # of the cluster, for a step that has begun
+    _seen_at = (
+        ""  # of the step, until its first script on its own node has made sure that the node has not rebooted since
+    )
     _supports_check_mode = True
     _supports_async = False
 
@@ -134,6 +137,7 @@ class StepBase(ActionBase):
                 self._look_around(step.args)
                 if other := self._lock(self.LIMIT):
                     raise StepRefused("locked", other.sentence)
+                self._seen_at = step.seen_at
                 with self.store.running(step):
                     for part in self.apply(step):
                         done = done.then(part)
@@ -151,6 +155,7 @@ class StepBase(ActionBase):
         except AnsibleError as error:  # for example, sudo fails
             done = replace(done, failed=f"{step.title}: {error}")
         finally:
+            self._seen_at = ""
             self.leave()
         state: StepState = "would" if self._task.check_mode else "done"
         if done.failed:
@@ -195,6 +200,7 @@ class StepBase(ActionBase):
         """host: the host of the task."""
         self.store = RunStore.of_this_run()
         self.host = host
+        self._has_lock = False
         self._vars = task_vars
         self._there: dict[str, Any] = {str(task_vars.get("inventory_hostname", "")): self}
 
@@ -211,11 +217,13 @@ class StepBase(ActionBase):
 
     def _lock(self, seconds: int) -> Holder | None:
         """Locks the cluster for this run for at least that time. Returns the run that has the lock instead."""
-        self._has_lock = False  # while it is asked for
+        is_renewal, self._has_lock = self._has_lock, False  # while it is asked for
         if not (masters := self._masters()):
             return None
         broken = str(self._templar.template(self._vars.get("kuberevive_break_lock") or ""))
-        other = run_lock.lock(self.store, masters, seconds + _GRACE + _MARGIN, self._ask_lock, broken)
+        other = run_lock.lock(
+            self.store, masters, seconds + _GRACE + _MARGIN, self._ask_lock, broken, is_renewal=is_renewal
+        )
         self._has_lock = other is None
         return other
 
@@ -244,6 +252,9 @@ class StepBase(ActionBase):
         Returns within that many seconds (default: LIMIT), even if the node hangs.
         """
         seconds = limit or self.LIMIT
+        if self._seen_at and at in ("", self.host):
+            ago = datetime.now(timezone.utc) - datetime.fromisoformat(self._seen_at)
+            script, args, self._seen_at = f"same_boot.sh {script}", {**args, "seen_ago": int(ago.total_seconds())}, ""
         if self._has_lock:
             self._lock(seconds)  # renews it; a step that has begun is finished in any case
         text = joined(
@@ -255,7 +266,10 @@ class StepBase(ActionBase):
             answer = ask(self._there[at] if at else self, text, seconds + _GRACE + _MARGIN)
         except AnsibleConnectionFailure as error:
             raise AnsibleConnectionFailure(f"{at}: {error}" if at else str(error)) from None
-        return Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
+        said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
+        if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
+            raise StepRefused(*said.refused)
+        return said
 
     def outcome(self, answer: Answer, title: str) -> Part:
         """The result of a script; title: of the step or of this part."""

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 __all__ = ["lock", "locked_by", "unlock"]
 
 _SPARE = 120  # seconds for which a lock is valid after the step that it was taken or renewed for
+_TRUSTED = 30  # seconds after which a new step asks the nodes again: one may have rebooted, or somebody broken the lock
 
 # Runs run_lock.sh on a control plane node, with these arguments. Returns who has the lock instead, or nothing.
 Ask = Callable[[str, dict[str, str]], str]
@@ -26,11 +27,18 @@ def locked_by(nodes: Iterable[Node], store: RunStore, broken: str = "") -> Holde
     return next((h for h in holders if h is not None and h.run != store.run_id and not _is_over(h, broken)), None)
 
 
-def lock(store: RunStore, masters: Iterable[str], seconds: int, ask: Ask, broken: str = "") -> Holder | None:
-    """Take or renew the lock for at least that many seconds. Returns the run that has it, if this one cannot."""
+def lock(
+    store: RunStore, masters: Iterable[str], seconds: int, ask: Ask, broken: str = "", *, is_renewal: bool = False
+) -> Holder | None:
+    """Take or renew the lock for at least that many seconds. Returns the run that has it, if this one cannot.
+
+    is_renewal: within a step, which is finished in any case.
+    """
     with store.locked("lock"):
-        if store.lock() >= time.time() + seconds:
+        taken, until = store.lock()
+        if until >= time.time() + seconds and (is_renewal or time.time() - taken < _TRUSTED):
             return None
+        seconds = max(seconds, round(until - time.time()) - _SPARE)  # a longer step may be running on another node
         args = {"owner": _owner(store), "seconds": str(seconds + _SPARE), "unlock": "", "over": ""}
         for host in masters:
             other = holder_of(ask(host, args))
@@ -39,21 +47,21 @@ def lock(store: RunStore, masters: Iterable[str], seconds: int, ask: Ask, broken
             if other is not None:
                 _unlock(store, masters, ask)
                 return other
-        store.put_lock(time.time() + seconds + _SPARE)
+        store.put_lock(time.time(), time.time() + seconds + _SPARE)
     return None
 
 
 def unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
     """Let other runs repair the cluster."""
     with store.locked("lock"):
-        if store.lock() and not any(store.unfinished()):  # other nodes are repaired at the same time
+        if any(store.lock()) and not any(store.unfinished()):  # other nodes are repaired at the same time
             _unlock(store, masters, ask)
 
 
 def _unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
     for host in masters:
         ask(host, {"unlock": "yes"})
-    store.put_lock(0)
+    store.put_lock(0, 0)
 
 
 def _owner(store: RunStore) -> str:

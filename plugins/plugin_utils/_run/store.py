@@ -144,14 +144,15 @@ class RunStore:
         """Every wait, in order."""
         return (from_plain(Wait, data) for data in self._all("waits"))
 
-    def put_lock(self, until: float) -> None:
-        """How long the run's lock of the cluster is valid: seconds since the epoch; 0: it has none."""
-        self._write(self.directory / "lock", str(until))
+    def put_lock(self, taken: float, until: float) -> None:
+        """When the run has last taken the lock of the cluster, and how long it is valid: seconds since the epoch; 0: it has none."""
+        self._write(self.directory / "lock", f"{taken} {until}")
 
-    def lock(self) -> float:
+    def lock(self) -> tuple[float, float]:
         """The same."""
         path = self.directory / "lock"
-        return float(path.read_text(encoding="utf-8")) if path.exists() else 0
+        taken, until = (path.read_text(encoding="utf-8") if path.exists() else "0 0").split()
+        return float(taken), float(until)
 
     def put_proof(self, host: str, canary: str) -> None:
         """How the newest canary write through that master's own apiserver went: ok, why not, or empty (not tried)."""

@@ -199,7 +199,8 @@ def test_what_others_have_in_docker_needs_consent(
     }
     answer = machine.run("runtime_lib.sh kubelet_lib.sh runtime_database.sh", "kr_shims() { false; }", **args)
     assert ((answer.refused or ("",))[0], answer.failure) == (refusal, "")
-    assert answer.values.get("consent") == ("runtime.database_corrupted" if refusal else None)
+    can_allow = refusal in ("other_owner", "no_images")
+    assert answer.values.get("consent") == ("runtime.database_corrupted" if can_allow else None)
     assert ((root / "kuberevive-run1" / part).exists(), (tmp_path / "asked").exists()) == (not refusal,) * 2
     assert (root / "containers/a/config.v2.json").exists()
 

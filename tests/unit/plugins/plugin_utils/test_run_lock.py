@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from builders.captured import captured
@@ -50,6 +51,24 @@ def test_the_lock_is_taken_on_every_node_once_and_given_back(tmp_path: Path) -> 
     assert run_lock.lock(own, ["m1", "m2"], 1800, nodes.ask) is None  # renewed for a long step
     run_lock.unlock(own, ["m1", "m2"], nodes.ask)
     assert nodes.held == {}
+
+
+def test_a_lock_that_a_reboot_took_is_taken_again_for_no_less_time_or_found_to_be_anothers(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    nodes, own, now = Nodes(), store(tmp_path), [1000]
+    monkeypatch.setattr(run_lock, "time", SimpleNamespace(time=lambda: now[0]))
+    run_lock.lock(own, ["m1"], 1200, nodes.ask)
+    until = own.lock()[1]
+    nodes.held.clear()
+    now[0] += 60
+    assert run_lock.lock(own, ["m1"], 60, nodes.ask, is_renewal=True) is None
+    assert nodes.held == {}
+    assert run_lock.lock(own, ["m1"], 60, nodes.ask) is None
+    assert (set(nodes.held), own.lock()[1]) == ({"m1"}, until)
+    nodes.held["m1"] = f"{NIGHT} ops jump/1 7:8"
+    now[0] += 60
+    assert run_lock.lock(own, ["m1"], 60, nodes.ask) is not None
 
 
 def test_a_run_that_finds_anothers_lock_keeps_none(tmp_path: Path) -> None:

@@ -1,0 +1,62 @@
+"""A step stops if its node has rebooted since it was inspected."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any
+
+import pytest
+from builders.confined import step
+from builders.sh_files import sh_file
+from builders.work import planned
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import step_base
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+
+
+@pytest.mark.parametrize(
+    ("uptime", "ago", "is_refused"),
+    [(1040, 60, True), (1040, 40, False), (1040, 10, False), (500, 60, False)],  # the last: lxcfs has another uptime
+)
+def test_by_the_start_of_its_first_process(
+    shell: list[str], tmp_path: Path, uptime: int, ago: int, is_refused: bool
+) -> None:
+    (tmp_path / "stat").write_text(f"1 (my) init) S {'0 ' * 18}100050 7 7\n")
+    (tmp_path / "uptime").write_text(f"{uptime}.75 9.00\n")
+    text = sh_file("same_boot.sh").read_text().replace("/proc/1/", "/proc/").replace("/proc/", f"{tmp_path}/")
+    (tmp_path / "boot.sh").write_text(text)
+    answer = step(shell, tmp_path, f"{tmp_path}/boot.sh", seen_ago=str(ago))
+    assert ((answer.refused or ("",))[0], answer.rc) == (("rebooted", 3) if is_refused else ("", 0))
+
+
+class Twice(StepBase):
+    """Two scripts, of which only the values are read."""
+
+    def apply(self, step: Any) -> Any:
+        yield Part(lines=tuple(self.pipe("swap_off.sh", {}).values.get("a", "") for _ in range(2)))
+
+
+@pytest.mark.parametrize(
+    ("said", "state", "asked"), [("@done", "done", [True, False]), ("@refused rebooted so", "refused", [True])]
+)
+def test_the_first_script_of_a_step_asks(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, said: str, state: str, asked: list[bool]
+) -> None:
+    texts: list[str] = []
+
+    def ask(_: object, text: str, __: int) -> dict[str, Any]:
+        texts.append(text)
+        return {"rc": 0, "stdout": said}
+
+    monkeypatch.setattr(RunStore, "of_this_run", lambda: RunStore(tmp_path))
+    monkeypatch.setattr(step_base, "ask", ask)
+    work = Twice.__new__(Twice)
+    work._task = type("Task", (), {"check_mode": False})
+    seen = datetime.now(timezone.utc) - timedelta(seconds=1000)
+    result = work.do(replace(planned("swap_off", {}), seen_at=seen.isoformat()), {})
+    assert result["kuberevive"]["state"] == state
+    assert ["KR_ARG_SEEN_AGO=10" in text and "kr_same_boot" in text for text in texts] == asked
