@@ -1,6 +1,14 @@
 ---
 bugfixes:
   - >-
+    ``rollback`` proves the quorum before it may stop an etcd member, reloads systemd after it has restored a unit, and does
+    not release a member by undoing the undo of a restore. ``runs`` says which repairs can be undone.
+  - >-
+    A repair is refused if its node has rebooted since it was inspected, and a run notices that it has lost its lock.
+  - >-
+    Older etcd snapshots count towards the size limit of the backups. Moved etcd data is kept even if its path has a blank, or
+    the journal lacks it.
+  - >-
     ``rollback`` restores a file that is a mount of its own, removes a file that one repair created and another changed, and
     does not try to restore certificates that were missing or damaged.
   - >-

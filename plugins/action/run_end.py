@@ -22,14 +22,16 @@ class ActionModule(StepBase):
     _VALID_ARGS = frozenset(("keep",))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Nothing if this run has no lock and changed nothing here."""
+        """Nothing if this run has no lock and changed nothing."""
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         lines: list[str] = []
         try:
             self.unlock()
             keep = int(self._task.args.get("keep", 10))
-            if keep and any(step.host == self.host and step.state == "done" for step in self.store.steps()):
+            changed = {step.host for step in self.store.steps() if step.state == "done"}
+            masters = set(self._masters())  # one of them takes the snapshot for another
+            if keep and (self.host in changed or (self.host in masters and changed & masters)):
                 lines = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB}, _LIMIT).lines
         except AnsibleError as error:  # the next run removes them
             lines = [f"old backups were not removed: {error}"]

@@ -9,7 +9,12 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import changes_of, repairs_of, title_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import (
+    changes_of,
+    outlook,
+    repairs_of,
+    title_of,
+)
 
 __all__ = ["ActionModule"]
 
@@ -35,12 +40,16 @@ class ActionModule(StepBase):
             return {"changed": False, "runs": [], "failed": True, "msg": msg}
         runs = [_run(name, text) for name, text in sorted(answer.values.items())]
         for run in runs:
-            self.say("run", f"{run['run']} ({run['kib']} KiB): {', '.join(run['repairs']) or 'no repair'}")
+            self.say("run", f"{run['run']} ({run['kib']} KiB): {_listed(run)}")
         return {"changed": False, "runs": runs, "failed": False, "msg": f"{len(runs)} runs"}
+
+
+def _listed(run: dict[str, Any]) -> str:
+    return ", ".join(f"{what} ({run['undo'][what]})" for what in run["repairs"]) or "no repair"
 
 
 def _run(name: str, text: str) -> dict[str, Any]:
     size, __, packed = text.partition(" ")
     changes = changes_of(base64.b64decode(packed).decode(errors="replace"))
-    repairs = [title_of(kind) for kind in repairs_of(changes)]
-    return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": repairs}
+    undo = {title_of(kind): outlook(kind) for kind in repairs_of(changes)}
+    return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": list(undo), "undo": undo}

@@ -5,12 +5,16 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
+from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import certs_renew, etcd_undo
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_restart import keeps_quorum
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import object_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import (
@@ -32,6 +36,11 @@ __all__ = ["SCRIPTS", "apply", "kept", "read", "undo_in", "words"]
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
 _OBJECTS = "api.sh x509.sh admin.sh object_lib.sh object_undo.sh"
 _ETCD = "etcd_quorum_restore"
+_MAY_STOP = "the other etcd members have a quorum without this one, which may stop now"
+_NO_QUORUM = (
+    "the undo may stop the etcd member of this node, and the others are not proven to have a quorum without it:"
+    " repair them first, or restore the files by hand"
+)
 _SWITCHES = {
     "swapon": "enable the swap area",
     "rmmod": "unload the kernel module",
@@ -60,6 +69,7 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
         raise StepRefused(
             "login", f"the undo would remove the address at which {work.host} is reached: change its ansible_host"
         )
+    _quorum(undo, node, cluster)  # so that the plan says it
     restored = etcd_undo.restored_by(run, cluster)
     if restored is None:
         return undo
@@ -69,6 +79,25 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     if _ETCD not in named and (lost := etcd_undo.would_lose(restored, _revision(answer.values))):
         return with_etcd(undo, (), f"{lost}; to undo it anyway, name {_ETCD} in kuberevive_undo")
     return with_etcd(undo, sorted(etcd_undo.find(work, run, cluster)))
+
+
+def _quorum(undo: Undo, node: Node, cluster: Cluster) -> dict[str, Any]:
+    """As in quorum_args; empty: the undo stops no etcd member. Refuses if etcd cannot spare this one."""
+    if not (undo.may_stop_etcd and node.is_master) or (node.etcd is not None and not node.etcd.here):
+        return {}
+    if node.etcd is not None:
+        with suppress(registry.Refuse):
+            return dict(quorum_args(node, cluster)["quorum"])
+    raise StepRefused("no_quorum", _NO_QUORUM)
+
+
+def _prove_quorum(work: StepBase, quorum: dict[str, Any]) -> None:
+    """A member that this run may have stopped does not count: it may still answer for some seconds."""
+    stopped = {step.host for step in work.store.steps() if _MAY_STOP in step.lines}
+    try:
+        keeps_quorum(work, {**quorum, "others": [each for each in quorum["others"] if each["peer"] not in stopped]})
+    except StepRefused:
+        raise StepRefused("no_quorum", _NO_QUORUM) from None
 
 
 def _objects_now(work: StepBase, node: Node, values: dict[str, str]) -> dict[str, str]:
@@ -115,6 +144,9 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
         request = {"do": "write", "path": path, "method": method, "body": coded(body)}
         yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
     if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
+        if quorum := _quorum(undo, _node(work), cluster):
+            _prove_quorum(work, quorum)
+            yield Part(lines=(_MAY_STOP,))
         kubelet = _node(work).kubelet
         names = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
         args = {name: getattr(undo, name) for name in names}

@@ -139,7 +139,7 @@ register(
         touches=LAYERS,
         moves=_CONFIG,
         then="kubelet_start",
-        undo=Undoing("if_named", "the kubelet would not start"),
+        undo=Undoing("if_named", "the kubelet would not start", stops=True),  # without its staticPodPath
         doc="""Restore the kubelet's configuration file from another node.
 
 Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with

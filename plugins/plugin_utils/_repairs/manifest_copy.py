@@ -133,7 +133,7 @@ register(
         _undone,
         answers=(Case("kubelet.upgrade_unfinished", when=critical),),
         scripts="api.sh upgrade_undo.sh",
-        undo=Undoing("if_named", "the component would not start"),
+        undo=Undoing("if_named", "the component would not start", stops=True),
         doc="""Restore the manifests from before an interrupted upgrade.
 
 Only for components whose new image is not on the node, so that the new version has never run there. The manifests come from the newest

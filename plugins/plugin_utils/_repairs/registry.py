@@ -102,6 +102,7 @@ class Undoing:
 
     when: Literal["always", "if_named", "never", "needless"]
     why: str = ""  # for if_named and never
+    stops: bool = False  # the undo may stop the etcd member of its node, so the others must have a quorum without it
 
 
 @dataclass(frozen=True)

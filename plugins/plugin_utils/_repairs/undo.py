@@ -20,6 +20,7 @@ __all__ = [
     "Undo",
     "changes_of",
     "objects_of",
+    "outlook",
     "repairs_of",
     "title_of",
     "undo_of",
@@ -30,6 +31,12 @@ _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapsho
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
     **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon"},
+}
+_OUTLOOK = {
+    "always": "can be undone",
+    "if_named": "can be undone on request",
+    "never": "cannot be undone",
+    "needless": "nothing to undo",
 }
 CERTIFICATES = "certs_renew"
 _AN_UNDO = "run_undo"
@@ -60,7 +67,7 @@ class FileChange:
 class Undo:
     """What becomes as it was before the run."""
 
-    back: tuple[str, ...] = ()  # files that get their earlier content
+    back: tuple[str, ...] = ()  # files that get their earlier content, the one that was changed last first
     away: tuple[str, ...] = ()  # files that did not exist
     switches: tuple[str, ...] = ()  # of units, kernel modules and swap, the last change first: disable NAME, rmmod NAME
     settings: tuple[str, ...] = ()  # of the kernel, as KEY VALUE
@@ -72,6 +79,11 @@ class Undo:
     objects: tuple[tuple[str, ObjectChange], ...] = ()  # of the API, by path; the one that was changed last comes first
     kinds: tuple[str, ...] = ()  # repairs that are undone
     kept: tuple[tuple[str, str], ...] = ()  # repairs that are not, and why
+
+    @property
+    def may_stop_etcd(self) -> bool:
+        """On a control plane node."""
+        return bool(self.back or self.away or self.addresses) and any(_undoing(kind).stops for kind in self.kinds)
 
     @property
     def kubelet(self) -> Literal["", "restart", "prove"]:
@@ -98,6 +110,12 @@ def title_of(kind: str) -> str:
 def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
     """The kinds of repair that changed something."""
     return tuple(dict.fromkeys(change.kind for change in changes if not _NO_CHANGE.match(change.text)))
+
+
+def outlook(kind: str) -> str:
+    """Whether such a repair can be undone, as long as nothing else has changed its files, in a few words."""
+    registry.load()
+    return _OUTLOOK[_undoing(kind).when]
 
 
 def objects_of(changes: Iterable[Change]) -> tuple[str, ...]:
@@ -131,7 +149,7 @@ def undo_of(
     undone = [kind for kind in done if kind not in kept]
     differing = {kind: [p for p in dict.fromkeys(paths[kind]) if files[p].now != files[p].before] for kind in undone}
     due = dict.fromkeys(path for kind, found in differing.items() if kind != CERTIFICATES for path in found)
-    others = [path for path in due if path not in objects]
+    others = [path for path in reversed(due) if path not in objects]
     texts = [text for kind in undone for text in done[kind]]
     return Undo(
         back=tuple(path for path in others if files[path].before != "missing"),
@@ -193,6 +211,10 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
     """Why these files cannot be as before; empty: they can."""
     if any(text.startswith("swapon ") for text in texts):
         return "it has enabled swap: run the repair again, which checks that the swapped pages fit into memory"
+    if any(text.startswith(("held ", "returned ")) for text in texts):
+        return (
+            "it has moved etcd data or kept a member from starting: run the repair again, which checks that data first"
+        )
     if name := next((text.removeprefix("unusable ") for text in texts if text.startswith("unusable ")), ""):
         return f"the earlier certificate {name} was missing, damaged or not accepted"
     for path in paths:

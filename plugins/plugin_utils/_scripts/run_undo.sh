@@ -153,6 +153,9 @@ kr_undo() {
   kr_each "$KR_ARG_BACK" kr_undo_ready
   kr_each "$KR_ARG_BACK" kr_return
   kr_each "$KR_ARG_AWAY" kr_remove
+  case $KR_ARG_BACK$KR_ARG_AWAY in
+    */systemd/*) kr_limit 60 systemctl daemon-reload >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed" ;;
+  esac
   kr_each "$KR_ARG_SWITCHES" kr_switch
   [ -z "$KR_ARG_SETTINGS" ] || printf '%s\n' "$KR_ARG_SETTINGS" | while read -r kr_key kr_to; do
     kr_at=/proc/sys/$(printf %s "$kr_key" | tr . /)
@@ -174,8 +177,10 @@ kr_undo() {
   done || exit $?
   [ -n "$KR_ARG_KUBELET" ] && [ "$(kr_limit 10 systemctl is-active kubelet.service)" = active ] || return 0
   [ "$KR_ARG_KUBELET" != prove ] || { kr_new_kubelet "" "$KR_ARG_HEALTHZ"; return; }
-  kr_kubelet_anew ""
-  kr_wait 30 "the kubelet to be healthy or to exit" kr_kubelet_decided || : # the report says which
+  # With its earlier files it need not start. The report says what has become of it.
+  if kr_said=$(kr_kubelet_anew ""); then printf '%s\n' "$kr_said"
+  else kr_note "the kubelet could not be restarted with its earlier files"; fi
+  kr_wait 30 "the kubelet to be healthy or to exit" kr_kubelet_decided || :
 }
 
 kr_kubelet_decided() { ! kr_own_process kubelet || kr_kubelet_healthy "$KR_ARG_HEALTHZ"; }

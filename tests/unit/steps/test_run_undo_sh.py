@@ -178,3 +178,31 @@ def test_backups_that_take_too_much_go_but_for_those_of_this_run(shell: list[str
         (tmp_path / "vault" / run / "large").write_bytes(os.urandom(2_000_000))
     step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="10", mib="1")
     assert os.listdir(tmp_path / "vault") == [RUNS[2]]
+
+
+def test_only_the_newest_snapshot_is_kept_whatever_its_size(shell: list[str], tmp_path: Path) -> None:
+    for run in RUNS[:3]:
+        (tmp_path / "vault" / run).mkdir(parents=True)
+        (tmp_path / "vault" / run / "etcd-snapshot.db").write_bytes(os.urandom(2_000_000))
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="10", mib="3")
+    assert sorted(os.listdir(tmp_path / "vault")) == RUNS[1:3]
+
+
+def test_moved_data_is_kept_with_a_blank_in_its_path_and_without_a_line_in_the_journal(
+    shell: list[str], tmp_path: Path
+) -> None:
+    vault = tmp_path / "vault"
+    for path in (f"{RUNS[0]}/files/my logs", f"{RUNS[1]}/files/etcd/member", f"{RUNS[2]}/files/etc"):
+        (vault / path).mkdir(parents=True)
+    (vault / RUNS[0] / "journal").write_text(f"t\tx@here\taside /my logs {vault}/{RUNS[0]}/files/my logs\n")
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="1", mib="2048")
+    assert sorted(os.listdir(vault)) == RUNS[:2]
+
+
+def test_systemd_is_reloaded_after_a_unit_was_restored(shell: list[str], tmp_path: Path) -> None:
+    unit = tmp_path / "systemd" / "kubelet.service"
+    unit.parent.mkdir()
+    unit.touch()
+    (tmp_path / "asks.sh").write_text(f'kr_limit() {{ shift; echo "$*" >>{tmp_path}/asked; }}\n')
+    step(shell, tmp_path, f"{tmp_path}/asks.sh {SCRIPTS}", **{**NOTHING, "away": str(unit)}, do="undo", id="run1")
+    assert ((tmp_path / "asked").read_text(), unit.exists()) == ("systemctl daemon-reload\n", False)

@@ -44,7 +44,7 @@ def test_files_units_and_settings_become_as_they_were() -> None:
     assert undo_of(changes, files).kinds == ()
     found = undo_of(changes, files, ["all"])
     assert found == Undo(
-        back=("/etc/fstab", "/etc/hostname"),
+        back=("/etc/hostname", "/etc/fstab"),
         away=("/etc/sysctl.d/zz-kuberevive.conf",),
         switches=("unmask dev-sdb.swap", "swapon /swapfile", "disable kubelet"),
         settings=("net.ipv4.ip_forward 0",),
@@ -150,3 +150,16 @@ def test_certificates_stay_if_an_earlier_one_was_unusable() -> None:
     changes = journal("certs_renew: backup /a", "certs_renew: unusable scheduler.conf", "certs_renew: put /a")
     why = "the earlier certificate scheduler.conf was missing, damaged or not accepted"
     assert undo_of(changes, {"/a": AS_WRITTEN}) == Undo(kept=(("certs_renew", why),))
+
+
+def test_a_member_that_an_undo_has_held_is_not_released_by_undoing_that() -> None:
+    changes = journal("run_undo: backup /m/etcd.yaml", "run_undo: held /m/etcd.yaml /held/etcd.yaml")
+    found = undo_of(changes, {"/m/etcd.yaml": FileChange("missing", "a")}, ["all"])
+    assert (found.back, [kind for kind, __ in found.kept]) == ((), ["run_undo"])
+
+
+def test_each_repair_of_a_run_is_listed_with_whether_it_can_be_undone() -> None:
+    kinds = ("certs_renew", "swap_off", "disk_space", "component_restart")
+    assert [undo.outlook(kind) for kind in kinds] == [
+        *("can be undone", "can be undone on request", "cannot be undone", "nothing to undo")
+    ]
