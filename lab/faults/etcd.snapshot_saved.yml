@@ -6,6 +6,7 @@ steps:
       mkdir -p /var/backups/etcd
       pki=/etc/kubernetes/pki/etcd
       image=/proc/$(pgrep -x etcd)/root
-      PATH=$image/usr/local/bin:$image/usr/bin ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
+      PATH=$image/usr/local/bin:$image/usr/bin ETCDCTL_API=3 etcdctl --command-timeout 60s \
+          --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
         --cert $pki/server.crt --key $pki/server.key snapshot save /var/backups/etcd/nightly.db
       sync
