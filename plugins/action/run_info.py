@@ -51,5 +51,5 @@ def _listed(run: dict[str, Any]) -> str:
 def _run(name: str, text: str) -> dict[str, Any]:
     size, __, packed = text.partition(" ")
     changes = changes_of(base64.b64decode(packed).decode(errors="replace"))
-    undo = {title_of(kind): outlook(kind) for kind in repairs_of(changes)}
+    undo = {title_of(kind): outlook(kind, changes) for kind in repairs_of(changes)}
     return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": list(undo), "undo": undo}

@@ -12,8 +12,8 @@ description:
   - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run changes it at the
     same time. This module releases the lock. Without it, the lock expires within minutes, and a run on the same machine ignores it as soon
     as this run has ended.
-  - On nodes that the run changed, the backups of old runs are removed, until they take at most 2 GiB and a tenth of the disk. This
-    run, the five newest snapshots of etcd, data that was moved away and encryption keys are always kept.
+  - On nodes that the run changed, and on all control plane nodes if it changed one, the backups of old runs are removed, until they take at
+    most 2 GiB and a tenth of the disk. This run, the newest snapshot of etcd, data that was moved away and encryption keys are always kept.
 options:
   keep:
     description: Maximum number of runs whose backups are kept; V(0) keeps all.

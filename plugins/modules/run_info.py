@@ -30,7 +30,7 @@ EXAMPLES = r"""
 RETURN = r"""
 runs:
   description: The runs, by the time of their start. For each, C(run) is its id, C(kib) the size of its backups, C(repairs) is a list
-    of what it did, and C(undo) says of each of these whether such a repair can be undone.
+    of what it did, and C(undo) says of each of these whether it can be undone.
   returned: success
   type: list
   elements: dict

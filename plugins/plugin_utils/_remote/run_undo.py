@@ -37,10 +37,7 @@ SCRIPTS = "kubelet_lib.sh run_undo.sh"
 _OBJECTS = "api.sh x509.sh admin.sh object_lib.sh object_undo.sh"
 _ETCD = "etcd_quorum_restore"
 _MAY_STOP = "the other etcd members have a quorum without this one, which may stop now"
-_NO_QUORUM = (
-    "the undo may stop the etcd member of this node, and the others are not proven to have a quorum without it:"
-    " repair them first, or restore the files by hand"
-)
+_NO_QUORUM = "the undo may stop the etcd member of this node, and etcd is not proven to have a quorum without it"
 _SWITCHES = {
     "swapon": "enable the swap area",
     "rmmod": "unload the kernel module",
@@ -64,12 +61,12 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
     if not answer.done:
         raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
-    undo = undo_in(answer.values, named, _objects_now(work, node, answer.values))
+    needed = _NO_QUORUM if _has_member(node) and not _quorum(node, cluster) else ""
+    undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed)
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
         raise StepRefused(
             "login", f"the undo would remove the address at which {work.host} is reached: change its ansible_host"
         )
-    _quorum(undo, node, cluster)  # so that the plan says it
     restored = etcd_undo.restored_by(run, cluster)
     if restored is None:
         return undo
@@ -81,23 +78,27 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     return with_etcd(undo, sorted(etcd_undo.find(work, run, cluster)))
 
 
-def _quorum(undo: Undo, node: Node, cluster: Cluster) -> dict[str, Any]:
-    """As in quorum_args; empty: the undo stops no etcd member. Refuses if etcd cannot spare this one."""
-    if not (undo.may_stop_etcd and node.is_master) or (node.etcd is not None and not node.etcd.here):
-        return {}
-    if node.etcd is not None:
+def _has_member(node: Node) -> bool:
+    """Of etcd; also if that is unknown."""
+    return node.is_master and (node.etcd is None or node.etcd.here)
+
+
+def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
+    """As in quorum_args; empty: etcd is not known to have a quorum without the member of this node."""
+    if node.etcd is not None and node.etcd.here:
         with suppress(registry.Refuse):
-            return dict(quorum_args(node, cluster)["quorum"])
-    raise StepRefused("no_quorum", _NO_QUORUM)
+            quorum: dict[str, Any] = quorum_args(node, cluster)["quorum"]
+            return quorum if len(quorum["others"]) >= quorum["needed"] else {}
+    return {}
 
 
-def _prove_quorum(work: StepBase, quorum: dict[str, Any]) -> None:
+def _prove_quorum(work: StepBase, quorum: dict[str, Any]) -> Part:
     """A member that this run may have stopped does not count: it may still answer for some seconds."""
     stopped = {step.host for step in work.store.steps() if _MAY_STOP in step.lines}
-    try:
-        keeps_quorum(work, {**quorum, "others": [each for each in quorum["others"] if each["peer"] not in stopped]})
-    except StepRefused:
-        raise StepRefused("no_quorum", _NO_QUORUM) from None
+    with suppress(StepRefused):
+        if keeps_quorum(work, {**quorum, "others": [each for each in quorum["others"] if each["peer"] not in stopped]}):
+            return Part(lines=(_MAY_STOP,))
+    raise StepRefused("no_quorum", f"{_NO_QUORUM}: run it again when all other members are healthy")
 
 
 def _objects_now(work: StepBase, node: Node, values: dict[str, str]) -> dict[str, str]:
@@ -124,12 +125,14 @@ def _text(values: dict[str, str], name: str) -> str:
     return base64.b64decode(values.get(name, "")).decode(errors="replace")
 
 
-def undo_in(values: dict[str, str], named: Collection[str], now: Mapping[str, str] | None = None) -> Undo:
-    """The same, from what the node has answered. now: see object_changes."""
+def undo_in(
+    values: dict[str, str], named: Collection[str], now: Mapping[str, str] | None = None, needed: str = ""
+) -> Undo:
+    """The same, from what the node has answered. now: see object_changes. needed: see undo_of."""
     rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
     files = {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
     return undo_of(
-        changes_of(_text(values, "journal")), files, named, object_changes(_text(values, "objects"), now or {})
+        changes_of(_text(values, "journal")), files, named, object_changes(_text(values, "objects"), now or {}), needed
     )
 
 
@@ -144,9 +147,8 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
         request = {"do": "write", "path": path, "method": method, "body": coded(body)}
         yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
     if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
-        if quorum := _quorum(undo, _node(work), cluster):
-            _prove_quorum(work, quorum)
-            yield Part(lines=(_MAY_STOP,))
+        if undo.may_stop_etcd and _has_member(_node(work)):
+            yield _prove_quorum(work, _quorum(_node(work), cluster))
         kubelet = _node(work).kubelet
         names = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
         args = {name: getattr(undo, name) for name in names}

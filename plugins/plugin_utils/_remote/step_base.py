@@ -39,14 +39,18 @@ _LOCK_LIMIT = 20  # seconds to take or renew the lock of the cluster on one node
 _MARGIN = 60  # additional seconds for the connection before the controller stops waiting for an answer
 
 
-class StepRefused(Exception):
-    """The step must not be applied now; nothing was changed."""
+class _Stopped(Exception):
+    """Ends a step, even one that can do without a part that was refused."""
 
     def __init__(self, code: str, reason: str, consent: str = "") -> None:
         """consent: the name that allows it; empty: it cannot be allowed."""
         super().__init__(reason)
         self.code = code
         self.consent = consent
+
+
+class StepRefused(_Stopped):
+    """The step must not be applied now; nothing was changed."""
 
 
 class Answer:
@@ -146,7 +150,7 @@ class StepBase(ActionBase):
         except AnsibleConnectionFailure as error:
             done = replace(done, failed=f"{step.title}: the connection to {step.host} was lost: {error}")
             more = {"lost_contact": True}
-        except StepRefused as refusal:
+        except _Stopped as refusal:
             # After a change it is a failure, not a refusal: the report must show what was changed.
             refused = "" if done.changed else refusal.code
             done = replace(
@@ -268,7 +272,7 @@ class StepBase(ActionBase):
             raise AnsibleConnectionFailure(f"{at}: {error}" if at else str(error)) from None
         said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
         if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
-            raise StepRefused(*said.refused)
+            raise _Stopped(*said.refused)
         return said
 
     def outcome(self, answer: Answer, title: str) -> Part:

@@ -112,10 +112,12 @@ def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(change.kind for change in changes if not _NO_CHANGE.match(change.text)))
 
 
-def outlook(kind: str) -> str:
-    """Whether such a repair can be undone, as long as nothing else has changed its files, in a few words."""
+def outlook(kind: str, changes: Iterable[Change]) -> str:
+    """Whether this repair of a run can be undone, as long as its files are as it left them, in a few words."""
     registry.load()
-    return _OUTLOOK[_undoing(kind).when]
+    if _obstacle([change.text for change in changes if change.kind == kind], (), {}):
+        return _OUTLOOK["never"]
+    return _OUTLOOK["if_named" if kind == _RESTORE[0] else _undoing(kind).when]
 
 
 def objects_of(changes: Iterable[Change]) -> tuple[str, ...]:
@@ -128,8 +130,12 @@ def undo_of(
     files: Mapping[str, FileChange],
     named: Collection[str] = (),
     objects: Mapping[str, ObjectChange] | None = None,
+    needed: str = "",
 ) -> Undo:
-    """files, objects: by path, all that the journal names. named: repairs that are undone although the node would lack something."""
+    """files, objects: by path, all that the journal names. named: repairs that are undone although the node would lack something.
+
+    needed: why the etcd member of this node must not stop; empty: it may.
+    """
     registry.load()
     objects = objects or {}
     files = {**files, **{path: FileChange(*each.fingerprints) for path, each in objects.items()}}
@@ -138,7 +144,9 @@ def undo_of(
     kinds = [k for k in repairs_of(changes) if _undoing(k).when != "needless"]
     done = {kind: [change.text for change in changes if change.kind == kind] for kind in kinds}
     paths = {kind: [path for text in texts if (path := _path(text))] for kind, texts in done.items()}
-    kept = {kind: why for kind in done if (why := _reason(kind, named) or _obstacle(done[kind], paths[kind], files))}
+    kept = {
+        kind: why for kind in done if (why := _reason(kind, named, needed) or _obstacle(done[kind], paths[kind], files))
+    }
     while more := {
         kind: f"{path} was also changed by a repair that is not undone"
         for kind in set(done) - set(kept)
@@ -188,9 +196,11 @@ def _undoing(kind: str) -> registry.Undoing:
     return registry.Undoing("always" if kind == _AN_UNDO else "needless")
 
 
-def _reason(kind: str, named: Collection[str]) -> str:
+def _reason(kind: str, named: Collection[str], needed: str) -> str:
     """Why this kind of repair is not undone."""
     undo = _undoing(kind)
+    if undo.stops and needed:
+        return needed
     if undo.when == "if_named" and kind not in named and "all" not in named:
         return f"{undo.why}; to undo it anyway, name {kind} in kuberevive_undo"
     return undo.why if undo.when == "never" else ""

@@ -20,6 +20,7 @@ kr_prune() {
   kr_most=$((${kr_most:-0} / 10))
   [ "$kr_most" -lt $((KR_ARG_MIB * 1024)) ] || kr_most=$((KR_ARG_MIB * 1024))
   kr_number=0 kr_all=0 kr_snapshots=0
+  [ ! -d "$KR_HOME/$KR_RUN" ] || kr_number=1
   # The name of a run begins with its time.
   kr_newest_first=
   for kr_of in "$KR_HOME"/????????T??????Z-????????; do
@@ -35,7 +36,7 @@ kr_prune() {
     [ "$kr_of" != "$KR_RUN" ] && ! kr_is_needed "$KR_HOME/$kr_of" || continue
     kr_size=$(kr_limit 20 du -sk "$KR_HOME/$kr_of" 2>/dev/null | cut -f1)
     kr_number=$((kr_number + kr_counts)) kr_all=$((kr_all + ${kr_size:-0}))
-    [ $((kr_number * kr_counts)) -ge "$KR_ARG_KEEP" ] || [ "$kr_all" -gt "$kr_most" ] || continue
+    [ $((kr_number * kr_counts)) -gt "$KR_ARG_KEEP" ] || [ "$kr_all" -gt "$kr_most" ] || continue
     rm -rf "${KR_HOME:?}/$kr_of"
     kr_all=$((kr_all - ${kr_size:-0}))
     kr_note "removed the backups of run $kr_of ($(kr_mib "${kr_size:-0}"))"

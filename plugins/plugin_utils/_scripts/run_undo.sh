@@ -66,9 +66,9 @@ kr_each() {
   printf '%s\n' "$1" | while IFS= read -r kr_path; do [ -z "$kr_path" ] || "$2" "$kr_path"; done || exit $?
 }
 
-# kr_beside PATH: where its earlier content waits, into KR_STAGED. With a dot, or the kubelet would read a manifest.
-kr_beside() { KR_STAGED=${1%/*}/.${1##*/}.kuberevive; }
-kr_unready() { kr_beside "$1"; rm -rf "$KR_STAGED"; }
+# kr_waiting_place PATH: of its earlier content, into KR_STAGED. With a dot, or the kubelet would read a manifest.
+kr_waiting_place() { KR_STAGED=${1%/*}/.${1##*/}.kuberevive; }
+kr_unready() { kr_waiting_place "$1"; rm -rf "$KR_STAGED"; }
 
 # kr_undo_ready PATH: its earlier content is beside it and on the disk, with mode, owner and time.
 kr_undo_ready() {
@@ -83,7 +83,7 @@ kr_undo_ready() {
 
 # kr_return PATH: a file that is a mount of its own, as /etc/hostname may be, can only be written in its place.
 kr_return() {
-  kr_beside "$1"
+  kr_waiting_place "$1"
   if cut -d' ' -f2 /proc/mounts | grep -qxF -- "$1"; then
     cat "$KR_STAGED" >"$1" && touch -r "$KR_STAGED" "$1" && rm -f "$KR_STAGED"
   else mv -f "$KR_STAGED" "$1"; fi || { kr_each "$KR_ARG_BACK" kr_unready; kr_fail "could not restore $1"; }

@@ -44,12 +44,18 @@ def test_the_second_member_is_not_stopped_although_the_first_still_answers(monke
     assert changed == ["m1", "w1"]
 
 
-@pytest.mark.parametrize("why", ["m2 has stopped since", "its etcd was not inspected"])
-def test_without_the_proof_nothing_is_changed(monkeypatch: pytest.MonkeyPatch, why: str) -> None:
-    answering(monkeypatch, "m1", "m3", "" if why.startswith("m2") else "m2")
-    cluster, changed = captured("current", "healthy"), list[str]()
-    if why.startswith("its"):
-        cluster = replace(cluster, nodes=tuple(replace(n, etcd=None) if n.name == "m3" else n for n in cluster.nodes))
+@pytest.mark.parametrize("hosts", [("m1", "m3"), ()])
+def test_without_the_proof_nothing_is_changed(monkeypatch: pytest.MonkeyPatch, hosts: tuple[str, ...]) -> None:
+    answering(monkeypatch, *hosts)
+    changed = list[str]()
     with pytest.raises(StepRefused, match="not proven to have a quorum without it"):
-        undo("m3", cluster, [], changed)
+        undo("m3", captured("current", "healthy"), [], changed)
     assert changed == []
+
+
+@pytest.mark.parametrize("unknown", [("m3",), ("m1", "m2")])
+def test_the_repair_stays_if_the_inspection_shows_no_such_quorum(unknown: tuple[str, ...]) -> None:
+    cluster, changed = captured("current", "healthy"), list[str]()
+    cluster = replace(cluster, nodes=tuple(replace(n, etcd=None) if n.name in unknown else n for n in cluster.nodes))
+    (said,) = undo("m3", cluster, [], changed).lines
+    assert (said.startswith("not undone: "), said.endswith("quorum without it"), changed) == (True, True, [])

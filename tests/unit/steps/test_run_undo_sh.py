@@ -195,8 +195,9 @@ def test_moved_data_is_kept_with_a_blank_in_its_path_and_without_a_line_in_the_j
     for path in (f"{RUNS[0]}/files/my logs", f"{RUNS[1]}/files/etcd/member", f"{RUNS[2]}/files/etc"):
         (vault / path).mkdir(parents=True)
     (vault / RUNS[0] / "journal").write_text(f"t\tx@here\taside /my logs {vault}/{RUNS[0]}/files/my logs\n")
+    (vault / RUNS[3]).mkdir()  # the newest, for this run has changed nothing here
     step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="1", mib="2048")
-    assert sorted(os.listdir(vault)) == RUNS[:2]
+    assert sorted(os.listdir(vault)) == [*RUNS[:2], RUNS[3]]
 
 
 def test_systemd_is_reloaded_after_a_unit_was_restored(shell: list[str], tmp_path: Path) -> None:

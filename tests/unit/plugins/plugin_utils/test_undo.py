@@ -158,8 +158,16 @@ def test_a_member_that_an_undo_has_held_is_not_released_by_undoing_that() -> Non
     assert (found.back, [kind for kind, __ in found.kept]) == ((), ["run_undo"])
 
 
-def test_each_repair_of_a_run_is_listed_with_whether_it_can_be_undone() -> None:
-    kinds = ("certs_renew", "swap_off", "disk_space", "component_restart")
-    assert [undo.outlook(kind) for kind in kinds] == [
-        *("can be undone", "can be undone on request", "cannot be undone", "nothing to undo")
-    ]
+@pytest.mark.parametrize(
+    ("line", "words"),
+    [
+        ("certs_renew: put /a", "can be undone"),
+        ("certs_renew: unusable admin.conf", "cannot be undone"),
+        ("swap_off: swapoff /a", "can be undone on request"),
+        ("etcd_quorum_restore: restored etcd at revision 7", "can be undone on request"),
+        ("disk_space: removed /a", "cannot be undone"),
+        ("component_restart: end etcd 7", "nothing to undo"),
+    ],
+)
+def test_each_repair_of_a_run_is_listed_with_whether_it_can_be_undone(line: str, words: str) -> None:
+    assert undo.outlook(line.partition(":")[0], journal(line)) == words
