@@ -20,7 +20,7 @@ _UNUSABLE = {
     *("pki.cert_expired", "pki.kubeconfig_expired", "pki.cert_not_yet_valid"),
     *("pki.cert_unreadable", "pki.cert_untrusted", "pki.admin_conf_missing"),
 }
-_SWAP = "host.swap_on"  # it may only be back when the kubelet has been restarted, after the report of the undo
+_SWAP = "host.swap_on"  # it is only back when the kubelet has been restarted: by the undo, or after its report
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
 _OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
@@ -78,11 +78,11 @@ def test_the_findings_of_what_is_undone_are_back_and_no_other(story: Story) -> N
     found = story.placed((each["code"], each["host"]) for each in report_of(story, "rollback")["findings"])
     undone = {code for step in _steps(story, "undone") for code in step["codes"]}
     is_whole = undone and not _steps(story, "never")
-    restarted = {
-        code for step in _steps(story, "needless") for code in step["codes"]
-    } - undone  # a restart repairs them
+    # A restart has repaired them, and no undo takes that back.
+    restarted = {code for step in _steps(story, "needless") for code in step["codes"]} - undone
     due = {(code, host) for code, host in story.finds if (is_whole or code in undone) and code not in restarted}
-    assert {code for code, _ in due - found} <= {_SWAP}
+    anew = {step["host"] for step in report_of(story, "rollback")["done"] if "restarted the kubelet" in step["lines"]}
+    assert due - found <= {(_SWAP, host) for host in story.on if host not in anew}
     again = report_of(story, "repaired-again")["done"] if due - found else []
     assert due - found - {(code, step["host"]) for step in again for code in step["codes"]} == set()
     left = {(each["code"], each["host"]) for each in report_of(story, "converge-1")["findings"]}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import re
 from contextlib import nullcontext
 from datetime import datetime, timedelta, timezone
 from typing import Any
@@ -292,6 +293,8 @@ def test_a_quota_that_the_data_itself_fills_is_raised_with_consent_one_member_at
         assert done == [f"m{n} /{n}.yaml {4 << 30}" for n in (2, 3, 1)]
         return
     stopped = next(part for part in steps if part.failed)
-    assert "1.9 GiB fills the quota of 2.0 GiB; most of it is in /registry/secrets " in stopped.failed
-    assert "allow etcd.quota_raise" in stopped.failed
+    assert re.search(
+        r"1\.9 GiB fills the quota of 2\.0 GiB; most of it is in /registry/secrets .* allow etcd.quota_raise",
+        stopped.failed,
+    )
     assert (stopped.consent, done) == ("etcd.quota_raise", [])
