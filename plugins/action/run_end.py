@@ -29,12 +29,18 @@ class ActionModule(StepBase):
         try:
             self.unlock()
             keep = int(self._task.args.get("keep", 10))
-            changed = {step.host for step in self.store.steps() if step.state == "done"}
-            masters = set(self._masters())  # one of them takes the snapshot for another
-            if keep and (self.host in changed or (self.host in masters and changed & masters)):
+            if keep and self._may_have_backups():
                 lines = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB}, _LIMIT).lines
         except AnsibleError as error:  # the next run removes them
             lines = [f"old backups were not removed: {error}"]
         finally:
             self.leave()
         return {"changed": False, "lines": lines, "msg": "; ".join(lines)}
+
+    def _may_have_backups(self) -> bool:
+        """Of this run. One control plane node takes the snapshot for another."""
+        changed = {step.host for step in self.store.steps() if step.state == "done"}
+        if not changed or self.host in changed:
+            return bool(changed)
+        masters = set(self._masters())
+        return self.host in masters and bool(changed & masters)

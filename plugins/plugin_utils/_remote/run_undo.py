@@ -147,12 +147,12 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
         request = {"do": "write", "path": path, "method": method, "body": coded(body)}
         yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
     if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
-        if undo.may_stop_etcd and _has_member(_node(work)):
-            yield _prove_quorum(work, _quorum(_node(work), cluster))
-        kubelet = _node(work).kubelet
+        node = _node(work)
+        if undo.may_stop_etcd and _has_member(node):
+            yield _prove_quorum(work, _quorum(node, cluster))
         names = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
         args = {name: getattr(undo, name) for name in names}
-        args["healthz"] = kubelet.healthz_at if kubelet else ""
+        args["healthz"] = node.kubelet.healthz_at if node.kubelet else ""
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
     if undo.modes:
         yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), step.title)

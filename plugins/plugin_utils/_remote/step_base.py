@@ -113,9 +113,7 @@ class StepBase(ActionBase):
     KIND: str = ""
     LIMIT: int = 600  # seconds that one script may take on the node
     _has_lock = False  # of the cluster, for a step that has begun
-    _seen_at = (
-        ""  # of the step, until its first script on its own node has made sure that the node has not rebooted since
-    )
+    _seen_at = ""  # of the step, until a script has made sure that its node has not rebooted since
     _supports_check_mode = True
     _supports_async = False
 

@@ -25,7 +25,8 @@ def undo(host: str, cluster: Cluster, before: list[StepReport], changed: list[st
         return f"@value journal {JOURNAL}\n@done\n"
 
     work = Work(answers, host)
-    work.store = SimpleNamespace(run_id="run2", node=cluster.node, steps=lambda: before)  # type: ignore[assignment]
+    store = SimpleNamespace(run_id="run2", node=cluster.node, steps=lambda: before)
+    work.store = store  # type: ignore[assignment]  # only what the undo reads of a RunStore
     parts = run_undo.apply(work, Step("run_undo", "host", host, "undo", (), {"run": "run1", "named": ["all"]}), cluster)
     return StepReport("run_undo", host, "undo", (), "done", tuple(line for part in parts for line in part.lines))
 

@@ -26,9 +26,8 @@ def test_by_the_start_of_its_first_process(
     shell: list[str], tmp_path: Path, uptime: int, ago: int, is_refused: bool
 ) -> None:
     (tmp_path / "stat").write_text(f"1 (my) init) S {'0 ' * 18}100050 7 7\n")
-    (tmp_path / "uptime").write_text(f"{uptime}.75 9.00\n")
-    text = sh_file("same_boot.sh").read_text().replace("/proc/1/", "/proc/").replace("/proc/", f"{tmp_path}/")
-    (tmp_path / "boot.sh").write_text(text)
+    text = sh_file("same_boot.sh").read_text().replace("/proc/1/", f"{tmp_path}/")
+    (tmp_path / "boot.sh").write_text(f"kr_tick() {{ KR_TICK={uptime}; }}\n{text}")
     answer = step(shell, tmp_path, f"{tmp_path}/boot.sh", seen_ago=str(ago))
     assert ((answer.refused or ("",))[0], answer.rc) == (("rebooted", 3) if is_refused else ("", 0))
 
