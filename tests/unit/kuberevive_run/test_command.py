@@ -178,6 +178,17 @@ def test_a_run_without_end_is_ended(place: Place) -> None:
         until(partial(gone, pid), "the end of what hung", 30)
 
 
+def test_what_ansible_does_not_take_along_is_ended_too(place: Place) -> None:
+    place.cluster("prod", f"setsid -w sh -c '{HANGS}'")
+    place.jobs()
+    process = place.start()
+    pid = hanging(place, "prod")
+    process.terminate()
+    process.communicate(timeout=180)
+    until(partial(gone, pid), "the end of what has a session of its own", 30)
+    assert place.outcome("prod") == ["cancelled"]
+
+
 def test_the_second_job_is_told_who_has_the_cluster(place: Place) -> None:
     place.cluster("other")
     place.cluster("prod", HANGS)

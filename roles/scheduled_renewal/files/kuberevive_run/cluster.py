@@ -30,6 +30,7 @@ __all__ = ["Task", "in_child", "run"]
 
 _POLL = 0.5  # seconds between two looks at whether the run is to end
 _GRACE = 20.0  # seconds Ansible has to end by itself once it was asked to
+_MARK = "KUBEREVIVE_ARTIFACTS"  # in the environment of every process of a run
 _CONTROL = re.compile(r"\x1b\[[0-9;]*m")
 # What Ansible and ssh need of the environment; everything else stays out of the artifacts.
 _ENVIRONMENT = ("HOME", "LANG", "LOGNAME", "PATH", "SSH_AUTH_SOCK", "TMPDIR", "TZ", "USER", "VIRTUAL_ENV")
@@ -153,13 +154,15 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
         playbook=task.job.playbook,
         inventory=str(task.inventory),
         extravars={**task.job.extra_vars, "kuberevive_report_dir": str(found)},
-        envvars=_ansible(task),
+        envvars={**_ansible(task), _MARK: str(artifacts)},
         settings={"pexpect_timeout": _POLL},
         rotate_artifacts=task.job.keep,
         quiet=True,
         event_handler=watch.event,
         cancel_callback=watch.over,
     )
+    if watch.state:
+        _kill_leftovers(artifacts)
     report = reports.read(found, started)
     result = Result(
         *(task.job.name, task.cluster, "healthy", "", started, time.time()),
@@ -169,6 +172,27 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
         report=report,
     )
     return replace(result, **_end(watch, result, artifacts / "stdout"))
+
+
+def _kill_leftovers(artifacts: Path) -> None:
+    """A worker outlives ansible-playbook if that was ended while it started one, or had to be killed. It would go on with its repair.
+
+    Shared SSH connections stay: other runs may use them, for example to a jump host.
+    """
+    mark, killed = os.fsencode(f"{_MARK}={artifacts}"), set[int]()
+    while left := {int(path.name) for path in Path("/proc").glob("[0-9]*") if _is_marked(path, mark)} - killed:
+        killed |= left
+        for pid in left:
+            with suppress(OSError):
+                os.kill(pid, signal.SIGKILL)
+
+
+def _is_marked(process: Path, mark: bytes) -> bool:
+    try:
+        is_of_the_run = mark in (process / "environ").read_bytes().split(b"\0")
+        return is_of_the_run and not (process / "cmdline").read_bytes().startswith(b"ssh: ")
+    except OSError:
+        return False
 
 
 def _end(watch: _Watch, result: Result, stdout: Path) -> dict[str, Any]:
