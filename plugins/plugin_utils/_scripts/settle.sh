@@ -139,8 +139,11 @@ kr_canary() {
 
 # kr_read_back PEER PATH WORDS RESOURCE: through that other master, none: through the own one; what failed is said.
 kr_read_back() (
-  [ -z "$1" ] || kr_aim "$1"
+  # shellcheck disable=SC2034 # for api.sh
+  [ -z "$1" ] || { KR_TRUST=''; kr_aim "$1"; }
   kr_ask GET "$2"
+  # Its certificate may be of another CA, or not for the address that it advertises.
+  if kr_unverified "$KR_BODY" && kr_trust; then kr_ask GET "$2"; fi
   case $KR_CODE$KR_BODY in
     200*"$3"*) ;;
     *) kr_said_of "read of $4 at $KR_URL${KR_ARG_AT:+ on $KR_ARG_AT}"; return 1 ;;

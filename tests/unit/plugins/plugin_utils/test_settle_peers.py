@@ -24,3 +24,11 @@ def test_that_a_master_could_not_be_asked_by_itself_is_reported(api: Api) -> Non
     output = api.settle(["dash"], covered="secrets", peers="", KR_ARG_UNASKED="m2\nm3").values["canary"]
     assert output.startswith("could not be tried: a Secret was read through no API server of m2 m3, for nothing tells")
     assert api.settle(["dash"], covered="configmaps", KR_ARG_UNASKED="m2").values["canary"] == "ok"
+
+
+def test_a_master_whose_certificate_is_not_for_the_address_that_it_advertises_is_asked_by_one_of_its_names(
+    shell: list[str], api: Api
+) -> None:
+    """Chaos seed 11: the canaries of all other masters failed."""
+    peer, tls = f"https://127.0.0.9:{api.port}|127.0.0.1", str(api.folder / "server.pem")
+    assert api.settle(shell, covered="secrets", peers=peer, KR_ARG_TLS=tls).values["canary"] == "ok"
