@@ -1,5 +1,10 @@
 ---
 bugfixes:
+  - The canaries failed if the certificate of another API server was not for the address that it advertised.
+  - >-
+    A repair of a manifest failed if the kubelet had reached no API server since its start, because such a kubelet keeps the earlier pod.
+    It is now restarted.
+  - A worker of Ansible could go on after ``kuberevive-run`` had ended its run.
   - >-
     ``rollback`` proves the quorum before it may stop an etcd member, reloads systemd after it has restored a unit, and does
     not release a member by undoing the undo of a restore. ``runs`` says which repairs can be undone.
@@ -200,3 +205,9 @@ minor_changes:
     cgroup driver or a changed host name.
   - >-
     ``rollback`` enables swap again, and unloads the kernel modules that the run has loaded.
+  - >-
+    No repair begins unless a majority of the reachable control plane nodes has stored the lock, or if a file that it would overwrite was
+    changed after the inspection.
+  - >-
+    The consent ``backup.remove=RUN`` deletes the backups of a run, with the data that it has moved away. Snapshots of etcd expire after
+    90 days, and backups in memory are pruned like the others.

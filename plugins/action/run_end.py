@@ -6,8 +6,10 @@ from __future__ import annotations
 from typing import Any
 
 from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import removal_consent, removals
 
 __all__ = ["ActionModule"]
 
@@ -19,23 +21,44 @@ class ActionModule(StepBase):
     """See plugins/modules/run_end.py."""
 
     KIND = "run_end"
-    _VALID_ARGS = frozenset(("keep",))
+    _VALID_ARGS = frozenset(("keep", "healthy"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Nothing if this run has no lock and changed nothing."""
+        """Nothing if this run has no lock, changed nothing, and is not to remove anything."""
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
-        lines: list[str] = []
+        named = removals(self._templar.template(variables.get("kuberevive_allow") or []))
         try:
-            self.unlock()
-            keep = int(self._task.args.get("keep", 10))
-            if keep and self._may_have_backups():
-                lines = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB}, _LIMIT).lines
-        except AnsibleError as error:  # the next run removes them
-            lines = [f"old backups were not removed: {error}"]
+            lines, changed = self._prune(named)
+        except (AnsibleError, StepRefused) as error:  # the next run removes them
+            lines, changed = [f"old backups were not removed: {error}"], False
         finally:
+            self.unlock()
             self.leave()
-        return {"changed": False, "lines": lines, "msg": "; ".join(lines)}
+        for line in lines:
+            self.say("run", line)
+        return {"changed": changed, "lines": lines, "msg": "; ".join(lines)}
+
+    def _prune(self, named: list[str]) -> tuple[list[str], bool]:
+        """What there is to say, and whether a run that was named was removed."""
+        if not boolean(self._task.args.get("healthy", True)):
+            return [
+                f"the backups of run {run} are not removed while the cluster is not healthy" for run in named
+            ], False
+        if self._task.check_mode:
+            return [f"would remove the backups of run {run}, if it has any here" for run in named], False
+        keep = int(self._task.args.get("keep", 10)) if self._may_have_backups() else 0
+        if not keep and not named:
+            return [], False
+        if named:  # another run may be undoing one of them
+            self.lock(_LIMIT)
+        answer = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB, "remove": named}, _LIMIT)
+        lines = answer.lines if answer.done else [*answer.lines, f"old backups were not removed: {answer.why}"]
+        if needed := answer.values.get("needed"):
+            lines.append(
+                f"kept, with data that cannot be recreated: {needed}; the consent {removal_consent('RUN')} removes it"
+            )
+        return lines, answer.changed
 
     def _may_have_backups(self) -> bool:
         """Of this run. One control plane node takes the snapshot for another."""

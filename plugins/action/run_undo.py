@@ -11,13 +11,12 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import RUN_ID
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
 
 __all__ = ["ActionModule"]
-
-_RUN = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]{8}")
 
 
 class ActionModule(StepBase):
@@ -32,7 +31,7 @@ class ActionModule(StepBase):
         variables = task_vars or {}
         run = str(self._task.args.get("run") or "")
         named = [str(name) for name in self._task.args.get("also") or ()]
-        if not _RUN.fullmatch(run):
+        if not re.fullmatch(RUN_ID, run):
             raise AnsibleError(
                 f"{run!r} is not a run: -e kuberevive_run=ID, with an id that playbooks/runs.yml lists, such as 20261220T031500Z-0a1b2c3d"
             )

@@ -13,19 +13,25 @@ description:
     same time. This module releases the lock. Without it, the lock expires within minutes, and a run on the same machine ignores it as soon
     as this run has ended.
   - On nodes that the run changed, and on all control plane nodes if it changed one, the backups of old runs are removed, until they take at
-    most 2 GiB and a tenth of the disk. This run, the newest snapshot of etcd, data that was moved away and encryption keys are always kept.
+    most 2 GiB and a tenth of the disk. This run, data that was moved away and encryption keys are kept, and so is the newest snapshot of
+    etcd for 90 days.
+  - All backups of the runs that C(backup.remove=RUN) names in C(kuberevive_allow) are removed, unless a process uses them.
 options:
   keep:
     description: Maximum number of runs whose backups are kept; V(0) keeps all.
     type: int
     default: 10
+  healthy:
+    description: Whether the cluster was found to be healthy. If not, nothing is removed.
+    type: bool
+    default: true
 attributes:
   check_mode:
     description: Can run in check_mode; it then does nothing.
     support: full
 notes:
   - Needs no Python and no temporary file on the node.
-  - Never reports a change.
+  - Only reports a change if it has removed a run that was named.
 extends_documentation_fragment:
   - kuberevive.cluster.action
 """

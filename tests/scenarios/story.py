@@ -80,6 +80,7 @@ class Story:
     logins: bool = False  # wrong logins are tried as well
     known_to: str = ""  # from this node's address alone, the broken cluster's inventory is made
     kept: bool = False  # at the end, a kubeconfig and the logs are fetched as well
+    removes: bool = False  # at the very end, the backups of the repair are removed with consent
     must_fail: bool = False  # a scenario that claims something untrue
     traceless: bool = (
         False  # nothing of its faults outlasts the repair: its lab serves the next scenario of the same kind

@@ -6,7 +6,7 @@ import shlex
 import signal
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
@@ -17,7 +17,6 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import printable
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.paramiko_input import take_input
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
@@ -35,6 +34,7 @@ _PROBE = Path(__file__).parents[1] / "_look"  # some of its functions are shared
 _SHARED = ("lib.sh", "process.sh", "kubeconfig.sh")
 _HUNG = 180  # seconds for which a process may wait for a disk
 _GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
+_LOCK = "run_lock.sh"
 _LOCK_LIMIT = 20  # seconds to take or renew the lock of the cluster on one node
 _MARGIN = 60  # additional seconds for the connection before the controller stops waiting for an answer
 
@@ -113,7 +113,8 @@ class StepBase(ActionBase):
     KIND: str = ""
     LIMIT: int = 600  # seconds that one script may take on the node
     _has_lock = False  # of the cluster, for a step that has begun
-    _seen_at = ""  # of the step, until a script has made sure that its node has not rebooted since
+    _times: tuple[datetime, ...] = ()  # of the step: its node was inspected, and it began
+    _is_first = False  # no script of the step has run on its node yet
     _supports_check_mode = True
     _supports_async = False
 
@@ -137,9 +138,9 @@ class StepBase(ActionBase):
                 done = Part(changed=True)
             else:
                 self._look_around(step.args)
-                if other := self._lock(self.LIMIT):
-                    raise StepRefused("locked", other.sentence)
-                self._seen_at = step.seen_at
+                self.lock(self.LIMIT)
+                self._times = (datetime.fromisoformat(step.seen_at), datetime.now(timezone.utc)) if step.seen_at else ()
+                self._is_first = True
                 with self.store.running(step):
                     for part in self.apply(step):
                         done = done.then(part)
@@ -157,7 +158,7 @@ class StepBase(ActionBase):
         except AnsibleError as error:  # for example, sudo fails
             done = replace(done, failed=f"{step.title}: {error}")
         finally:
-            self._seen_at = ""
+            self._times = ()
             self.leave()
         state: StepState = "would" if self._task.check_mode else "done"
         if done.failed:
@@ -217,17 +218,16 @@ class StepBase(ActionBase):
             if action is not self:
                 action._connection.close()
 
-    def _lock(self, seconds: int) -> Holder | None:
-        """Locks the cluster for this run for at least that time. Returns the run that has the lock instead."""
+    def lock(self, seconds: int) -> None:
+        """Locks the cluster for this run for at least that time. Raises StepRefused if it cannot."""
         is_renewal, self._has_lock = self._has_lock, False  # while it is asked for
         if not (masters := self._masters()):
-            return None
+            return
         broken = str(self._templar.template(self._vars.get("kuberevive_break_lock") or ""))
-        other = run_lock.lock(
-            self.store, masters, seconds + _GRACE + _MARGIN, self._ask_lock, broken, is_renewal=is_renewal
-        )
-        self._has_lock = other is None
-        return other
+        seconds += _GRACE + _MARGIN
+        if why := run_lock.lock(self.store, masters, seconds, self._ask_lock, broken, is_renewal=is_renewal):
+            raise StepRefused("locked", why)
+        self._has_lock = True
 
     def unlock(self) -> None:
         """Let other runs repair the cluster."""
@@ -240,11 +240,13 @@ class StepBase(ActionBase):
         return [name for name, node in nodes.items() if node is not None and node.reachable]
 
     def _ask_lock(self, host: str, args: dict[str, str]) -> str:
-        """Who has the lock instead. A node that is lost meanwhile, or has no memory left for the lock, does not stop the repair."""
+        """See run_lock.Ask."""
         try:
-            answer = self.pipe("run_lock.sh", args, _LOCK_LIMIT, "" if self._there.get(host) is self else host)
-        except AnsibleError:
-            return ""
+            answer = self.pipe(_LOCK, args, _LOCK_LIMIT, "" if self._there.get(host) is self else host)
+        except AnsibleError as error:
+            raise run_lock.NotStored(str(error).removeprefix(f"{host}: ")) from None
+        if not answer.done:
+            raise run_lock.NotStored(answer.why)
         return answer.values.get("held", "")
 
     def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
@@ -254,11 +256,13 @@ class StepBase(ActionBase):
         Returns within that many seconds (default: LIMIT), even if the node hangs.
         """
         seconds = limit or self.LIMIT
-        if self._seen_at and at in ("", self.host):
-            ago = datetime.now(timezone.utc) - datetime.fromisoformat(self._seen_at)
-            script, args, self._seen_at = f"same_boot.sh {script}", {**args, "seen_ago": int(ago.total_seconds())}, ""
         if self._has_lock:
-            self._lock(seconds)  # renews it; a step that has begun is finished in any case
+            with suppress(StepRefused):  # a step that has begun is finished in any case
+                self.lock(seconds)
+        if self._times and at in ("", self.host) and script != _LOCK:
+            seen, began = (int((datetime.now(timezone.utc) - time).total_seconds()) for time in self._times)
+            args = {**args, "seen_ago": seen, "began_ago": began, "is_first": self._is_first}
+            script, self._is_first = f"as_seen.sh {script}", False
         text = joined(
             script, [*self._assignments(args), f"KR_LIMIT={seconds}", f"KR_GRACE={_GRACE}", f"KR_HUNG={_HUNG}"]
         )

@@ -31,7 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__ = ["asking_args", "keep_keys", "loopback", "own_url", "peer_url", "restart_args", "same_host"]
+__all__ = ["asking_args", "keep_keys", "loopback", "own_url", "peer_url", "restart_args", "same_host", "urging_args"]
 
 _APISERVER = "kube-apiserver"
 _KEYS = "apiserver.encryption_keys_lost"  # a consent
@@ -135,9 +135,14 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
         **asking_args(node),
         "started": [str(_started(node, name)) for name in components],
         "working": "yes" if any(_works(node, name) for name in components) else "",
-        # The kubelet may be restarted to end a back-off, if it can start again. It then starts etcd, too.
-        "may_reset": "" if unheld(node, cluster) or _restart_needs(node, cluster) else "yes",
+        **urging_args(node, cluster),
     }
+
+
+def urging_args(node: Node, cluster: Cluster) -> dict[str, str]:
+    """For kr_urge_kubelet: the kubelet may be restarted if it runs and can start again. It then starts etcd, too."""
+    is_running = node.kubelet is not None and node.kubelet.running
+    return {"may_reset": "yes" if is_running and not (unheld(node, cluster) or _restart_needs(node, cluster)) else ""}
 
 
 def _restart_needs(node: Node, cluster: Cluster) -> list[str]:

@@ -7,7 +7,11 @@ import hashlib
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, keep_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
+    asking_args,
+    keep_keys,
+    urging_args,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import LATER, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -32,10 +36,11 @@ def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
     return api.manifest
 
 
-def replacing_args(node: Node, manifest: FileFact, text: str) -> dict[str, Any]:
+def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) -> dict[str, Any]:
     """The arguments of the script, without any file beside the manifest."""
     return {
         **asking_args(node),
+        **urging_args(node, cluster),
         **dict.fromkeys(("authn_file", "authn", "authn_sha256", "patch_file", "patch", "ca_key"), ""),
         "file": manifest.path,
         "sha256": sha256(manifest.content),

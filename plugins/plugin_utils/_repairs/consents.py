@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
-__all__ = ["CONSENTS"]
+import re
+from collections.abc import Collection
+
+__all__ = ["CONSENTS", "RUN_ID", "removal_consent", "removals"]
+
+RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
+_REMOVAL = "backup.remove=RUN"
 
 CONSENTS: dict[str, str] = {
     "addon.missing": "create CoreDNS or kube-proxy again with kubeadm, although somebody may have replaced it on purpose",
@@ -17,6 +23,10 @@ CONSENTS: dict[str, str] = {
     ),
     "apiserver.encryption_mixed_keys": "rewrite all records in etcd that use another key; two rolling restarts of the API servers",
     "apiserver.webhook_ignore": ("accept objects that an admission webhook would check, as long as it does not answer"),
+    _REMOVAL: (
+        "delete all backups of that run if the cluster is healthy at the end, also those that cannot be recreated: etcd data and logs that "
+        "were moved away, mails, earlier encryption keys. The run can no longer be undone"
+    ),
     "etcd.data_corrupt": "replace an etcd member whose data differs from that of a majority of the members, which all have the same data",
     "etcd.data_dir_empty": "replace the etcd member of a first control plane node that runs as a new, empty cluster next to the real one",
     "etcd.data_inconsistent=HOST": (
@@ -110,3 +120,13 @@ CONSENTS: dict[str, str] = {
         "`cluster-info`, or approve the certificates of new nodes automatically"
     ),
 }
+
+
+def removal_consent(run: str) -> str:
+    """The name that allows to delete the backups of that run."""
+    return _REMOVAL.replace("RUN", run)
+
+
+def removals(allow: Collection[str]) -> list[str]:
+    """The runs whose backups the operator allows to delete."""
+    return [run for name in allow for run in re.findall(RUN_ID, str(name)) if name == removal_consent(run)]

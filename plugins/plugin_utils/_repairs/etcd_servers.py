@@ -45,7 +45,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     text = without_servers(manifest.content, gone)
     if text == manifest.content:
         raise Refuse(f"{manifest.path} does not have them in one list: {title}")
-    return Planned(title, {**replacing_args(node, manifest, text), "gone": gone, "working": True})
+    return Planned(title, {**replacing_args(node, cluster, manifest, text), "gone": gone, "working": True})
 
 
 register(

@@ -65,7 +65,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         change = _change(api, manifest, minor, anonymous, _conf_dir(node))
     except edit.ManifestError as error:
         raise Refuse(f"{manifest.path}: {error}") from None
-    return Planned("; ".join(change.says), _args(node, api, manifest, change))
+    return Planned("; ".join(change.says), _args(node, cluster, api, manifest, change))
 
 
 def _conf_dir(node: Node) -> str:
@@ -125,11 +125,11 @@ def _allow_health(api: ApiserverFacts, change: _Change, minor: int, place: str) 
     change.says.append(f"{says} ({change.authn_file})")
 
 
-def _args(node: Node, api: ApiserverFacts, manifest: FileFact, change: _Change) -> dict[str, Any]:
+def _args(node: Node, cluster: Cluster, api: ApiserverFacts, manifest: FileFact, change: _Change) -> dict[str, Any]:
     patch = edit.patch_for_kubeadm(change.text, change.patched) if change.patched else ""
     old = api.authn_file.content if api.authn_file is not None and change.authn_file == api.authn_file.path else ""
     return {
-        **replacing_args(node, manifest, change.text),
+        **replacing_args(node, cluster, manifest, change.text),
         "authn_file": change.authn_file,
         "authn": encoded(change.authn),
         "authn_sha256": sha256(old) if old else "",

@@ -7,7 +7,11 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, keep_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
+    asking_args,
+    keep_keys,
+    urging_args,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -50,9 +54,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if "kube-apiserver" in names:
         keep_keys(node, cluster)
     title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
-    return Planned(
-        title, {"pods": pods, "working": node.apiserver is not None and node.apiserver.serves, **asking_args(node)}
-    )
+    is_working = node.apiserver is not None and node.apiserver.serves
+    return Planned(title, {"pods": pods, "working": is_working, **asking_args(node), **urging_args(node, cluster)})
 
 
 def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
@@ -115,7 +118,7 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         raise Refuse(
             f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
         )
-    return Planned(title, {"rows": rows, "conf_dir": conf_dir}, "kubelet.upgrade_undo")
+    return Planned(title, {"rows": rows, "conf_dir": conf_dir, **urging_args(node, cluster)}, "kubelet.upgrade_undo")
 
 
 def _undone(node: Node, args: Mapping[str, Any]) -> Node:

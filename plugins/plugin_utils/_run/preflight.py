@@ -5,7 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Mapping
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import (
+    CONSENTS,
+    removal_consent,
+    removals,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     EXPECTED_DOWN,
     briefly,
@@ -97,6 +101,10 @@ def _consents(allow: object, groups: Mapping[str, Collection[str]]) -> list[str]
     found: list[str] = []
     for name in map(str, allow):
         word, __, value = name.partition("=")
+        if forms.get(word) == removal_consent("RUN"):
+            if not removals([name]):
+                found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a run that runs.yml lists")
+            continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
         if word in forms and (named is None or not any(named[1] in groups.get(group, ()) for group in among)):

@@ -5,20 +5,25 @@ from __future__ import annotations
 import getpass
 import re
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
+from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder, holder_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, is_running, this_machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["lock", "locked_by", "unlock"]
+__all__ = ["NotStored", "lock", "locked_by", "unlock"]
 
 _SPARE = 120  # seconds for which a lock is valid after the step that it was taken or renewed for
 _TRUSTED = 30  # seconds after which a new step asks the nodes again: one may have rebooted, or somebody broken the lock
 
-# Runs run_lock.sh on a control plane node, with these arguments. Returns who has the lock instead, or nothing.
+# Runs run_lock.sh on a control plane node, with these arguments. Returns who has the lock instead, or nothing. Raises NotStored.
 Ask = Callable[[str, dict[str, str]], str]
+
+
+class NotStored(Exception):
+    """A node was lost after its inspection, or has no space for the lock."""
 
 
 def locked_by(nodes: Iterable[Node], store: RunStore, broken: str = "") -> Holder | None:
@@ -28,27 +33,39 @@ def locked_by(nodes: Iterable[Node], store: RunStore, broken: str = "") -> Holde
 
 
 def lock(
-    store: RunStore, masters: Iterable[str], seconds: int, ask: Ask, broken: str = "", *, is_renewal: bool = False
-) -> Holder | None:
-    """Take or renew the lock for at least that many seconds. Returns the run that has it, if this one cannot.
+    store: RunStore, masters: Collection[str], seconds: int, ask: Ask, broken: str = "", *, is_renewal: bool = False
+) -> str:
+    """Take or renew the lock for at least that many seconds. Returns why this run cannot have it; empty: it has.
 
+    masters: those that can be reached; a majority of them must store it, and none may have that of another run.
     is_renewal: within a step, which is finished in any case.
     """
     with store.locked("lock"):
         taken, until = store.lock()
         if until >= time.time() + seconds and (is_renewal or time.time() - taken < _TRUSTED):
-            return None
+            return ""
         seconds = max(seconds, round(until - time.time()) - _SPARE)  # a longer step may be running on another node
         args = {"owner": _owner(store), "seconds": str(seconds + _SPARE), "unlock": "", "over": ""}
+        without: dict[str, str] = {}
         for host in masters:
-            other = holder_of(ask(host, args))
-            if other is not None and _is_over(other, broken):
-                other = holder_of(ask(host, {**args, "over": other.run}))
+            try:
+                other = holder_of(ask(host, args))
+                if other is not None and _is_over(other, broken):
+                    other = holder_of(ask(host, {**args, "over": other.run}))
+            except NotStored as why:
+                without[host] = f"{host}: {why}"
+                continue
             if other is not None:
-                _unlock(store, masters, ask)
-                return other
-        store.put_lock(time.time(), time.time() + seconds + _SPARE)
-    return None
+                _unlock(store, [name for name in masters if name not in without], ask)
+                return other.sentence
+        has_majority = len(without) * 2 < len(masters)
+        if has_majority or any(store.unfinished()):  # without one, it is only kept for the steps that have begun
+            store.put_lock(time.time() if has_majority else 0, time.time() + seconds + _SPARE)
+        else:
+            _unlock(store, [name for name in masters if name not in without], ask)
+    if has_majority or is_renewal:
+        return ""
+    return f"the lock of the cluster could not be stored on a majority of the control plane nodes ({'; '.join(without.values())})"
 
 
 def unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
@@ -60,7 +77,8 @@ def unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
 
 def _unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
     for host in masters:
-        ask(host, {"unlock": "yes"})
+        with suppress(NotStored):  # it expires
+            ask(host, {"unlock": "yes"})
     store.put_lock(0, 0)
 
 

@@ -75,8 +75,7 @@ kr_move_node() {
   done
   kr_end kr_etcd_pids etcd 15
   kr_move_files | while IFS= read -r kr_file; do
-    [ "$kr_file" != "$KR_ARG_MANIFEST" ] || kr_limit 60 systemctl daemon-reload </dev/null ||
-      kr_fail "systemd could not read the kubelet's unit again"
+    [ "$kr_file" != "$KR_ARG_MANIFEST" ] || kr_reload_units
     kr_move_file "$kr_file" </dev/null
     ! grep -qswF "$KR_ARG_OLD" "$kr_file" || kr_note "$kr_file still has $KR_ARG_OLD in other settings: check them"
   done || exit 4

@@ -153,14 +153,10 @@ kr_begin() {
 }
 
 # kr_await NAME|BEFORE|UNIT: a newer one, that serves. One that was restarted several times is in back-off for up to
-# five minutes, which kubelet keeps in its memory alone. KR_ARG_MAY_RESET: a new kubelet starts no lost etcd member.
+# five minutes, which kubelet keeps in its memory alone.
 kr_await() {
   kr_name=${1%%|*} kr_from=${1%|*} kr_unit=${1##*|}
-  if [ -n "${KR_ARG_MAY_RESET:-}" ] && [ "$kr_unit" = - ] &&
-    ! kr_wait 25 "the kubelet to start a new $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
-    kr_journal "restart kubelet"
-    kr_limit 60 systemctl restart kubelet && kr_did "restarted the kubelet to reset the back-off of $kr_name"
-  fi
+  [ "$kr_unit" != - ] || kr_urge_kubelet 25 "reset the back-off of" "$kr_name" kr_newer "$kr_name" "${kr_from#*|}"
   if ! kr_wait 120 "a newer $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
     [ "$kr_unit" = - ] && kr_fail "the kubelet has not started a new $kr_name within 120 s"
     kr_fail "systemd has not started a new $kr_name within 120 s: $(kr_unit_log "$kr_unit" 1 | cut -c1-300)"

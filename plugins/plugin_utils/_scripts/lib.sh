@@ -5,6 +5,7 @@ PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 LC_ALL=C
 export PATH LC_ALL
 umask 077
+KR_HOMES='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive' # of the backups, the best first
 KR_BACKUP=
 KR_FULL=
 
@@ -75,7 +76,7 @@ kr_trap_signals() { trap 'exit 143' HUP INT TERM PIPE; }
 # kr_backup_dir: the run's directory for what was overwritten; another place when the disk is full.
 kr_backup_dir() {
   if [ -n "$KR_BACKUP" ]; then echo "$KR_BACKUP"; return 0; fi # found once is good for the step
-  for kr_root in /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive; do
+  for kr_root in $KR_HOMES; do
     kr_dir=$kr_root/$KR_RUN
     case $KR_FULL in *" $kr_dir "*) continue ;; esac
     mkdir -p "$kr_root" 2>/dev/null
@@ -121,7 +122,7 @@ kr_wrote() {
 
 # kr_kept PATH [RUN]: the path of its backup in this run, or in RUN.
 kr_kept() {
-  for kr_root in /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive; do
+  for kr_root in $KR_HOMES; do
     kr_k=$kr_root/${2:-$KR_RUN}/files$1
     kr_private "$kr_root" || continue
     if [ -e "$kr_k" ] || [ -L "$kr_k" ]; then echo "$kr_k"; return 0; fi
@@ -144,7 +145,7 @@ kr_flush_tree() {
 
 # kr_is_written PATH: by this run.
 kr_is_written() {
-  for kr_root in /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive; do
+  for kr_root in $KR_HOMES; do
     [ -f "$kr_root/$KR_RUN/written" ] && kr_private "$kr_root" || continue
     ! cut -f2- "$kr_root/$KR_RUN/written" | grep -qxF -- "$1" || return 0
   done
@@ -181,10 +182,22 @@ kr_append() {
   return 1
 }
 
+# kr_as_seen PATH: refuses if anything but this run has changed the file within KR_UNSEEN (see as_seen.sh): the step was
+# planned for its earlier content. A script that decides by the present content empties KR_UNSEEN.
+kr_as_seen() {
+  [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
+  [ "$kr_touched" -ge "${KR_UNSEEN% *}" ] && [ "$kr_touched" -le "${KR_UNSEEN#* }" ] || return 0
+  for kr_root in $KR_HOMES; do
+    ! grep -qsF -e "$1" -e "$(readlink -f "$1")" "$kr_root/$KR_RUN/journal" || return 0
+  done
+  kr_refuse changed "$1 was changed after it was inspected: run again"
+}
+
 # kr_backup PATH…: copy a file before it is overwritten, with its hash in the list; of a link also what it leads to.
 kr_backup() {
   KR_BACKUP=$(kr_backup_dir) ||
     kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  for kr_b in "$@"; do kr_as_seen "$kr_b"; done
   for kr_b in "$@"; do
     kr_keep "$kr_b"
     [ ! -L "$kr_b" ] || kr_keep "$(readlink -f "$kr_b")"
@@ -327,4 +340,22 @@ kr_wait() {
     if [ "$KR_TICK" -ge "$kr_until" ]; then kr_note "waited $kr_secs s for: $kr_what"; return 1; fi
     kr_between_polls
   done
+}
+
+# kr_urge_kubelet SECONDS PURPOSE NAME COMMAND…: restarts the kubelet if by then the command has not seen a new process
+# of that static pod. One that has reached no API server since its start replaces no pod whose manifest has changed.
+# Only with KR_ARG_MAY_RESET: the kubelet can start again, and starts no lost etcd member.
+kr_urge_kubelet() {
+  [ -n "${KR_ARG_MAY_RESET:-}" ] || return 0
+  kr_patience=$1 kr_purpose=$2 kr_urged=$3
+  shift 3
+  ! kr_wait "$kr_patience" "the kubelet to start a new $kr_urged" "$@" || return 0
+  kr_journal "restart kubelet"
+  kr_limit 60 systemctl restart kubelet </dev/null && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
+}
+
+# kr_reload_units [PATHS]: systemd reads its units again; with PATHS, only if one of them is a unit or a drop-in.
+kr_reload_units() {
+  case ${1-/systemd/} in */systemd/*) ;; *) return 0 ;; esac
+  kr_limit 60 systemctl daemon-reload </dev/null >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed"
 }

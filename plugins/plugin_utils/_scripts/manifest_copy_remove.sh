@@ -52,6 +52,7 @@ KR_BEFORE=$(kr_started "$KR_ARG_COMPONENT") || KR_BEFORE=0
 kr_copy_each kr_copy_check
 kr_copy_each kr_backup
 kr_copy_each kr_copy_out
+kr_urge_kubelet 60 replace "$KR_ARG_COMPONENT" kr_newer "$KR_ARG_COMPONENT" "$KR_BEFORE"
 if ! kr_wait 180 "$KR_ARG_COMPONENT to work with its manifest" kr_copy_works; then
   kr_copy_each kr_copy_back
   kr_fail "$KR_ARG_COMPONENT does not work with $KR_ARG_MANIFEST; the copies were moved back"

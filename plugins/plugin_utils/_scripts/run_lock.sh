@@ -19,5 +19,5 @@ if [ -n "$kr_holder" ] && [ "$kr_holder" != "$KR_RUN" ] && [ "$kr_holder" != "${
 elif [ "$KR_ARG_UNLOCK" = yes ]; then rm -f "$KR_LOCK"
 else
   { printf '%s\n' "$KR_RUN $KR_ARG_OWNER $((KR_TICK + KR_ARG_SECONDS))" >"$KR_LOCK.new"; } 2>/dev/null &&
-    mv -f "$KR_LOCK.new" "$KR_LOCK" || kr_fail "could not write $KR_LOCK"
+    mv -f "$KR_LOCK.new" "$KR_LOCK" || kr_fail "could not write $KR_LOCK: free some space in /run"
 fi

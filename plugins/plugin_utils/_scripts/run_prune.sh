@@ -1,45 +1,106 @@
 # shellcheck shell=sh
-# Removes the backups of old runs: all but those of the newest KR_ARG_KEEP, and of these the oldest until all take at
-# most KR_ARG_MIB and a tenth of the disk. The five newest snapshots of etcd only go for their size. Always kept: the
-# backups of this run, the newest snapshot, and what cannot be recreated: data that was moved away, mails, encryption
-# keys.
-KR_HOME=/var/lib/kuberevive
+# Removes the backups of old runs: all but those of the newest KR_ARG_KEEP (0: all stay), and of these the oldest until
+# all take at most KR_ARG_MIB and a tenth of the disk. The five newest snapshots of etcd only go for their size, or
+# after 90 days. Always kept: the backups of this run, and what cannot be recreated: data that was moved away, mails,
+# encryption keys. That only goes with the runs in KR_ARG_REMOVE.
 
-# kr_is_needed DIR: it has something that cannot be recreated.
-kr_is_needed() {
-  grep -qE '	(encryption_[a-z_]*@|[^	]*	pack )' "$1/journal" 2>/dev/null && return 0
-  # A power cut may have come between the move and its line in the journal.
-  [ -z "$(find "$1/files" -type d -name 'member*' 2>/dev/null)" ] || return 0
+# kr_places RUN: its directories.
+kr_places() {
+  for kr_home in $KR_HOMES; do
+    ! kr_private "$kr_home" || [ ! -d "$kr_home/$1" ] || echo "$kr_home/$1"
+  done
+}
+
+# kr_moved_by DIR: the directories that its journal says were moved away, one per line.
+kr_moved_by() {
   awk -F'\t' 'index($3, "aside ") == 1 { sub(/^aside .* \//, "/", $3); print $3 }' "$1/journal" 2>/dev/null |
-    while IFS= read -r kr_moved; do [ ! -d "$kr_moved" ] || echo "$kr_moved"; done | grep -q .
+    while IFS= read -r kr_moved; do [ ! -d "$kr_moved" ] || echo "$kr_moved"; done
+}
+
+# kr_is_needed RUN: it has something that cannot be recreated.
+kr_is_needed() {
+  for kr_place in $(kr_places "$1"); do
+    grep -qE '	(encryption_[a-z_]*@|[^	]*	pack )' "$kr_place/journal" 2>/dev/null && return 0
+    # A power cut may have come between the move and its line in the journal.
+    [ -z "$(find "$kr_place/files" -type d -name 'member*' 2>/dev/null)$(kr_moved_by "$kr_place")" ] || return 0
+  done
+  return 1
+}
+
+# kr_kib_of RUN
+kr_kib_of() {
+  for kr_place in $(kr_places "$1"); do kr_limit 20 du -sk "$kr_place" 2>/dev/null; done |
+    awk '{ all += $1 } END { print all + 0 }'
+}
+
+kr_drop_run() {
+  for kr_place in $(kr_places "$1"); do rm -rf "$kr_place" || kr_fail "could not remove $kr_place"; done
+}
+
+# kr_is_used RUN: a process has one of its files open or mounted, such as an etcd that an operator has pointed there.
+kr_is_used() {
+  grep -qsF -- "$1" /proc/[0-9]*/mountinfo || [ -n "$(find /proc/[0-9]*/fd -lname "*$1*" 2>/dev/null)" ]
+}
+
+# kr_remove_run RUN: also what it has moved to other file systems, where the name of the run is in the path.
+kr_remove_run() {
+  [ -n "$(kr_places "$1")" ] || return 0
+  ! kr_is_used "$1" || { kr_note "the backups of run $1 are not removed, because a process uses them"; return; }
+  for kr_place in $(kr_places "$1"); do kr_moved_by "$kr_place"; done | grep -F "kuberevive-$1" |
+    while IFS= read -r kr_moved; do
+      rm -rf "$kr_moved" || kr_fail "could not remove $kr_moved"
+      kr_did "removed $kr_moved"
+    done || exit $?
+  kr_size=$(kr_kib_of "$1")
+  kr_drop_run "$1"
+  kr_did "removed the backups of run $1 ($(kr_mib "$kr_size"))"
+}
+
+# kr_newest_first: the name of a run begins with its time.
+kr_newest_first() {
+  for kr_home in $KR_HOMES; do
+    kr_private "$kr_home" || continue
+    for kr_of in "$kr_home"/????????T??????Z-????????; do
+      case ${kr_of##*/} in *[!0-9a-fTZ-]*) ;; *) echo "${kr_of##*/}" ;; esac
+    done
+  done | sort -ru
+}
+
+# kr_has_snapshot RUN: one that has not expired. It contains every Secret of its day.
+kr_has_snapshot() {
+  kr_snapshot=${KR_HOMES%% *}/$1/etcd-snapshot.db
+  [ -e "$kr_snapshot" ] || return 1
+  [ -n "$(find "$kr_snapshot" -mtime +89)" ] && rm -f "$kr_snapshot" || return 0
+  kr_note "removed the etcd snapshot of run $1, which is older than 90 days"
+  return 1
 }
 
 kr_prune() {
-  kr_private "$KR_HOME" || return 0
-  kr_most=$(kr_df "$KR_HOME" 2)
+  kr_most=$(kr_df "${KR_HOMES%% *}" 2)
   kr_most=$((${kr_most:-0} / 10))
-  [ "$kr_most" -lt $((KR_ARG_MIB * 1024)) ] || kr_most=$((KR_ARG_MIB * 1024))
-  kr_number=0 kr_all=0 kr_snapshots=0
-  [ ! -d "$KR_HOME/$KR_RUN" ] || kr_number=1
-  # The name of a run begins with its time.
-  kr_newest_first=
-  for kr_of in "$KR_HOME"/????????T??????Z-????????; do
-    case ${kr_of##*/} in *[!0-9a-fTZ-]*) ;; *) kr_newest_first="${kr_of##*/} $kr_newest_first" ;; esac
-  done
-  for kr_of in $kr_newest_first; do
+  [ "$kr_most" -gt 0 ] && [ "$kr_most" -lt $((KR_ARG_MIB * 1024)) ] || kr_most=$((KR_ARG_MIB * 1024))
+  kr_number=0 kr_all=0 kr_snapshots=0 kr_needed=''
+  [ -z "$(kr_places "$KR_RUN")" ] || kr_number=1
+  for kr_run in $(kr_newest_first); do
     kr_counts=1
-    if [ -e "$KR_HOME/$kr_of/etcd-snapshot.db" ]; then
+    if kr_has_snapshot "$kr_run"; then
       kr_snapshots=$((kr_snapshots + 1))
       [ "$kr_snapshots" -gt 1 ] || continue
       [ "$kr_snapshots" -gt 5 ] || kr_counts=0
     fi
-    [ "$kr_of" != "$KR_RUN" ] && ! kr_is_needed "$KR_HOME/$kr_of" || continue
-    kr_size=$(kr_limit 20 du -sk "$KR_HOME/$kr_of" 2>/dev/null | cut -f1)
-    kr_number=$((kr_number + kr_counts)) kr_all=$((kr_all + ${kr_size:-0}))
+    [ "$kr_run" != "$KR_RUN" ] || continue
+    ! kr_is_needed "$kr_run" || { kr_needed="$kr_needed, $kr_run"; continue; }
+    kr_size=$(kr_kib_of "$kr_run")
+    kr_number=$((kr_number + kr_counts)) kr_all=$((kr_all + kr_size))
     [ $((kr_number * kr_counts)) -gt "$KR_ARG_KEEP" ] || [ "$kr_all" -gt "$kr_most" ] || continue
-    rm -rf "${KR_HOME:?}/$kr_of"
-    kr_all=$((kr_all - ${kr_size:-0}))
-    kr_note "removed the backups of run $kr_of ($(kr_mib "${kr_size:-0}"))"
+    kr_drop_run "$kr_run"
+    kr_all=$((kr_all - kr_size))
+    kr_note "removed the backups of run $kr_run ($(kr_mib "$kr_size"))"
   done
+  [ -z "$kr_needed" ] || kr_value needed "${kr_needed#, }"
 }
-kr_prune </dev/null
+
+{
+  for kr_named in ${KR_ARG_REMOVE:-}; do kr_remove_run "$kr_named"; done
+  [ "$KR_ARG_KEEP" = 0 ] || kr_prune
+} </dev/null

@@ -6,7 +6,6 @@
 # undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_SWITCHES (see kr_switch),
 #         KR_ARG_SETTINGS of the kernel, KR_ARG_HOST_NAME is the machine's again, KR_ARG_ADDRESSES (with their
 #         interfaces) go, KR_ARG_KUBELET: restart, or prove, which also waits until it is healthy at KR_ARG_HEALTHZ
-KR_HOMES='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive'
 
 kr_one_line() { base64 | tr -d '\n'; }
 
@@ -153,9 +152,7 @@ kr_undo() {
   kr_each "$KR_ARG_BACK" kr_undo_ready
   kr_each "$KR_ARG_BACK" kr_return
   kr_each "$KR_ARG_AWAY" kr_remove
-  case $KR_ARG_BACK$KR_ARG_AWAY in
-    */systemd/*) kr_limit 60 systemctl daemon-reload >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed" ;;
-  esac
+  kr_reload_units "$KR_ARG_BACK$KR_ARG_AWAY"
   kr_each "$KR_ARG_SWITCHES" kr_switch
   [ -z "$KR_ARG_SETTINGS" ] || printf '%s\n' "$KR_ARG_SETTINGS" | while read -r kr_key kr_to; do
     kr_at=/proc/sys/$(printf %s "$kr_key" | tr . /)

@@ -11,8 +11,6 @@ kr_unit_pid() {
   kr_shown=$(kr_limit 10 systemctl show --no-pager -p MainPID "$1.service" 2>/dev/null) || return 1
   printf '%s\n' "$kr_shown" | sed -n 's/^MainPID=\([1-9][0-9]*\)$/\1/p'
 }
-kr_unit_reload() { kr_limit 60 systemctl daemon-reload || kr_fail "systemctl daemon-reload failed"; }
-
 # kr_unit_hold UNIT: also requests a stop; the caller must kill its process.
 kr_unit_hold() {
   kr_h=$(kr_hold_file "$1")
@@ -23,7 +21,7 @@ kr_unit_hold() {
     } | kr_put "$kr_h" 644 root:root || exit 4
     kr_did "created $kr_h, which keeps $1.service from starting"
   fi
-  kr_unit_reload # even if an earlier run was cut off before it
+  kr_reload_units # even if an earlier run was cut off before it
   kr_limit 30 systemctl stop --no-block "$1.service" || kr_fail "systemctl stop $1.service failed"
 }
 
@@ -36,7 +34,7 @@ kr_unit_release() {
     kr_journal "unheld $1.service"
     kr_did "allowed $1.service to start again"
   fi
-  kr_unit_reload
+  kr_reload_units
   kr_limit 10 systemctl reset-failed "$1.service" 2>/dev/null
   kr_limit 30 systemctl start --no-block "$1.service" || kr_fail "systemctl start $1.service failed"
 }

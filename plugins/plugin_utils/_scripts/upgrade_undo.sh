@@ -26,6 +26,7 @@ kr_upgrade_check() {
 kr_upgrade_back() {
   kr_put_manifest "$KR_PATH" 600 root:root <"$KR_SAVED"
   kr_did "restored $KR_PATH from $KR_SAVED"
+  kr_urge_kubelet 30 replace "${KR_NAME%.yaml}" kr_since "${KR_NAME%.yaml}"
   kr_wait 120 "${KR_NAME%.yaml} to start" kr_since "${KR_NAME%.yaml}" || kr_fail "${KR_NAME%.yaml} has not started"
 }
 

@@ -31,8 +31,9 @@
 
 - name: Release the cluster lock and remove old backups
   kuberevive.cluster.run_end:
-    keep: "{{ kuberevive_keep_runs if survey_judgement.state == 'healthy' else 0 }}"
-  when: survey_judgement.done > 0
+    keep: "{{ kuberevive_keep_runs }}"
+    healthy: "{{ survey_judgement.state == 'healthy' }}"
+  when: survey_judgement.done > 0 or kuberevive_allow | select('match', 'backup[.]remove=') | list | length > 0
 
 - name: Write certificates.json
   ansible.builtin.import_tasks: calendar.yml

@@ -84,7 +84,7 @@ TEXTS = [PROBE, *combinations()]
 
 @cache
 def text_of(name: str) -> str:
-    return probe_script.assemble(probe_script.LIMITS) if name == PROBE else joined(f"same_boot.sh {name}", HEAD)
+    return probe_script.assemble(probe_script.LIMITS) if name == PROBE else joined(f"as_seen.sh {name}", HEAD)
 
 
 def test_every_script_is_sent_by_someone() -> None:
@@ -93,7 +93,7 @@ def test_every_script_is_sent_by_someone() -> None:
         "process.sh",
         "kubeconfig.sh",
         "guard.sh",
-        "same_boot.sh",  # before the first script of a step, see text_of
+        "as_seen.sh",  # before the scripts of a step, see text_of
     }
     repairs = {name for name in named if sh_file(name).parent == SH_FOLDER}  # the others are the probe's
     assert {path.name for path in SH_FOLDER.glob("*.sh")} == repairs

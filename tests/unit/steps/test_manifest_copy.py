@@ -209,6 +209,25 @@ def test_the_newest_backup_of_that_version_comes_back(
     assert manifest.read_text().endswith("0") == bool(answer.refused)
 
 
+@pytest.mark.parametrize("may_reset", ["yes", ""])
+def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(
+    shell: list[str], tmp_path: Path, may_reset: str
+) -> None:
+    """It does so if it has reached no API server since its start."""
+    manifest = tmp_path / "manifests" / "kube-apiserver.yaml"
+    for folder, tag in (("manifests", "v2"), ("tmp/kubeadm-backup-manifests-1", "v1")):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / manifest.name).write_text(f"  - image: r/a:{tag}\n")
+    node = f"""
+        kr_since() {{ [ -e {tmp_path}/restarted ]; }}
+        kr_wait() {{ shift 2; "$@"; }}
+        kr_limit() {{ [ "$*" != "60 systemctl restart kubelet" ] || : >{tmp_path}/restarted; }}
+    """
+    row = f"r/a:v2|r/a:v1|{manifest}"
+    answer = Machine(tmp_path, shell).run("api.sh upgrade_undo.sh", node, rows=row, may_reset=may_reset)
+    assert answer.failure == ("" if may_reset else "kube-apiserver has not started")
+
+
 @pytest.mark.parametrize(
     ("secret", "flags", "is_refused"),
     [

@@ -19,7 +19,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo i
 
 NOTHING = dict.fromkeys(("back", "away", "switches", "settings", "host_name", "addresses", "kubelet", "healthz"), "")
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
-RUNS = [f"202612{day:02}T031500Z-0a1b2c3d" for day in range(1, 15)]
 
 
 def told(answer: Answer) -> Undo:
@@ -148,56 +147,6 @@ def test_the_runs_of_a_node_are_listed(shell: list[str], tmp_path: Path, changed
     size, _, packed = answer.values["run1"].partition(" ")
     assert int(size) > 0
     assert f"hosts_entry@here\tput {changed}/new" in base64.b64decode(packed).decode()
-
-
-@pytest.mark.parametrize(("keep", "left"), [("3", RUNS[-3:]), ("20", RUNS)])
-def test_old_backups_go_but_none_that_nobody_can_make_again(
-    shell: list[str], tmp_path: Path, keep: str, left: list[str]
-) -> None:
-    vault = tmp_path / "vault"
-    for run in RUNS:
-        (vault / run / "files").mkdir(parents=True)
-        (vault / run / "journal").write_text("t\thosts_entry@here\tput /x\n")
-    (vault / RUNS[0] / "files" / "member").mkdir()
-    moved = f"t\tetcd_hold@here\taside /var/lib/etcd/member {vault}/{RUNS[0]}/files/member\n"
-    (vault / RUNS[0] / "journal").write_text(moved)
-    (vault / RUNS[1] / "journal").write_text("t\tencryption_config_sync@here\tput /x\n")
-    (vault / RUNS[2] / "journal").write_text("t\tdisk_space@here\tpack /var/spool/postfix/maildrop /x.tar.gz\n")
-    for run in RUNS[3:9]:
-        (vault / run / "etcd-snapshot.db").touch()
-    (vault / "of an operator").mkdir()
-    answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[-1], keep=keep, mib="2048")
-    stay = {*RUNS[:3], *RUNS[4:9], *left}
-    assert sorted(os.listdir(vault)) == sorted({*stay, "of an operator"})
-    assert len(answer.lines) == len(RUNS) - len(stay)
-
-
-def test_backups_that_take_too_much_go_but_for_those_of_this_run(shell: list[str], tmp_path: Path) -> None:
-    for run in RUNS[:3]:
-        (tmp_path / "vault" / run).mkdir(parents=True)
-        (tmp_path / "vault" / run / "large").write_bytes(os.urandom(2_000_000))
-    step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="10", mib="1")
-    assert os.listdir(tmp_path / "vault") == [RUNS[2]]
-
-
-def test_only_the_newest_snapshot_is_kept_whatever_its_size(shell: list[str], tmp_path: Path) -> None:
-    for run in RUNS[:3]:
-        (tmp_path / "vault" / run).mkdir(parents=True)
-        (tmp_path / "vault" / run / "etcd-snapshot.db").write_bytes(os.urandom(2_000_000))
-    step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="10", mib="3")
-    assert sorted(os.listdir(tmp_path / "vault")) == RUNS[1:3]
-
-
-def test_moved_data_is_kept_with_a_blank_in_its_path_and_without_a_line_in_the_journal(
-    shell: list[str], tmp_path: Path
-) -> None:
-    vault = tmp_path / "vault"
-    for path in (f"{RUNS[0]}/files/my logs", f"{RUNS[1]}/files/etcd/member", f"{RUNS[2]}/files/etc"):
-        (vault / path).mkdir(parents=True)
-    (vault / RUNS[0] / "journal").write_text(f"t\tx@here\taside /my logs {vault}/{RUNS[0]}/files/my logs\n")
-    (vault / RUNS[3]).mkdir()  # the newest, for this run has changed nothing here
-    step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="1", mib="2048")
-    assert sorted(os.listdir(vault)) == [*RUNS[:2], RUNS[3]]
 
 
 def test_systemd_is_reloaded_after_a_unit_was_restored(shell: list[str], tmp_path: Path) -> None:

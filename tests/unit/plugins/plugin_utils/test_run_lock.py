@@ -10,6 +10,7 @@ from types import SimpleNamespace
 import pytest
 from builders.captured import captured
 from builders.judged import judge
+from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder, holder_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
@@ -28,6 +29,8 @@ class Nodes:
 
     def ask(self, host: str, args: dict[str, str]) -> str:
         holder = self.held.get(host, "")
+        if holder == "full":
+            raise run_lock.NotStored("no space")
         if holder and holder.split()[0] not in ("own", args.get("over")):
             return f"{holder} 700 100"
         if args.get("unlock"):
@@ -43,12 +46,12 @@ def store(folder: Path, process: int = 1) -> RunStore:
 
 def test_the_lock_is_taken_on_every_node_once_and_given_back(tmp_path: Path) -> None:
     nodes, own = Nodes(), store(tmp_path)
-    assert run_lock.lock(own, ["m1", "m2"], 600, nodes.ask) is None
+    assert run_lock.lock(own, ["m1", "m2"], 600, nodes.ask) == ""
     assert set(nodes.held) == {"m1", "m2"}
     nodes.held.clear()
-    assert run_lock.lock(own, ["m1", "m2"], 600, nodes.ask) is None  # still valid: nobody is asked
+    assert run_lock.lock(own, ["m1", "m2"], 600, nodes.ask) == ""  # still valid: nobody is asked
     assert nodes.held == {}
-    assert run_lock.lock(own, ["m1", "m2"], 1800, nodes.ask) is None  # renewed for a long step
+    assert run_lock.lock(own, ["m1", "m2"], 1800, nodes.ask) == ""  # renewed for a long step
     run_lock.unlock(own, ["m1", "m2"], nodes.ask)
     assert nodes.held == {}
 
@@ -62,23 +65,46 @@ def test_a_lock_that_a_reboot_took_is_taken_again_for_no_less_time_or_found_to_b
     until = own.lock()[1]
     nodes.held.clear()
     now[0] += 60
-    assert run_lock.lock(own, ["m1"], 60, nodes.ask, is_renewal=True) is None
+    assert run_lock.lock(own, ["m1"], 60, nodes.ask, is_renewal=True) == ""
     assert nodes.held == {}
-    assert run_lock.lock(own, ["m1"], 60, nodes.ask) is None
+    assert run_lock.lock(own, ["m1"], 60, nodes.ask) == ""
     assert (set(nodes.held), own.lock()[1]) == ({"m1"}, until)
     nodes.held["m1"] = f"{NIGHT} ops jump/1 7:8"
     now[0] += 60
-    assert run_lock.lock(own, ["m1"], 60, nodes.ask) is not None
+    assert run_lock.lock(own, ["m1"], 60, nodes.ask).startswith("another run is repairing")
 
 
 def test_a_run_that_finds_anothers_lock_keeps_none(tmp_path: Path) -> None:
     nodes = Nodes(m2=f"{NIGHT} ops jump/1 7:8")
     other = run_lock.lock(store(tmp_path), ["m1", "m2"], 600, nodes.ask)
-    assert other is not None
-    assert other.sentence == (
+    assert other == (
         f"another run is repairing this cluster since 2026-12-20 03:15 UTC: {NIGHT}, started by ops on jump"
     )
     assert set(nodes.held) == {"m2"}
+
+
+@pytest.mark.parametrize(
+    ("full", "masters", "is_locked"),
+    [("m1", "m1 m2 m3", True), ("m1 m3", "m1 m2 m3", False), ("m2", "m1 m2", False), ("m1", "m1", False)],
+)
+def test_a_majority_must_store_it(tmp_path: Path, full: str, masters: str, is_locked: bool) -> None:
+    nodes, own = Nodes(**dict.fromkeys(full.split(), "full")), store(tmp_path)
+    for _ in range(2):  # the next step is told the same
+        why = run_lock.lock(own, masters.split(), 600, nodes.ask)
+        assert why.partition("(")[2] == (
+            "" if is_locked else "; ".join(f"{host}: no space" for host in full.split()) + ")"
+        )
+        assert set(nodes.held) == set((masters if is_locked else full).split())
+
+
+def test_without_a_majority_a_step_that_has_begun_keeps_the_rest_and_no_other_begins(tmp_path: Path) -> None:
+    nodes, own = Nodes(m1="full"), store(tmp_path)
+    with own.running(planned("swap_off", {})):
+        assert run_lock.lock(own, ["m1", "m2"], 600, nodes.ask, is_renewal=True) == ""
+        assert "majority" in run_lock.lock(own, ["m1", "m2"], 600, nodes.ask)
+        assert set(nodes.held) == {"m1", "m2"}
+    run_lock.unlock(own, ["m1", "m2"], nodes.ask)
+    assert set(nodes.held) == {"m1"}
 
 
 @pytest.mark.parametrize(
@@ -101,7 +127,7 @@ def test_the_lock_of_a_run_that_was_killed_does_not_count(
     where = this_machine() if machine == "here" else "jump/1"
     nodes = Nodes(m1=f"{NIGHT} ops {where} {of}")
     other = run_lock.lock(store(tmp_path), ["m1"], 600, nodes.ask, broken)
-    assert (other is None) is is_over
+    assert (not other) is is_over
 
 
 @pytest.mark.parametrize("line", ["", "a b c", "r u m p x 1", "r u m p 100 100", "r u m p 1 100"])

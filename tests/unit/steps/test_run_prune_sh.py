@@ -1,0 +1,110 @@
+"""Which backups of earlier runs are removed from a node."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import time
+from pathlib import Path
+
+import pytest
+from builders.confined import step
+
+RUNS = [f"202612{day:02}T031500Z-0a1b2c3d" for day in range(1, 15)]
+
+
+@pytest.mark.parametrize(("keep", "left"), [("3", RUNS[-3:]), ("20", RUNS)])
+def test_old_backups_go_but_none_that_nobody_can_make_again(
+    shell: list[str], tmp_path: Path, keep: str, left: list[str]
+) -> None:
+    vault = tmp_path / "vault"
+    for run in RUNS:
+        (vault / run / "files").mkdir(parents=True)
+        (vault / run / "journal").write_text("t\thosts_entry@here\tput /x\n")
+    (vault / RUNS[0] / "files" / "member").mkdir()
+    moved = f"t\tetcd_hold@here\taside /var/lib/etcd/member {vault}/{RUNS[0]}/files/member\n"
+    (vault / RUNS[0] / "journal").write_text(moved)
+    (vault / RUNS[1] / "journal").write_text("t\tencryption_config_sync@here\tput /x\n")
+    (vault / RUNS[2] / "journal").write_text("t\tdisk_space@here\tpack /var/spool/postfix/maildrop /x.tar.gz\n")
+    for run in RUNS[3:9]:
+        (vault / run / "etcd-snapshot.db").touch()
+    (vault / "of an operator").mkdir()
+    answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[-1], keep=keep, mib="2048")
+    stay = {*RUNS[:3], *RUNS[4:9], *left}
+    assert sorted(os.listdir(vault)) == sorted({*stay, "of an operator"})
+    assert len(answer.lines) == len(RUNS) - len(stay)
+
+
+def test_backups_that_take_too_much_go_but_for_those_of_this_run(shell: list[str], tmp_path: Path) -> None:
+    for run in RUNS[:3]:
+        (tmp_path / "vault" / run).mkdir(parents=True)
+        (tmp_path / "vault" / run / "large").write_bytes(os.urandom(2_000_000))
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="10", mib="1")
+    assert os.listdir(tmp_path / "vault") == [RUNS[2]]
+
+
+def test_only_the_newest_snapshot_is_kept_whatever_its_size(shell: list[str], tmp_path: Path) -> None:
+    for run in RUNS[:3]:
+        (tmp_path / "vault" / run).mkdir(parents=True)
+        (tmp_path / "vault" / run / "etcd-snapshot.db").write_bytes(os.urandom(2_000_000))
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="10", mib="3")
+    assert sorted(os.listdir(tmp_path / "vault")) == RUNS[1:3]
+
+
+def test_moved_data_is_kept_with_a_blank_in_its_path_and_without_a_line_in_the_journal(
+    shell: list[str], tmp_path: Path
+) -> None:
+    vault = tmp_path / "vault"
+    for path in (f"{RUNS[0]}/files/my logs", f"{RUNS[1]}/files/etcd/member", f"{RUNS[2]}/files/etc"):
+        (vault / path).mkdir(parents=True)
+    (vault / RUNS[0] / "journal").write_text(f"t\tx@here\taside /my logs {vault}/{RUNS[0]}/files/my logs\n")
+    (vault / RUNS[3]).mkdir()  # the newest, for this run has changed nothing here
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[5], keep="1", mib="2048")
+    assert sorted(os.listdir(vault)) == [*RUNS[:2], RUNS[3]]
+
+
+def test_backups_in_memory_are_removed_too(shell: list[str], tmp_path: Path) -> None:
+    for home, run in (("vault", 0), ("run", 0), ("shm", 1), ("run", 2)):
+        (tmp_path / home / RUNS[run]).mkdir(parents=True)
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="1", mib="2048")
+    assert list(tmp_path.glob("*/*Z-*")) == [tmp_path / "run" / RUNS[2]]
+
+
+@pytest.mark.parametrize(("days", "stays"), [(89, True), (91, False)])
+def test_even_the_newest_snapshot_expires(shell: list[str], tmp_path: Path, days: int, stays: bool) -> None:
+    snapshot = tmp_path / "vault" / RUNS[0] / "etcd-snapshot.db"
+    (snapshot.parent / "files" / "member").mkdir(parents=True)
+    snapshot.touch()
+    os.utime(snapshot, (time.time() - days * 86400,) * 2)
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="10", mib="2048")
+    assert (snapshot.exists(), (snapshot.parent / "files" / "member").exists()) == (stays, True)
+
+
+def _moved(tmp_path: Path) -> tuple[str, Path]:
+    """A run, and the data that it has moved to another disk. Its journal also names a directory that is not its own."""
+    run = f"20200101T000000Z-{os.urandom(4).hex()}"  # no other test's process uses it
+    moved = tmp_path / "my disk" / f"member.kuberevive-{run}-1"
+    for path in (moved, tmp_path / "my disk" / "member", tmp_path / "vault" / run, tmp_path / "vault" / RUNS[1]):
+        path.mkdir(parents=True)
+    (moved / "db").touch()
+    lines = (f"t\tetcd_hold@here\taside /member {to}\n" for to in (moved, moved.with_name("member")))
+    (tmp_path / "vault" / run / "journal").write_text("".join(lines))
+    return run, moved
+
+
+def test_moved_data_is_only_removed_if_its_run_is_named(shell: list[str], tmp_path: Path) -> None:
+    run, moved = _moved(tmp_path)
+    answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="1", mib="2048")
+    assert (answer.values, answer.changed, moved.exists()) == ({"needed": run}, False, True)
+    assert step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="0", mib="2048", remove=run).changed
+    assert (os.listdir(tmp_path / "vault"), os.listdir(moved.parent)) == ([RUNS[1]], ["member"])
+    assert not step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="0", mib="2048", remove=run).changed
+
+
+def test_moved_data_that_a_process_uses_is_not_removed(shell: list[str], tmp_path: Path) -> None:
+    run, moved = _moved(tmp_path)
+    with (moved / "db").open() as db, subprocess.Popen(["sleep", "600"], stdin=db) as etcd:
+        answer = step(shell, tmp_path, "run_prune.sh", keep="0", mib="2048", remove=run)
+        etcd.kill()
+    assert answer.lines == [f"the backups of run {run} are not removed, because a process uses them"]
+    assert (moved / "db").exists()
