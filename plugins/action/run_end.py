@@ -10,6 +10,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import removal_consent, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
@@ -50,9 +51,10 @@ class ActionModule(StepBase):
         keep = int(self._task.args.get("keep", 10)) if self._may_have_backups() else 0
         if not keep and not named:
             return [], False
-        if named:  # another run may be undoing one of them
-            self.lock(_LIMIT)
-        answer = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB, "remove": named}, _LIMIT)
+        with self.store.running(Step(self.KIND, "host", self.host, "remove old backups", (), {})):
+            if named:  # another run may be undoing one of them
+                self.lock(_LIMIT)
+            answer = self.pipe("run_prune.sh", {"keep": keep, "mib": _MIB, "remove": named}, _LIMIT)
         lines = answer.lines if answer.done else [*answer.lines, f"old backups were not removed: {answer.why}"]
         if needed := answer.values.get("needed"):
             lines.append(

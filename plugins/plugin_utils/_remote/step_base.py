@@ -112,7 +112,7 @@ class StepBase(ActionBase):
 
     KIND: str = ""
     LIMIT: int = 600  # seconds that one script may take on the node
-    _has_lock = False  # of the cluster, for a step that has begun
+    _has_lock = False  # of the cluster, for a step that has begun or cannot wait
     _times: tuple[datetime, ...] = ()  # of the step: its node was inspected, and it began
     _is_first = False  # no script of the step has run on its node yet
     _supports_check_mode = True
@@ -138,6 +138,7 @@ class StepBase(ActionBase):
                 done = Part(changed=True)
             else:
                 self._look_around(step.args)
+                self._has_lock = self._cannot_wait()
                 self.lock(self.LIMIT)
                 self._times = (datetime.fromisoformat(step.seen_at), datetime.now(timezone.utc)) if step.seen_at else ()
                 self._is_first = True
@@ -174,6 +175,12 @@ class StepBase(ActionBase):
             **({"diff": {"prepared": "\n".join(done.diff) + "\n"}} if done.diff else {}),
             "kuberevive": plain,
         }
+
+    def _cannot_wait(self) -> bool:
+        """Whether this step needs no majority for the lock: it makes space for it, or starts a kubelet that this run may have stopped."""
+        if self.KIND == "kubelet_start":
+            return any(step.host == self.host and step.state != "refused" for step in self.store.steps())
+        return self.KIND == "disk_space"
 
     def _look_around(self, args: dict[str, Any]) -> None:
         """Refuses because of steps on other nodes. unheld: lost etcd members that should be held by now; working: this step restarts

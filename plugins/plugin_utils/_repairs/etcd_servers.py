@@ -55,6 +55,7 @@ register(
         6,
         _plan,
         answers=("apiserver.etcd_server_gone",),
+        limit=900,
         alone=True,
         undo=Undoing("never", "the etcd member that it removed from the list no longer exists"),
         doc="""Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver.

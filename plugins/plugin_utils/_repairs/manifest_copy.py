@@ -90,6 +90,7 @@ register(
         _plan,
         _moved,
         answers=("kubelet.manifest_shadowed",),
+        limit=900,
         alone=True,
         undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
         doc="""Move copies of the manifests of the control plane out of the manifests directory.

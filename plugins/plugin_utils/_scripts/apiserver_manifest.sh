@@ -34,6 +34,7 @@ kr_manifest_back() {
     kr_put "$KR_ARG_AUTHN_FILE" "$kr_mode" "$kr_owner" <"$kr_authn"
   fi
   kr_swap <"$kr_old"
+  kr_urge_back
   kr_fail "$1; the old manifest was restored"
 }
 

@@ -3,10 +3,10 @@
 # restored it. KR_ARG_DO: find (what that run left here) | return (it comes back, and the current data is moved away;
 # etcd is held on every node by then).
 
-# kr_journals: of all runs on this node, the oldest line first.
+# kr_journals: of all runs on this node, also of those that were removed (run_prune.sh), the oldest line first.
 kr_journals() {
-  for kr_home in /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive; do
-    ! kr_private "$kr_home" || cat "$kr_home"/*/journal 2>/dev/null
+  for kr_home in $KR_HOMES; do
+    ! kr_private "$kr_home" || cat "$kr_home"/*/journal "$kr_home/removed" 2>/dev/null
   done | sort -s -k 1,1
 }
 

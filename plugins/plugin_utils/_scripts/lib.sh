@@ -10,7 +10,7 @@ KR_BACKUP=
 KR_FULL=
 
 kr_have() { command -v "$1" >/dev/null 2>&1; }
-kr_did() { printf '@changed\n@did %s\n' "$1"; }
+kr_did() { KR_UNSEEN=''; printf '@changed\n@did %s\n' "$1"; } # what was begun is finished, see kr_as_seen
 kr_note() { printf '@did %s\n' "$1"; }
 kr_value() { printf '@value %s %s\n' "$1" "$2"; }
 
@@ -183,9 +183,10 @@ kr_append() {
 }
 
 # kr_as_seen PATH: refuses if anything but this run has changed the file within KR_UNSEEN (see as_seen.sh): the step was
-# planned for its earlier content. A script that decides by the present content empties KR_UNSEEN.
+# planned for its earlier content. A script that decides by the present content empties KR_UNSEEN. An empty file has
+# nothing to lose, and the kubelet creates those that a pod mounts.
 kr_as_seen() {
-  [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
+  [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && [ -s "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
   [ "$kr_touched" -ge "${KR_UNSEEN% *}" ] && [ "$kr_touched" -le "${KR_UNSEEN#* }" ] || return 0
   for kr_root in $KR_HOMES; do
     ! grep -qsF -e "$1" -e "$(readlink -f "$1")" "$kr_root/$KR_RUN/journal" || return 0
@@ -351,8 +352,12 @@ kr_urge_kubelet() {
   shift 3
   ! kr_wait "$kr_patience" "the kubelet to start a new $kr_urged" "$@" || return 0
   kr_journal "restart kubelet"
+  KR_URGED=$kr_urged
   kr_limit 60 systemctl restart kubelet </dev/null && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
 }
+
+# kr_urge_back: the same after the earlier manifest was put back, if the kubelet needed it for the new one.
+kr_urge_back() { [ -z "${KR_URGED:-}" ] || kr_urge_kubelet 0 "return to the earlier" "$KR_URGED" false; }
 
 # kr_reload_units [PATHS]: systemd reads its units again; with PATHS, only if one of them is a unit or a drop-in.
 kr_reload_units() {

@@ -55,6 +55,7 @@ kr_copy_each kr_copy_out
 kr_urge_kubelet 60 replace "$KR_ARG_COMPONENT" kr_newer "$KR_ARG_COMPONENT" "$KR_BEFORE"
 if ! kr_wait 180 "$KR_ARG_COMPONENT to work with its manifest" kr_copy_works; then
   kr_copy_each kr_copy_back
+  kr_urge_back
   kr_fail "$KR_ARG_COMPONENT does not work with $KR_ARG_MANIFEST; the copies were moved back"
 fi
 kr_note "$KR_ARG_COMPONENT runs from $KR_ARG_MANIFEST"

@@ -39,13 +39,20 @@ kr_drop_run() {
 
 # kr_is_used RUN: a process has one of its files open or mounted, such as an etcd that an operator has pointed there.
 kr_is_used() {
-  grep -qsF -- "$1" /proc/[0-9]*/mountinfo || [ -n "$(find /proc/[0-9]*/fd -lname "*$1*" 2>/dev/null)" ]
+  # shellcheck disable=SC2010 # the targets of links; busybox's find cannot match them
+  grep -qsF -- "$1" /proc/[0-9]*/mountinfo || ls -l /proc/[0-9]*/fd 2>/dev/null | grep -qF -- "$1"
 }
 
 # kr_remove_run RUN: also what it has moved to other file systems, where the name of the run is in the path.
 kr_remove_run() {
   [ -n "$(kr_places "$1")" ] || return 0
   ! kr_is_used "$1" || { kr_note "the backups of run $1 are not removed, because a process uses them"; return; }
+  # The undo of a restore must know that this data is gone, or it would take other data for it.
+  for kr_place in $(kr_places "$1"); do
+    kr_moves=$(grep -sE '	(aside .*/member /|returned )' "$kr_place/journal") || continue
+    printf '%s\n' "$kr_moves" >>"${kr_place%/*}/removed" || kr_fail "could not write ${kr_place%/*}/removed"
+    kr_flush "${kr_place%/*}/removed"
+  done
   for kr_place in $(kr_places "$1"); do kr_moved_by "$kr_place"; done | grep -F "kuberevive-$1" |
     while IFS= read -r kr_moved; do
       rm -rf "$kr_moved" || kr_fail "could not remove $kr_moved"

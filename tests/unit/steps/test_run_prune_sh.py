@@ -97,7 +97,7 @@ def test_moved_data_is_only_removed_if_its_run_is_named(shell: list[str], tmp_pa
     answer = step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="1", mib="2048")
     assert (answer.values, answer.changed, moved.exists()) == ({"needed": run}, False, True)
     assert step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="0", mib="2048", remove=run).changed
-    assert (os.listdir(tmp_path / "vault"), os.listdir(moved.parent)) == ([RUNS[1]], ["member"])
+    assert (sorted(os.listdir(tmp_path / "vault")), os.listdir(moved.parent)) == ([RUNS[1], "removed"], ["member"])
     assert not step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="0", mib="2048", remove=run).changed
 
 
@@ -108,3 +108,14 @@ def test_moved_data_that_a_process_uses_is_not_removed(shell: list[str], tmp_pat
         etcd.kill()
     assert answer.lines == [f"the backups of run {run} are not removed, because a process uses them"]
     assert (moved / "db").exists()
+
+
+def test_the_undo_of_a_restore_knows_that_the_earlier_data_was_removed(shell: list[str], tmp_path: Path) -> None:
+    run, moved = _moved(tmp_path)
+    (tmp_path / "vault" / RUNS[1] / "journal").write_text(f"s\tetcd_quorum_restore@here\tleft {RUNS[1]} data so\n")
+    step(shell, tmp_path, "run_prune.sh", keep="0", mib="2048", remove=run)
+    answer = step(shell, tmp_path, "etcd_undo.sh", do="find", id=RUNS[1], data_dir="")
+    assert answer.refused == (
+        "missing",
+        f"{moved} does not exist, and the earlier etcd data of this node was kept there",
+    )

@@ -177,7 +177,7 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
 def _kill_leftovers(artifacts: Path) -> None:
     """A worker outlives ansible-playbook if that was ended while it started one, or had to be killed. It would go on with its repair.
 
-    Shared SSH connections stay: other runs may use them, for example to a jump host.
+    Shared SSH connections stay: other runs may use them.
     """
     mark, killed = os.fsencode(f"{_MARK}={artifacts}"), set[int]()
     while left := {int(path.name) for path in Path("/proc").glob("[0-9]*") if _is_marked(path, mark)} - killed:

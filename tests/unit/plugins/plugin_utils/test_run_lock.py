@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -13,10 +14,13 @@ from builders.judged import judge
 from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder, holder_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, this_machine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 NIGHT = "20261220T031500Z-0a1b2c3d"
 
@@ -146,3 +150,32 @@ def test_while_another_run_repairs_the_cluster_nothing_is_changed_and_one_findin
     steps, refusals = plan(cluster, findings)
     assert steps == ()
     assert {r.reason for r in refusals} == {f"no node is changed: {other.sentence}"}
+
+
+class Starts(StepBase):
+    """Any repair."""
+
+    def apply(self, step: Step) -> Iterator[Part]:
+        yield Part(changed=True)
+
+
+@pytest.mark.parametrize(
+    ("kinds", "states"),
+    [
+        ("swap_off kubelet_start", ["refused", "refused"]),
+        ("disk_space kubelet_start swap_off", ["done", "done", "refused"]),
+    ],
+)
+def test_without_a_majority_only_space_is_freed_and_a_kubelet_started_again(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, kinds: str, states: list[str]
+) -> None:
+    monkeypatch.setattr(RunStore, "of_this_run", lambda: store(tmp_path))
+    monkeypatch.setattr(StepBase, "_masters", lambda _: ["m1"])
+    monkeypatch.setattr(StepBase, "pipe", lambda *_: Answer(4, "@failed no space", ""))
+    work = Starts.__new__(Starts)
+    work._task, work._templar = SimpleNamespace(check_mode=False), SimpleNamespace(template=str)
+    for kind in kinds.split():
+        work.KIND = kind
+        said = work.do(planned(kind, {}), {})["msg"]
+    assert [step.state for step in store(tmp_path).steps()] == states
+    assert said.endswith("on a majority of the control plane nodes (m1: no space)")
