@@ -193,7 +193,14 @@ def words(undo: Undo) -> list[str]:
 
 def kept(undo: Undo) -> tuple[str, ...]:
     """What stays as the run has made it, and why."""
-    return tuple(f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
+    repairs = (f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
+    return (
+        *repairs,
+        *(
+            f"not undone: start {name}: the cluster depends on it; to stop it: systemctl stop {name}"
+            for name in undo.running
+        ),
+    )
 
 
 def _node(work: StepBase) -> Node:

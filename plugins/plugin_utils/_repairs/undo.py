@@ -28,6 +28,7 @@ __all__ = [
 ]
 
 _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapshot|left) ")
+_STARTED = re.compile(r"start(?:ed)? (\S+?)(?:\.service)?")
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
     **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon"},
@@ -79,6 +80,7 @@ class Undo:
     objects: tuple[tuple[str, ObjectChange], ...] = ()  # of the API, by path; the one that was changed last comes first
     kinds: tuple[str, ...] = ()  # repairs that are undone
     kept: tuple[tuple[str, str], ...] = ()  # repairs that are not, and why
+    running: tuple[str, ...] = ()  # services that the run started: to stop them would be an outage
 
     @property
     def may_stop_etcd(self) -> bool:
@@ -177,6 +179,7 @@ def undo_of(
         objects=tuple((path, objects[path]) for path in reversed(objects_of(changes)) if path in due),
         kinds=tuple(undone),
         kept=tuple((kind, kept[kind]) for kind in done if kind in kept),
+        running=tuple(dict.fromkeys(m[1] for change in changes if (m := _STARTED.fullmatch(change.text)))),
     )
 
 

@@ -48,6 +48,7 @@ def test_files_units_and_settings_become_as_they_were() -> None:
         away=("/etc/sysctl.d/zz-kuberevive.conf",),
         switches=("unmask dev-sdb.swap", "swapon /swapfile", "disable kubelet"),
         settings=("net.ipv4.ip_forward 0",),
+        running=("kubelet",),
         host_name="localhost",
         addresses=("10.0.0.3/24 eth0",),
         kinds=("service_start", "swap_off", "ip_forward", "host_name", "host_address", "kubelet_start"),
