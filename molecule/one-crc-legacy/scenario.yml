@@ -1,5 +1,4 @@
 says: one-master on Kubernetes 1.20 with Docker and etcd 3.4.
 like: one-master
 profile: legacy
-undone: true
 removes: true

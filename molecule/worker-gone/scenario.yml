@@ -15,3 +15,4 @@ prove:
         sleep 1
       done
       exit 1
+undone: true
