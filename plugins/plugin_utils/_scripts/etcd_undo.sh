@@ -5,7 +5,7 @@
 
 # kr_journals: of all runs on this node, also of those that were removed (run_prune.sh), the oldest line first.
 kr_journals() {
-  for kr_home in $KR_HOMES; do
+  for kr_home in $KR_BACKUP_ROOTS; do
     ! kr_private "$kr_home" || cat "$kr_home"/*/journal "$kr_home/removed" 2>/dev/null
   done | sort -s -k 1,1
 }

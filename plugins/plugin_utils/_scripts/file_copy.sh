@@ -56,7 +56,7 @@ kr_file_place() {
   kr_backup "$KR_ARG_PATH"
   kr_put "$KR_ARG_PATH" "$KR_ARG_MODE" "$KR_ARG_OWNER" <"$KR_ARG_STAGED" || exit 4
   rm -f "$KR_ARG_STAGED"
-  kr_reload_units "$KR_ARG_PATH" # in this script: no later run would see that it is still due
+  kr_reload_for "$KR_ARG_PATH" # in this script: no later run would see that it is still due
   kr_did "copied $KR_ARG_PATH from $KR_ARG_PEER"
 }
 

@@ -5,7 +5,7 @@ PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 LC_ALL=C
 export PATH LC_ALL
 umask 077
-KR_HOMES='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive' # of the backups, the best first
+KR_BACKUP_ROOTS='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive' # of the backups, the best first
 KR_BACKUP=
 KR_FULL=
 
@@ -76,7 +76,7 @@ kr_trap_signals() { trap 'exit 143' HUP INT TERM PIPE; }
 # kr_backup_dir: the run's directory for what was overwritten; another place when the disk is full.
 kr_backup_dir() {
   if [ -n "$KR_BACKUP" ]; then echo "$KR_BACKUP"; return 0; fi # found once is good for the step
-  for kr_root in $KR_HOMES; do
+  for kr_root in $KR_BACKUP_ROOTS; do
     kr_dir=$kr_root/$KR_RUN
     case $KR_FULL in *" $kr_dir "*) continue ;; esac
     mkdir -p "$kr_root" 2>/dev/null
@@ -122,7 +122,7 @@ kr_wrote() {
 
 # kr_kept PATH [RUN]: the path of its backup in this run, or in RUN.
 kr_kept() {
-  for kr_root in $KR_HOMES; do
+  for kr_root in $KR_BACKUP_ROOTS; do
     kr_k=$kr_root/${2:-$KR_RUN}/files$1
     kr_private "$kr_root" || continue
     if [ -e "$kr_k" ] || [ -L "$kr_k" ]; then echo "$kr_k"; return 0; fi
@@ -145,7 +145,7 @@ kr_flush_tree() {
 
 # kr_is_written PATH: by this run.
 kr_is_written() {
-  for kr_root in $KR_HOMES; do
+  for kr_root in $KR_BACKUP_ROOTS; do
     [ -f "$kr_root/$KR_RUN/written" ] && kr_private "$kr_root" || continue
     ! cut -f2- "$kr_root/$KR_RUN/written" | grep -qxF -- "$1" || return 0
   done
@@ -188,7 +188,7 @@ kr_append() {
 kr_as_seen() {
   [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && [ -s "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
   [ "$kr_touched" -ge "${KR_UNSEEN% *}" ] && [ "$kr_touched" -le "${KR_UNSEEN#* }" ] || return 0
-  for kr_root in $KR_HOMES; do
+  for kr_root in $KR_BACKUP_ROOTS; do
     ! grep -qsF -e "$1" -e "$(readlink -f "$1")" "$kr_root/$KR_RUN/journal" || return 0
   done
   kr_refuse changed "$1 was changed after it was inspected: run again"
@@ -359,8 +359,9 @@ kr_urge_kubelet() {
 # kr_urge_back: the same after the earlier manifest was put back, if the kubelet needed it for the new one.
 kr_urge_back() { [ -z "${KR_URGED:-}" ] || kr_urge_kubelet 0 "return to the earlier" "$KR_URGED" false; }
 
-# kr_reload_units [PATHS]: systemd reads its units again; with PATHS, only if one of them is a unit or a drop-in.
 kr_reload_units() {
-  case ${1-/systemd/} in */systemd/*) ;; *) return 0 ;; esac
   kr_limit 60 systemctl daemon-reload </dev/null >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed"
 }
+
+# kr_reload_for PATHS: the same, if one of them is a unit or a drop-in.
+kr_reload_for() { case $1 in */systemd/*) kr_reload_units ;; esac; }

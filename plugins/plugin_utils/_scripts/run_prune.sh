@@ -6,7 +6,7 @@
 
 # kr_places RUN: its directories.
 kr_places() {
-  for kr_home in $KR_HOMES; do
+  for kr_home in $KR_BACKUP_ROOTS; do
     ! kr_private "$kr_home" || [ ! -d "$kr_home/$1" ] || echo "$kr_home/$1"
   done
 }
@@ -65,7 +65,7 @@ kr_remove_run() {
 
 # kr_newest_first: the name of a run begins with its time.
 kr_newest_first() {
-  for kr_home in $KR_HOMES; do
+  for kr_home in $KR_BACKUP_ROOTS; do
     kr_private "$kr_home" || continue
     for kr_of in "$kr_home"/????????T??????Z-????????; do
       case ${kr_of##*/} in *[!0-9a-fTZ-]*) ;; *) echo "${kr_of##*/}" ;; esac
@@ -75,7 +75,7 @@ kr_newest_first() {
 
 # kr_has_snapshot RUN: one that has not expired. It contains every Secret of its day.
 kr_has_snapshot() {
-  kr_snapshot=${KR_HOMES%% *}/$1/etcd-snapshot.db
+  kr_snapshot=${KR_BACKUP_ROOTS%% *}/$1/etcd-snapshot.db
   [ -e "$kr_snapshot" ] || return 1
   [ -n "$(find "$kr_snapshot" -mtime +89)" ] && rm -f "$kr_snapshot" || return 0
   kr_note "removed the etcd snapshot of run $1, which is older than 90 days"
@@ -83,26 +83,26 @@ kr_has_snapshot() {
 }
 
 kr_prune() {
-  kr_most=$(kr_df "${KR_HOMES%% *}" 2)
+  kr_most=$(kr_df "${KR_BACKUP_ROOTS%% *}" 2)
   kr_most=$((${kr_most:-0} / 10))
   [ "$kr_most" -gt 0 ] && [ "$kr_most" -lt $((KR_ARG_MIB * 1024)) ] || kr_most=$((KR_ARG_MIB * 1024))
   kr_number=0 kr_all=0 kr_snapshots=0 kr_needed=''
   [ -z "$(kr_places "$KR_RUN")" ] || kr_number=1
-  for kr_run in $(kr_newest_first); do
+  for kr_earlier in $(kr_newest_first); do
     kr_counts=1
-    if kr_has_snapshot "$kr_run"; then
+    if kr_has_snapshot "$kr_earlier"; then
       kr_snapshots=$((kr_snapshots + 1))
       [ "$kr_snapshots" -gt 1 ] || continue
       [ "$kr_snapshots" -gt 5 ] || kr_counts=0
     fi
-    [ "$kr_run" != "$KR_RUN" ] || continue
-    ! kr_is_needed "$kr_run" || { kr_needed="$kr_needed, $kr_run"; continue; }
-    kr_size=$(kr_kib_of "$kr_run")
+    [ "$kr_earlier" != "$KR_RUN" ] || continue
+    ! kr_is_needed "$kr_earlier" || { kr_needed="$kr_needed, $kr_earlier"; continue; }
+    kr_size=$(kr_kib_of "$kr_earlier")
     kr_number=$((kr_number + kr_counts)) kr_all=$((kr_all + kr_size))
     [ $((kr_number * kr_counts)) -gt "$KR_ARG_KEEP" ] || [ "$kr_all" -gt "$kr_most" ] || continue
-    kr_drop_run "$kr_run"
+    kr_drop_run "$kr_earlier"
     kr_all=$((kr_all - kr_size))
-    kr_note "removed the backups of run $kr_run ($(kr_mib "$kr_size"))"
+    kr_note "removed the backups of run $kr_earlier ($(kr_mib "$kr_size"))"
   done
   [ -z "$kr_needed" ] || kr_value needed "${kr_needed#, }"
 }

@@ -10,7 +10,7 @@
 kr_one_line() { base64 | tr -d '\n'; }
 
 kr_runs() {
-  for kr_home in $KR_HOMES; do
+  for kr_home in $KR_BACKUP_ROOTS; do
     kr_private "$kr_home" || continue
     for kr_journal_of in "$kr_home"/*/journal; do
       [ -s "$kr_journal_of" ] || continue
@@ -46,7 +46,7 @@ kr_describe_file() {
 
 kr_describe_run() {
   KR_JOURNAL_TEXT='' KR_WRITTEN='' KR_OBJECTS=''
-  for kr_home in $KR_HOMES; do
+  for kr_home in $KR_BACKUP_ROOTS; do
     kr_private "$kr_home" && [ -f "$kr_home/$KR_ARG_ID/journal" ] || continue
     KR_JOURNAL_TEXT=$KR_JOURNAL_TEXT$(cat "$kr_home/$KR_ARG_ID/journal")$NL
     KR_WRITTEN=$KR_WRITTEN$(cat "$kr_home/$KR_ARG_ID/written" 2>/dev/null)$NL
@@ -152,7 +152,7 @@ kr_undo() {
   kr_each "$KR_ARG_BACK" kr_undo_ready
   kr_each "$KR_ARG_BACK" kr_return
   kr_each "$KR_ARG_AWAY" kr_remove
-  kr_reload_units "$KR_ARG_BACK$KR_ARG_AWAY"
+  kr_reload_for "$KR_ARG_BACK$KR_ARG_AWAY"
   kr_each "$KR_ARG_SWITCHES" kr_switch
   [ -z "$KR_ARG_SETTINGS" ] || printf '%s\n' "$KR_ARG_SETTINGS" | while read -r kr_key kr_to; do
     kr_at=/proc/sys/$(printf %s "$kr_key" | tr . /)
