@@ -5,7 +5,10 @@ PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 LC_ALL=C
 export PATH LC_ALL
 umask 077
-KR_BACKUP_ROOTS='/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive' # of the backups, the best first
+# The best first. One per line, because some scripts split words only there.
+KR_BACKUP_ROOTS='/var/lib/kuberevive
+/run/kuberevive
+/dev/shm/kuberevive'
 KR_BACKUP=
 KR_FULL=
 

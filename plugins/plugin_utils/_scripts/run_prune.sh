@@ -75,7 +75,7 @@ kr_newest_first() {
 
 # kr_has_snapshot RUN: one that has not expired. It contains every Secret of its day.
 kr_has_snapshot() {
-  kr_snapshot=${KR_BACKUP_ROOTS%% *}/$1/etcd-snapshot.db
+  kr_snapshot=/var/lib/kuberevive/$1/etcd-snapshot.db
   [ -e "$kr_snapshot" ] || return 1
   [ -n "$(find "$kr_snapshot" -mtime +89)" ] && rm -f "$kr_snapshot" || return 0
   kr_note "removed the etcd snapshot of run $1, which is older than 90 days"
@@ -83,7 +83,7 @@ kr_has_snapshot() {
 }
 
 kr_prune() {
-  kr_most=$(kr_df "${KR_BACKUP_ROOTS%% *}" 2)
+  kr_most=$(kr_df /var/lib/kuberevive 2)
   kr_most=$((${kr_most:-0} / 10))
   [ "$kr_most" -gt 0 ] && [ "$kr_most" -lt $((KR_ARG_MIB * 1024)) ] || kr_most=$((KR_ARG_MIB * 1024))
   kr_number=0 kr_all=0 kr_snapshots=0 kr_needed=''
