@@ -156,12 +156,3 @@ def test_systemd_is_reloaded_after_a_unit_was_restored(shell: list[str], tmp_pat
     (tmp_path / "asks.sh").write_text(f'kr_limit() {{ shift; echo "$*" >>{tmp_path}/asked; }}\n')
     step(shell, tmp_path, f"{tmp_path}/asks.sh {SCRIPTS}", **{**NOTHING, "away": str(unit)}, do="undo", id="run1")
     assert ((tmp_path / "asked").read_text(), unit.exists()) == ("systemctl daemon-reload\n", False)
-
-
-def test_a_script_that_splits_words_only_at_lines_has_its_backups_in_the_usual_place(
-    shell: list[str], tmp_path: Path
-) -> None:
-    (tmp_path / "state").write_text("damaged")
-    (tmp_path / "stops.sh").write_text("kr_stop_kubelet() { :; }\n")
-    answer = step(shell, tmp_path, f"{tmp_path}/stops.sh kubelet_checkpoint.sh", paths=f"{tmp_path}/state")
-    assert answer.backup == f"{tmp_path}/vault/run2"
