@@ -15,6 +15,6 @@ kr_same_boot() {
 }
 
 [ -z "$KR_ARG_IS_FIRST" ] || kr_same_boot
-# For kr_as_seen: the seconds between both, by this node's clock. Without the first two, for the way of this text.
-KR_UNSEEN=$(date +%s)
-KR_UNSEEN="$((KR_UNSEEN - KR_ARG_SEEN_AGO + 2)) $((KR_UNSEEN - KR_ARG_BEGAN_AGO))"
+kr_arrived=$(date +%s)
+# Without the first two seconds: the script took some time to get here.
+kr_mind_changes $((kr_arrived - KR_ARG_SEEN_AGO + 2)) $((kr_arrived - KR_ARG_BEGAN_AGO))

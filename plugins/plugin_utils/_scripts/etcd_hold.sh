@@ -4,7 +4,7 @@
 # KR_ARG_APISERVER_MANIFEST (where they belong), KR_ARG_HELD_DIR; instead of a manifest KR_ARG_UNIT and
 # KR_ARG_APISERVER_UNIT. KR_ARG_APISERVER_GRACE: seconds in which that may finish its requests.
 # Writes only: etcd's own manifest and data.
-KR_UNSEEN='' # it decides by the present content of its files
+kr_ignore_changes # it decides by the present content of its files
 
 KR_MARK=$KR_ARG_HELD_DIR/etcd-readd
 KR_NOTE=$KR_ARG_HELD_DIR/etcd-why

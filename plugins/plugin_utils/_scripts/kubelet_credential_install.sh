@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # On the node: prove the certificate, put it beside its key where kubelet looks, and let kubelet.conf name it.
-KR_UNSEEN='' # a kubelet that exits may write its kubeconfig at each start
+kr_ignore_changes # a kubelet that exits may write its kubeconfig at each start
 KR_CURRENT=$KR_ARG_CERT_DIR/kubelet-client-current.pem
 KR_KEY=$KR_ARG_CERT_DIR/kuberevive-$KR_RUN.key
 KR_WHO=CN=system:node:$KR_ARG_NODE_NAME,O=system:nodes

@@ -13,7 +13,7 @@ KR_BACKUP=
 KR_FULL=
 
 kr_have() { command -v "$1" >/dev/null 2>&1; }
-kr_did() { KR_UNSEEN=''; printf '@changed\n@did %s\n' "$1"; } # what was begun is finished, see kr_as_seen
+kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; } # what was begun is finished, see kr_as_seen
 kr_note() { printf '@did %s\n' "$1"; }
 kr_value() { printf '@value %s %s\n' "$1" "$2"; }
 
@@ -185,9 +185,12 @@ kr_append() {
   return 1
 }
 
-# kr_as_seen PATH: refuses if anything but this run has changed the file within KR_UNSEEN (see as_seen.sh): the step was
-# planned for its earlier content. A script that decides by the present content empties KR_UNSEEN. An empty file has
-# nothing to lose, and the kubelet creates those that a pod mounts.
+# kr_mind_changes FROM TO: epoch seconds between the inspection and this step.
+kr_mind_changes() { KR_UNSEEN="$1 $2"; }
+kr_ignore_changes() { KR_UNSEEN=''; }
+
+# kr_as_seen PATH: refuses if anything but this run has changed the file in that time: the step was planned for its
+# earlier content. An empty file has nothing to lose, and the kubelet creates those that a pod mounts.
 kr_as_seen() {
   [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && [ -s "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
   [ "$kr_touched" -ge "${KR_UNSEEN% *}" ] && [ "$kr_touched" -le "${KR_UNSEEN#* }" ] || return 0

@@ -10,7 +10,7 @@ import pytest
 from builders.confined import confined
 from builders.sh_files import sh_file
 
-_ROOTS = "/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive"
+_ROOTS = "/var/lib/kuberevive\n/run/kuberevive\n/dev/shm/kuberevive"
 _LIB = sh_file("lib.sh").read_text(encoding="utf-8")
 
 
