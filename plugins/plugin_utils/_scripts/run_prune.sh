@@ -76,7 +76,7 @@ kr_newest_first() {
 # kr_has_snapshot RUN: one that has not expired. It contains every Secret of its day.
 kr_has_snapshot() {
   kr_snapshot=/var/lib/kuberevive/$1/etcd-snapshot.db
-  [ -e "$kr_snapshot" ] || return 1
+  [ -e "$kr_snapshot" ] && kr_private /var/lib/kuberevive || return 1
   [ -n "$(find "$kr_snapshot" -mtime +89)" ] && rm -f "$kr_snapshot" || return 0
   kr_note "removed the etcd snapshot of run $1, which is older than 90 days"
   return 1

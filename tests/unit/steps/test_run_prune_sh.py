@@ -119,3 +119,14 @@ def test_the_undo_of_a_restore_knows_that_the_earlier_data_was_removed(shell: li
         "missing",
         f"{moved} does not exist, and the earlier etcd data of this node was kept there",
     )
+
+
+def test_no_snapshot_expires_in_a_directory_that_is_not_our_own(shell: list[str], tmp_path: Path) -> None:
+    snapshot = tmp_path / "elsewhere" / RUNS[0] / "etcd-snapshot.db"
+    for path in (snapshot.parent, tmp_path / "run" / RUNS[0]):
+        path.mkdir(parents=True)
+    snapshot.touch()
+    os.utime(snapshot, (0, 0))
+    (tmp_path / "vault").symlink_to(tmp_path / "elsewhere")
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="10", mib="2048")
+    assert snapshot.exists()
