@@ -3,6 +3,7 @@ requires_ansible: ">=2.16.0"
 # One action takes all repairs: plugins/action/step.py.
 plugin_routing:
   action:
+    addon_finish: {redirect: kuberevive.cluster.step}
     addon_restore: {redirect: kuberevive.cluster.step}
     address_move: {redirect: kuberevive.cluster.step}
     apiserver_etcd_servers: {redirect: kuberevive.cluster.step}

@@ -15,7 +15,8 @@ __all__ = ["abroad", "confined", "step"]
 
 _PLACES = {"/var/lib/kuberevive": "vault", "/run/kuberevive": "run", "/dev/shm/kuberevive": "shm"}
 _ABROAD = re.compile(rf"(?<![\w.-])({'|'.join(_PLACES)})(?![\w.-])")  # behind a directory of the test they are its own
-_READ = re.compile(rf"<({'|'.join(_PLACES)})(?![\w.-])")  # the probe, which writes nothing
+# The probe, which writes nothing.
+_READ = re.compile(rf"<({'|'.join(_PLACES)})(?![\w.-])|for kr_f in( \S+/\*/unfinished-\*)+;")
 
 
 def confined(text: str, home: Path) -> str:

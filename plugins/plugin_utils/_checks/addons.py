@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__: list[str] = []
@@ -143,3 +144,20 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
         ),
         refs=("N01",),
     )
+
+
+@check("addon.repair_unfinished", layer="controllers", on="masters", needs=("host",))
+def _unfinished(node: Node, cluster: Cluster) -> list[Verdict]:
+    """A repair of CoreDNS or kube-proxy was interrupted, for example by a power cut, before it had put their settings back or restarted
+    their pods.
+
+    Repair: `addon_finish`, with consent.
+    """
+    return [
+        Found(
+            "warning",
+            f"{OF_ADDONS[each.name]}, because run {each.run} did not finish its repair",
+            (f"if you have corrected that yourself, remove {each.path} on {node.name}",),
+        )
+        for each in unfinished(node, cluster, OF_ADDONS)
+    ] or [Ok()]

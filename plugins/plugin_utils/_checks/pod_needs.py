@@ -29,6 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     has_network_pods,
     missing_files,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_IMAGES, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__: list[str] = []
@@ -98,6 +99,19 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     whose = "static pods of the control plane" if needs.errors else "pods"
     summary = f"{names} cannot be pulled, so that {whose} do not start"
     return Found("critical", summary, needs.errors[-2:] or needs.stuck, refs=("R10", "R11"))
+
+
+@check("runtime.copy_unfinished", needs=("host",))
+def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
+    """A run was interrupted while it copied images to this node: with the pause image alone, the node looks healthy.
+
+    Repair: `image_copy`: copies those that are still missing.
+    """
+    found = unfinished(node, cluster, OF_IMAGES)
+    if not found:
+        return Ok()
+    summary = f"images of kube-system may be missing, because run {found[0].run} did not finish copying them"
+    return Found("warning", summary, tuple(f"if they are all there, remove {each.path}" for each in found))
 
 
 # Kubelet messages, and what to do.

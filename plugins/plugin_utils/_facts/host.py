@@ -122,6 +122,7 @@ class HostFacts:
     ip_forward: bool | None = None  # the kernel forwards IPv4 packets; None: it has no IPv4
     locked_by: Holder | None = None  # the run that is repairing the cluster
     is_being_repaired: bool = False  # a script is changing its control plane, even if its run was killed
+    unfinished: tuple[str, ...] = ()  # files that mark repairs which have begun and not ended
     unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
 
     def unit(self, name: str) -> Unit | None:
@@ -157,6 +158,7 @@ def parse(section: Section) -> HostFacts:
         plane_units=tuple(name.removesuffix(".service") for name in section.value("plane_units").split()),
         ip_forward={"0": False, "1": True}.get(section.value("ip_forward")),
         is_being_repaired=section.value("repairing") == "yes",
+        unfinished=section.all("unfinished"),
         locked_by=holder_of(section.value("run")),
         unfiltered_bridge=next((b for b, __, on in (x.partition(" ") for x in section.all("bridge")) if on != "1"), ""),
     )

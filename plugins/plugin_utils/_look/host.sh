@@ -220,6 +220,13 @@ kr_host_repairing() {
   case $(readlink "/proc/$kr_w/fd/9") in */control_plane.lock) kr_val repairing yes ;; esac
 }
 
+# kr_host_unfinished: see kr_mark_unfinished. Not in /dev/shm, where every user can write.
+kr_host_unfinished() {
+  for kr_f in /var/lib/kuberevive/*/unfinished-* /run/kuberevive/*/unfinished-*; do
+    [ ! -f "$kr_f" ] || kr_val unfinished "$kr_f"
+  done
+}
+
 kr_section_host() {
   date "+val${TAB}node_time$TAB%s.%N"
   read -r kr_w </proc/sys/kernel/hostname
@@ -235,6 +242,7 @@ kr_section_host() {
   # Whether a run repairs the cluster (see run_lock.sh), and the time by the same clock.
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
   kr_host_repairing
+  kr_host_unfinished
   kr_val runtime "$KR_RUNTIME_UNIT"
   kr_switched failSwapOn fail-swap-on
   kr_val fail_swap_on "$KR_PICK"

@@ -62,6 +62,7 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
                 yield part
         except StepRefused as refusal:
             yield Part(lines=(f"{refusal}",))
+    yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
     trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
     if trials:  # old ones may be left that the runtime does not use
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.paramiko_input import take_input
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport, StepState
@@ -177,10 +178,11 @@ class StepBase(ActionBase):
         }
 
     def _cannot_wait(self) -> bool:
-        """Whether this step needs no majority for the lock: it makes space for it, or starts a kubelet that this run may have stopped."""
-        if self.KIND == "kubelet_start":
+        """Whether this step needs no majority for the lock."""
+        urgent = KINDS[self.KIND].urgent if self.KIND in KINDS else ""
+        if urgent == "after_change":
             return any(step.host == self.host and step.state != "refused" for step in self.store.steps())
-        return self.KIND == "disk_space"
+        return urgent == "always"
 
     def _look_around(self, args: dict[str, Any]) -> None:
         """Refuses because of steps on other nodes. unheld: lost etcd members that should be held by now; working: this step restarts

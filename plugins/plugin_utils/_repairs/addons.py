@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import restorable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -38,13 +39,26 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     )
 
 
+def _check_all_included(cluster: Cluster) -> None:
+    down = expected_down(cluster.settings)
+    if any(n.outside for n in cluster.nodes) or any(n.name not in down for n in cluster.unseen):
+        raise Refuse("kube-proxy would be restarted on all nodes: run this without --limit")
+
+
+def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    found = unfinished(node, cluster, OF_ADDONS)
+    if any(each.name == "proxy-pods" for each in found):
+        _check_all_included(cluster)
+    return Planned(
+        "finish the interrupted repair of an add-on", {**admin_args(node), "marks": [each.path for each in found]}
+    )
+
+
 def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """The kubelet of a control plane node may use the API server of its own node."""
     if causes := sorted({f.cause for f in findings if f.cause}):
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
-    down = expected_down(cluster.settings)
-    if any(n.outside for n in cluster.nodes) or any(n.name not in down for n in cluster.unseen):
-        raise Refuse("kube-proxy would be restarted on all nodes: run this without --limit")
+    _check_all_included(cluster)
     beats, old = heartbeats(cluster), f"https://{facts_of(node, ControllersFacts).proxy_server}"
     alive = [n for n in cluster.workers or cluster.masters if beats and (pulse := beats.node(n)) and pulse.fresh]
     servers = {n.kubelet.kubeconfig_server for n in alive if n.kubelet is not None}
@@ -58,6 +72,23 @@ def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     )
 
 
+register(
+    StepKind(
+        "addon_finish",
+        "controllers",
+        39,
+        _plan_finish,
+        answers=(Case("addon.repair_unfinished", consent="addon.repair_unfinished"),),
+        scripts="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
+        undo=Undoing("never", "the objects that it replaced are in the backup directory"),
+        doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
+
+Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods of kube-proxy for
+M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed up again, and this needs the consent
+C(addon.repair_unfinished). Needs C(kubectl) on the node.
+""",
+    )
+)
 register(
     StepKind(
         "proxy_server",

@@ -13,6 +13,10 @@ _REMOVAL = "backup.remove=RUN"
 CONSENTS: dict[str, str] = {
     "addon.missing": "create CoreDNS or kube-proxy again with kubeadm, although somebody may have replaced it on purpose",
     "addon.proxy_server_unreachable": "set the API server of the kubelets in the ConfigMap of kube-proxy, and restart its pods",
+    "addon.repair_unfinished": (
+        "give CoreDNS or kube-proxy the settings that it had before an interrupted repair, even if somebody has edited them since, or "
+        "restart the pods of kube-proxy"
+    ),
     "apiserver.encryption_config_not_loaded": (
         "restart an API server although its encryption configuration, which was modified after it started, is proven to be "
         "right and may be the same as before"

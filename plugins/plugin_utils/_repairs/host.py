@@ -110,6 +110,7 @@ DISK_SPACE = register(
         _effect_disk,
         answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
         scripts="ladder.sh disk_space.sh",
+        urgent="always",
         touches=LAYERS,
         limit=1200,
         undo=Undoing("never", "the files that it removed have no backup"),

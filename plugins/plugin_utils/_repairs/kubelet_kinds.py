@@ -280,6 +280,7 @@ register(
         answers=(Case("kubelet.down", when=_has_unit), "etcd.start_overdue"),
         scripts="api.sh kubelet_lib.sh kubelet_start.sh",
         alone=_ends_apiserver,
+        urgent="after_change",
         undo=Undoing("if_named", "the kubelet would not start after the next boot"),
         doc="""Enable and start the kubelet.
 

@@ -7,7 +7,7 @@ import json
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import pairwise
+from itertools import groupby, pairwise
 from typing import Any
 
 __all__ = ["ObjectChange", "object_changes"]
@@ -52,6 +52,8 @@ def object_changes(records: str, now: Mapping[str, str]) -> dict[str, ObjectChan
     for path, text in now.items():
         with suppress(ValueError):
             history = [(when, _decoded(each)) for when, at, each, __ in rows if at == path]
+            # Of several records after one request, the last has what the API server has added since.
+            history = [list(same)[-1] for __, same in groupby(history, key=lambda record: record[0])]
             changes = [
                 (old, new) for (one, old), (other, new) in pairwise(history) if (one, other) == ("before", "after")
             ]

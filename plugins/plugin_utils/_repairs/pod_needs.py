@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import damaged_images
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import not_started
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_IMAGES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -95,6 +96,9 @@ def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
             node = replace(node, controllers=replace(node.controllers, controllers=each))
         node = replace(node, etcd=node.etcd and replace(node.etcd, log_tail=()))
         node = replace(node, apiserver=node.apiserver and replace(node.apiserver, log_tail=()))
+    if node.host is not None:
+        left = tuple(path for path in node.host.unfinished if not path.endswith(OF_IMAGES))
+        node = replace(node, host=replace(node.host, unfinished=left))
     return _without(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
 
 
@@ -105,7 +109,11 @@ register(
         62,
         _plan_images,
         _effect_images,
-        answers=(Case("runtime.image_missing", when=_is_wanted), "runtime.image_damaged"),
+        answers=(
+            Case("runtime.image_missing", when=_is_wanted),
+            Case("runtime.copy_unfinished", when=_is_wanted),
+            "runtime.image_damaged",
+        ),
         limit=600,
         alone=True,
         undo=Undoing("never", "images are left in place"),

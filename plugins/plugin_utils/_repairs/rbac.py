@@ -167,10 +167,10 @@ register(
         10,
         _plan_autoupdate,
         answers=(Case("rbac.autoupdate_off", when=critical, consent="rbac.autoupdate_off", asks=critical),),
-        scripts="api.sh x509.sh admin.sh rbac_autoupdate.sh component_restart.sh",
+        scripts="api.sh x509.sh admin.sh object_lib.sh rbac_autoupdate.sh component_restart.sh rbac_updated.sh",
         limit=900,
         alone=True,
-        undo=Undoing("never", "kube-apiserver has added the missing rules since"),
+        undo=Undoing("if_named", "a component would lack permissions again"),
         doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
 
 kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody

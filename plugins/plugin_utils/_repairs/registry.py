@@ -130,6 +130,9 @@ class StepKind:
     touches: tuple[str, ...] = ()
     signs: bool = False  # issues certificates: refused while this node's clock is wrong
     holds: bool = False  # only keeps something from starting: allowed even if the mount of the data is missing
+    # It begins without a majority for the lock. always: it makes space for the lock. after_change: if the run has changed its node,
+    # for it starts what that may have stopped.
+    urgent: Literal["", "always", "after_change"] = ""
     then: str = ""  # the kind that must follow on the same host, because this one leaves something stopped
     leads_to: tuple[str, ...] = ()  # later phases in which the host may need something because of it
     # (node, args) -> files that it moves, empties or overwrites: refused if another component uses one of them.

@@ -14,11 +14,6 @@ kr_addon_config() {
   kr_kubectl get configmap kube-proxy -o 'jsonpath={.data.config\.conf}'
 }
 
-kr_addon_put_back() {
-  [ -n "$KR_DUE_MAP" ] || return 0
-  grep -v '^ *"resourceVersion":' "$KR_DUE_MAP" | kr_kubectl replace -f - >/dev/null && KR_DUE_MAP=
-}
-
 kr_addon_ready() {
   kr_with 8 GET "$1"
   case $KR_BODY in *'"readyReplicas":'[1-9]* | *'"numberReady":'[1-9]*) ;; *) return 1 ;; esac
@@ -31,8 +26,7 @@ case $(kr_limit 20 kubeadm version -o short 2>/dev/null) in
   "${kr_minor:-?}".*) ;;
   *) kr_refuse version "this node has no kubeadm $kr_minor, and another version would install other add-ons" ;;
 esac
-KR_DUE_MAP=
-trap kr_addon_put_back EXIT
+trap '[ ! -f "${KR_UNFINISHED:-}" ] || kr_addon_put_back "$KR_UNFINISHED"' EXIT
 kr_trap_signals
 for kr_addon in $KR_ARG_ADDONS; do
   case $kr_addon in
@@ -43,15 +37,16 @@ for kr_addon in $KR_ARG_ADDONS; do
   kr_with 8 GET "$kr_workload"
   [ "$KR_CODE" != 200 ] || { kr_note "$kr_addon already exists"; continue; }
   [ "$KR_CODE" = 404 ] || kr_fail "$kr_addon could not be read: $(kr_answered)"
-  kr_addon_keep "$kr_addon" "serviceaccount/$kr_addon" "$@"
+  kr_addon_keep "$kr_addon" "configmap/$kr_addon" "serviceaccount/$kr_addon" "$@"
   kr_config=$(kr_addon_config "$kr_addon") || kr_fail "the settings of $kr_addon could not be read"
-  KR_DUE_MAP=$KR_KEPT_MAP
+  kr_mark_unfinished "$kr_addon"
   echo @changed # also if kubeadm fails half way
   kr_said=$(printf '%s\n' "$kr_config" |
     kr_limit 120 kubeadm init phase addon "$kr_addon" --kubeconfig "$KR_CONF" --config /dev/stdin 2>&1) ||
     kr_fail "kubeadm init phase addon $kr_addon: $(printf '%s\n' "$kr_said" | tail -n 2 | tr '\n' ' ')"
   kr_did "created $kr_addon again"
-  kr_addon_put_back || kr_fail "kubeadm may have changed the objects of $kr_addon; the old ones are in $KR_KEPT_MAP"
+  kr_addon_put_back "$KR_UNFINISHED" ||
+    kr_fail "kubeadm may have changed the objects of $kr_addon; the old ones are in $KR_KEPT_MAP"
   kr_wait 120 "a pod of $kr_addon to be ready" kr_addon_ready "$kr_workload" ||
     kr_fail "no pod of $kr_addon became ready: kubectl -n kube-system describe pods"
 done

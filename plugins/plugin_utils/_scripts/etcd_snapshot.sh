@@ -61,9 +61,3 @@ sha256sum "$kr_s" >>"$kr_v/sha256"
 kr_journal "snapshot $kr_s"
 kr_did "saved and verified an etcd snapshot: $kr_s ($(($(stat -c %s "$kr_s") / 1024)) KiB)"
 kr_value snapshot "$kr_s"
-# Each holds all of the cluster's secrets. What is older than a month goes, but for the newest five.
-# shellcheck disable=SC2012 # names made by runs of this project, by time
-ls -1t /var/lib/kuberevive/*/etcd-snapshot.db 2>/dev/null | tail -n +6 | while read -r kr_old; do
-  [ $(($(date +%s) - $(stat -c %Y "$kr_old"))) -gt 2592000 ] && rm -f "$kr_old" &&
-    kr_did "removed a snapshot older than a month: $kr_old"
-done

@@ -5,6 +5,7 @@
 # load    the images in KR_ARG_FILE into the store
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
+# finish  notes that all images are copied that can be
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
@@ -134,6 +135,7 @@ kr_past_orphans() {
 }
 
 kr_load() {
+  kr_mark_unfinished images
   kr_past_orphans kr_import || kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $KR_LAST_WORDS"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
@@ -165,6 +167,7 @@ kr_users() {
 # An import alone would take the damaged layers for the right ones, and keep them.
 kr_replace() {
   kr_users
+  kr_mark_unfinished images
   kr_trap_signals
   trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT
   kr_stop_kubelet
@@ -243,6 +246,17 @@ kr_system() {
 kr_said_there() {
   kr_value machine "$(uname -m)"
   ! kr_there || { kr_value there yes; kr_value id "$(kr_id)"; }
+}
+
+kr_finish() {
+  for kr_home in $KR_BACKUP_ROOTS; do
+    for kr_mark in "$kr_home"/*/unfinished-images; do
+      [ -f "$kr_mark" ] && kr_private "$kr_home" || continue
+      rm -f "$kr_mark" || kr_fail "could not remove $kr_mark"
+      kr_of=${kr_mark%/*}
+      [ "${kr_of##*/}" = "$KR_RUN" ] || kr_did "finished the copy of images that run ${kr_of##*/} had begun"
+    done
+  done
 }
 
 kr_drop() { rm -f "$KR_ARG_FILE"; }

@@ -103,6 +103,13 @@ kr_takes() {
 # kr_private DIR: it is our own. In /dev/shm any user could have made it before, or a link in its place.
 kr_private() { [ ! -L "$1" ] && [ -d "$1" ] && [ "$(stat -c %u "$1" 2>/dev/null)" = "$(id -u)" ]; }
 
+# kr_places RUN: its directories, one per line.
+kr_places() {
+  for kr_root in $KR_BACKUP_ROOTS; do
+    [ ! -d "$kr_root/$1" ] || ! kr_private "$kr_root" || echo "$kr_root/$1"
+  done
+}
+
 kr_journal() {
   [ -z "${KR_NO_JOURNAL:-}" ] || return 0
   KR_BACKUP=$(kr_backup_dir) || return 0
@@ -125,9 +132,8 @@ kr_wrote() {
 
 # kr_kept PATH [RUN]: the path of its backup in this run, or in RUN.
 kr_kept() {
-  for kr_root in $KR_BACKUP_ROOTS; do
-    kr_k=$kr_root/${2:-$KR_RUN}/files$1
-    kr_private "$kr_root" || continue
+  for kr_root in $(kr_places "${2:-$KR_RUN}"); do
+    kr_k=$kr_root/files$1
     if [ -e "$kr_k" ] || [ -L "$kr_k" ]; then echo "$kr_k"; return 0; fi
   done
   return 1
@@ -148,9 +154,8 @@ kr_flush_tree() {
 
 # kr_is_written PATH: by this run.
 kr_is_written() {
-  for kr_root in $KR_BACKUP_ROOTS; do
-    [ -f "$kr_root/$KR_RUN/written" ] && kr_private "$kr_root" || continue
-    ! cut -f2- "$kr_root/$KR_RUN/written" | grep -qxF -- "$1" || return 0
+  for kr_root in $(kr_places "$KR_RUN"); do
+    [ ! -f "$kr_root/written" ] || ! cut -f2- "$kr_root/written" | grep -qxF -- "$1" || return 0
   done
   return 1
 }
@@ -185,6 +190,14 @@ kr_append() {
   return 1
 }
 
+# kr_mark_unfinished NAME: before a change that hides the finding of a repair, although more must follow. The probe
+# reports the file KR_UNFINISHED until it is removed, also after a power cut.
+kr_mark_unfinished() {
+  KR_BACKUP=$(kr_backup_dir) && KR_UNFINISHED=$KR_BACKUP/unfinished-$1 && true 2>/dev/null >"$KR_UNFINISHED" ||
+    kr_refuse no_room "there is no space on this node to record the repair: free some space first"
+  kr_flush "$KR_UNFINISHED"
+}
+
 # kr_mind_changes FROM TO: epoch seconds between the inspection and this step.
 kr_mind_changes() { KR_UNSEEN="$1 $2"; }
 kr_ignore_changes() { KR_UNSEEN=''; }
@@ -194,8 +207,8 @@ kr_ignore_changes() { KR_UNSEEN=''; }
 kr_as_seen() {
   [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && [ -s "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
   [ "$kr_touched" -ge "${KR_UNSEEN% *}" ] && [ "$kr_touched" -le "${KR_UNSEEN#* }" ] || return 0
-  for kr_root in $KR_BACKUP_ROOTS; do
-    ! grep -qsF -e "$1" -e "$(readlink -f "$1")" "$kr_root/$KR_RUN/journal" || return 0
+  for kr_root in $(kr_places "$KR_RUN"); do
+    ! grep -qsF -e "$1" -e "$(readlink -f "$1")" "$kr_root/journal" || return 0
   done
   kr_refuse changed "$1 was changed after it was inspected: run again"
 }

@@ -1,9 +1,12 @@
 # shellcheck shell=sh
 # Sets the annotation that protects an object from a starting kube-apiserver to "true". KR_ARG_PATHS: where each is.
+# Needs object_lib.sh. A restart and rbac_updated.sh follow.
 kr_admin
 for kr_at in $KR_ARG_PATHS; do
+  kr_object_keep "$kr_at"
   kr_with 8 PATCH "$kr_at" -H 'Content-Type: application/merge-patch+json' --data \
     '{"metadata":{"annotations":{"rbac.authorization.kubernetes.io/autoupdate":"true"}}}'
   [ "$KR_CODE" = 200 ] || kr_fail "could not enable autoupdate for $kr_at: $(kr_answered)"
+  kr_object_wrote "$kr_at"
   kr_did "enabled autoupdate for ${kr_at##*/v1/}"
 done

@@ -1,15 +1,8 @@
 # shellcheck shell=sh
 # Removes the backups of old runs: all but those of the newest KR_ARG_KEEP (0: all stay), and of these the oldest until
 # all take at most KR_ARG_MIB and a tenth of the disk. The five newest snapshots of etcd only go for their size, or
-# after 90 days. Always kept: the backups of this run, and what cannot be recreated: data that was moved away, mails,
-# encryption keys. That only goes with the runs in KR_ARG_REMOVE.
-
-# kr_places RUN: its directories.
-kr_places() {
-  for kr_home in $KR_BACKUP_ROOTS; do
-    ! kr_private "$kr_home" || [ ! -d "$kr_home/$1" ] || echo "$kr_home/$1"
-  done
-}
+# after 90 days; the others after 30. Always kept: the backups of this run and of unfinished repairs, and what cannot be
+# recreated: data that was moved away, mails, encryption keys. That only goes with the runs in KR_ARG_REMOVE.
 
 # kr_moved_by DIR: the directories that its journal says were moved away, one per line.
 kr_moved_by() {
@@ -21,6 +14,7 @@ kr_moved_by() {
 kr_is_needed() {
   for kr_place in $(kr_places "$1"); do
     grep -qE '	(encryption_[a-z_]*@|[^	]*	pack )' "$kr_place/journal" 2>/dev/null && return 0
+    for kr_mark in "$kr_place"/unfinished-*; do [ ! -e "$kr_mark" ] || return 0; done
     # A power cut may have come between the move and its line in the journal.
     [ -z "$(find "$kr_place/files" -type d -name 'member*' 2>/dev/null)$(kr_moved_by "$kr_place")" ] || return 0
   done
@@ -73,13 +67,13 @@ kr_newest_first() {
   done | sort -ru
 }
 
-# kr_has_snapshot RUN: one that has not expired. It contains every Secret of its day.
-kr_has_snapshot() {
+kr_has_snapshot() { [ -e "/var/lib/kuberevive/$1/etcd-snapshot.db" ] && kr_private /var/lib/kuberevive; }
+
+# kr_expire_snapshot RUN DAYS: it contains every Secret of its day.
+kr_expire_snapshot() {
   kr_snapshot=/var/lib/kuberevive/$1/etcd-snapshot.db
-  [ -e "$kr_snapshot" ] && kr_private /var/lib/kuberevive || return 1
-  [ -n "$(find "$kr_snapshot" -mtime +89)" ] && rm -f "$kr_snapshot" || return 0
-  kr_note "removed the etcd snapshot of run $1, which is older than 90 days"
-  return 1
+  kr_has_snapshot "$1" && [ -n "$(find "$kr_snapshot" -mtime "+$(($2 - 1))")" ] && rm -f "$kr_snapshot" || return 0
+  kr_note "removed the etcd snapshot of run $1, which is older than $2 days"
 }
 
 kr_prune() {
@@ -90,6 +84,7 @@ kr_prune() {
   [ -z "$(kr_places "$KR_RUN")" ] || kr_number=1
   for kr_earlier in $(kr_newest_first); do
     kr_counts=1
+    kr_expire_snapshot "$kr_earlier" $((kr_snapshots < 5 ? 90 : 30))
     if kr_has_snapshot "$kr_earlier"; then
       kr_snapshots=$((kr_snapshots + 1))
       [ "$kr_snapshots" -gt 1 ] || continue

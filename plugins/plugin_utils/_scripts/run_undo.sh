@@ -46,11 +46,11 @@ kr_describe_file() {
 
 kr_describe_run() {
   KR_JOURNAL_TEXT='' KR_WRITTEN='' KR_OBJECTS=''
-  for kr_home in $KR_BACKUP_ROOTS; do
-    kr_private "$kr_home" && [ -f "$kr_home/$KR_ARG_ID/journal" ] || continue
-    KR_JOURNAL_TEXT=$KR_JOURNAL_TEXT$(cat "$kr_home/$KR_ARG_ID/journal")$NL
-    KR_WRITTEN=$KR_WRITTEN$(cat "$kr_home/$KR_ARG_ID/written" 2>/dev/null)$NL
-    KR_OBJECTS=$KR_OBJECTS$(cat "$kr_home/$KR_ARG_ID/objects" 2>/dev/null)$NL
+  for kr_place in $(kr_places "$KR_ARG_ID"); do
+    [ -f "$kr_place/journal" ] || continue
+    KR_JOURNAL_TEXT=$KR_JOURNAL_TEXT$(cat "$kr_place/journal")$NL
+    KR_WRITTEN=$KR_WRITTEN$(cat "$kr_place/written" 2>/dev/null)$NL
+    KR_OBJECTS=$KR_OBJECTS$(cat "$kr_place/objects" 2>/dev/null)$NL
   done
   [ -n "$KR_JOURNAL_TEXT" ] || return 0
   kr_value journal "$(printf %s "$KR_JOURNAL_TEXT" | kr_one_line)"

@@ -131,3 +131,11 @@ def test_the_administrators_keep_their_rights() -> None:
     undo = undo_of([Change("rbac_objects", f"object {path}")], {}, ["all"], {path: ObjectChange({}, made, made)})
     assert undo.objects == ()
     assert "admin.conf would lose its rights" in dict(undo.kept)["rbac_objects"]
+
+
+def test_what_the_api_server_adds_at_its_restart_is_undone_with_the_annotation(machine: Machine) -> None:
+    old, annotated, completed = (shown({"a": text}) for text in ("old", "annotated", "completed"))
+    machine.answers({f"GET {INFO}": [old, completed], f"PATCH {INFO}": [annotated]})
+    assert machine.run(f"{LIB} rbac_autoupdate.sh rbac_updated.sh", "KR_STEP=rbac_autoupdate@m1", paths=INFO).done
+    assert planned(machine, completed, named=()).objects == ()
+    assert undone(machine, planned(machine, completed), old)[1][2]["data"] == {"a": "old"}

@@ -130,3 +130,21 @@ def test_no_snapshot_expires_in_a_directory_that_is_not_our_own(shell: list[str]
     (tmp_path / "vault").symlink_to(tmp_path / "elsewhere")
     step(shell, tmp_path, "run_prune.sh", run=RUNS[1], keep="10", mib="2048")
     assert snapshot.exists()
+
+
+def test_all_but_the_five_newest_snapshots_expire_after_a_month(shell: list[str], tmp_path: Path) -> None:
+    snapshots = [tmp_path / "vault" / run / "etcd-snapshot.db" for run in RUNS[:7]]
+    for snapshot, days in zip(snapshots, (31, 29, 31, 31, 31, 31, 31), strict=True):
+        snapshot.parent.mkdir(parents=True)
+        snapshot.touch()
+        os.utime(snapshot, (time.time() - days * 86400,) * 2)
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[8], keep="10", mib="2048")
+    assert [each for each in snapshots if each.exists()] == snapshots[1:]
+
+
+def test_the_backups_of_an_unfinished_repair_stay(shell: list[str], tmp_path: Path) -> None:
+    for run in RUNS[:3]:
+        (tmp_path / "vault" / run).mkdir(parents=True)
+    (tmp_path / "vault" / RUNS[0] / "unfinished-coredns").touch()
+    step(shell, tmp_path, "run_prune.sh", run=RUNS[2], keep="1", mib="2048")
+    assert sorted(os.listdir(tmp_path / "vault")) == [RUNS[0], RUNS[2]]

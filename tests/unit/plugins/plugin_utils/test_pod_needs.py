@@ -146,8 +146,8 @@ def test_copies_of_images_stay_nowhere() -> None:
         "damaged": [],
     }
     parts = list(image_copy.apply(work, planned("image_copy", args, "m2")))
-    assert [(part.failed, part.changed) for part in parts] == [("", True), ("", False), ("", False)]
-    assert parts[1].lines == ("no container could be tried: the kubelet must pull the pause image first",)
+    assert [(part.failed, part.changed) for part in parts] == [("", True), ("", False), ("", False), ("", False)]
+    assert parts[2].lines == ("no container could be tried: the kubelet must pull the pause image first",)
     assert [where for script, where in work.asked if script == "image"] == [
         "m2",
         "m1",
@@ -157,6 +157,7 @@ def test_copies_of_images_stay_nowhere() -> None:
         "m2",
         "m1",
         "m3",
+        "m2",
         "m2",
     ]
     work = Work(lambda *_: "@done\n", "m2")
@@ -173,7 +174,7 @@ def test_an_image_that_is_there_is_not_copied_and_the_kubelet_goes_on() -> None:
 
     args = {"images": ["a:1"], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "also": ["b:1"], "damaged": []}
     assert not any(part.changed for part in image_copy.apply(Work(stores, "m2"), planned("image_copy", args, "m2")))
-    assert set(done) == {"there", "system", "pause", "trial"}
+    assert set(done) == {"there", "system", "finish", "pause", "trial"}
 
 
 def test_an_empty_store_that_no_peer_can_fill_is_a_refusal() -> None:

@@ -1,0 +1,50 @@
+#!/usr/bin/python
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: addon_finish
+short_description: Finish an interrupted repair of CoreDNS or kube-proxy
+version_added: 0.1.0
+description:
+  - Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods of
+    kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed up again,
+    and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
+options:
+  allow:
+    description:
+      - Names of irreversible changes that are allowed.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Finish an interrupted repair of CoreDNS or kube-proxy
+  kuberevive.cluster.addon_finish: {}
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""

@@ -1,0 +1,15 @@
+# shellcheck shell=sh
+# Finishes the repairs of add-ons that have left the files KR_ARG_MARKS (kr_mark_unfinished), the newest first: the
+# oldest backup has the settings of the administrator. Needs addon_lib.sh.
+for kr_mark in $KR_ARG_MARKS; do
+  [ -f "$kr_mark" ] || continue
+  kr_private "${kr_mark%/*/*}" || kr_refuse not_ours "${kr_mark%/*/*} is a link, or belongs to another user"
+  kr_addon=${kr_mark##*/unfinished-} kr_of=${kr_mark%/*}
+  if [ "$kr_addon" = proxy-pods ]; then kr_proxy_restart "$kr_mark"; continue; fi
+  kr_earlier=$kr_of/addon-$kr_addon.json
+  kr_addon_keep "$kr_addon-after-${kr_of##*/}" -f "$kr_earlier"
+  echo @changed # also if only some of them can be replaced
+  kr_addon_put_back "$kr_mark" ||
+    kr_fail "not all objects in $kr_earlier could be put back: compare them with the cluster, then remove $kr_mark"
+  kr_did "put back the objects of $kr_addon in $kr_earlier; those of today are in $KR_KEPT_MAP"
+done

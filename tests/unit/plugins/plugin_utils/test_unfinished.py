@@ -1,0 +1,49 @@
+"""A repair that was interrupted is reported and continued, although its own finding has disappeared."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from builders.captured import captured, changed
+from builders.judged import judge
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+
+HOME = "/var/lib/kuberevive"
+
+
+def marked(host: str, *names: str) -> Cluster:
+    return changed(captured("current", "healthy"), host, "host", unfinished=tuple(f"{HOME}/{name}" for name in names))
+
+
+def test_the_copy_of_images_is_continued() -> None:
+    cluster = marked("w1", "run1/unfinished-images")
+    steps, refusals = plan(cluster, judge(cluster)[0])
+    assert ([(s.kind, s.host, s.codes) for s in steps], refusals) == (
+        [("image_copy", "w1", ("runtime.copy_unfinished",))],
+        (),
+    )
+    assert judge(predict(cluster, steps))[0] == ()
+
+
+def test_settings_of_an_addon_are_only_put_back_with_consent_and_the_oldest_last() -> None:
+    cluster = marked("m2", "run1/unfinished-coredns", "run2/unfinished-coredns")
+    findings = judge(cluster)[0]
+    steps, (refusal,) = plan(cluster, findings)
+    assert (steps, refusal.consent) == ((), "addon.repair_unfinished")
+    (step,), __ = plan(replace(cluster, allow=frozenset({refusal.consent})), findings)
+    assert (step.host, step.args["marks"]) == ("m2", [f"{HOME}/run{number}/unfinished-coredns" for number in "21"])
+
+
+def test_a_run_that_is_still_at_work_was_not_interrupted() -> None:
+    cluster = replace(marked("w1", "run1/unfinished-images"), locked_by=Holder("run1", "ann", "jump/1", "", 60))
+    assert [f.code for f in judge(cluster)[0]] == ["host.run_in_progress"]
+
+
+@pytest.mark.parametrize("name", ["run1/unfinished-notes", "run1/unfinished-coredns.bak", "my copy/unfinished-coredns"])
+def test_other_files_mean_nothing(name: str) -> None:
+    assert judge(marked("m1", name))[0] == ()
