@@ -17,7 +17,6 @@
     - etcd.start_overdue
     - etcd.start_unsafe
     - kubelet.bootstrap_kubeconfig_missing
-    - kubelet.down
     - kubelet.endpoint_unreachable
     - kubelet.pods_stuck
     - node.canary_failed

@@ -14,5 +14,4 @@ steps:
 also: [runtime_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: "ls -d /var/lib/containerd/kuberevive-*/io.containerd.metadata.v1.bolt/meta.db"}
-undone: true
 everyday: false # only in make test-all: unit tests move and copy in three shells

@@ -20,5 +20,4 @@ fails:
 ends: refused # a node is left that only its storage can bring back
 prove:
   - {at: m2, sh: systemctl is-active kubelet}
-undone: true
 everyday: false # only in make test-all: the limits have tests in three shells

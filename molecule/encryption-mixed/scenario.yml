@@ -43,5 +43,4 @@ prove:
         done
         [ "$n" -eq 70 ]
       }
-undone: true
 everyday: false # only in make test-all: it takes ten minutes; encryption-majority goes the same way but for the rewriting

@@ -12,5 +12,4 @@ follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
 steps:
   encryption_config_sync: [m3]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
-undone: true
 everyday: false # majority proves more on the other version every day; this one is the incident as it was reported

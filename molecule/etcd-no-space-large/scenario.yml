@@ -5,4 +5,3 @@ breaks:
   - {fault: etcd.default_quota_reached}
 prove:
   - {at: m1, sh: "[ $(stat -c %s /var/lib/etcd/member/snap/db) -lt 100000000 ]"}
-undone: true

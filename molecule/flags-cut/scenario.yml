@@ -11,7 +11,6 @@ finds:
   kubelet.config_missing: [w1]
   host.swap_on: [w1]
 follows: ["node.*", kubelet.down]
-undone: true
 steps:
   swap_off: [w1]
   kubelet_flags_file: [w1]

@@ -17,5 +17,4 @@ steps:
 also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m2, sh: "ls /var/lib/containerd/kuberevive-*/snapshots-*/*/fs/x"}
-undone: true
 everyday: false # only in make test-all: unit tests copy files piece by piece in three shells

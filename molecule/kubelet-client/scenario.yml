@@ -9,7 +9,6 @@ finds:
 steps:
   kubelet_credential: [w1]
   kubelet_start: [w1]
-undone: true
 prove:
   - {at: w1, sh: openssl x509 -in /var/lib/kubelet/pki/kubelet-client-current.pem -noout -checkend 31000000}
 everyday: false # only in make test-all: compound-current plays the same steps for expired certificates

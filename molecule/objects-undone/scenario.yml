@@ -11,7 +11,6 @@ allow: [rbac.join_access]
 finds:
   rbac.kubeadm_object_missing: [m1]
   rbac.kubeadm_config_missing: [m1]
-undone: true
 steps:
   rbac_objects: [m1]
   kubeadm_config: [m1]

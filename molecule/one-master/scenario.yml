@@ -14,5 +14,4 @@ steps:
 also: [etcd_hold, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist]
 prove:
   - {at: m1, sh: "find /var/lib/kuberevive -name '*.wal' | grep -q ."}
-undone: true
 everyday: false # only in make test-all

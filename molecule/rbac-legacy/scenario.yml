@@ -17,6 +17,5 @@ steps:
   rbac_bootstrap: [one]
   kubeadm_config: [m1]
 also: [controller_backoff_reset]
-undone: true
 everyday: false # rbac-deleted and units-rbac cover its ground
 traceless: true

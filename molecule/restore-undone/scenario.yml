@@ -7,7 +7,6 @@ breaks:
   - {fault: etcd.quorum_lost, at: [m2]}
 allow: [etcd.quorum_restore=m1]
 settings: {kuberevive_undo: [etcd_quorum_restore]}
-undone: true
 finds:
   etcd.member_data_lost: [m2]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.member_unreachable, etcd.replacement_unfinished]

@@ -1,4 +1,3 @@
 says: snapshot on Kubernetes 1.20 with Docker and etcd 3.4.
 like: snapshot
 profile: legacy
-undone: true

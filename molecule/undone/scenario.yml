@@ -12,7 +12,6 @@ finds:
   host.service_disabled: [w1]
   pki.cert_near_expiry: [m1]
 follows: ["node.*", kubelet.down]
-undone: true
 steps:
   ip_forward: [w1]
   service_start: [w1]

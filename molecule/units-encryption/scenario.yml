@@ -13,5 +13,4 @@ follows: ["apiserver.*", "controllers.*", "node.*"]
 steps:
   encryption_config_sync: [m3]
 also: [controller_restart, component_restart]
-undone: true
 everyday: false # only in make test-all: encryption-majority repairs the same on static pods

@@ -11,7 +11,6 @@ finds:
   apiserver.webhook_unavailable: [m1]
 evidence:
   apiserver.webhook_unavailable: no pod of policy/engine is ready
-undone: true
 settings: {kuberevive_undo: [webhook_ignore]}
 steps:
   webhook_ignore: [m1]

@@ -15,4 +15,3 @@ prove:
         sleep 1
       done
       exit 1
-undone: true

@@ -59,11 +59,19 @@ def prepare(story: Story) -> None:
         lab("cut", "--name", story.lab, *story.off)
     if story.breaks or story.off:
         time.sleep(story.settle)
+    if story.half_done:
+        _interrupt(story)
+        time.sleep(story.settle)
     (story.out / "broken.json").write_text(json.dumps(digest(story)), encoding="utf-8")
     if story.debug:
         (story.out / "keys.txt").write_text(
             "\n".join(sorted(key_material(story) | encryption_keys(story) | disguises(tokens(story)))), encoding="utf-8"
         )
+
+
+def _interrupt(story: Story) -> None:
+    for place, (at, when) in enumerate(story.interrupt, 1):
+        interrupt(story, place, at, when)
 
 
 def expected_rc(story: Story) -> int:
@@ -80,8 +88,8 @@ def converge(story: Story) -> bool:
         unattended.schedule(story)
     with watched(story, debug) as seen:
         if first:
-            for place, (at, when) in enumerate(story.interrupt, 1):
-                interrupt(story, place, at, when)
+            if not story.half_done:
+                _interrupt(story)
             kill_at_random(story)
             _try_snapshots(story)
         with served(story, story.served and first) as tallies, meanwhile(story, first):

@@ -64,11 +64,11 @@ class Story:
     interrupt: tuple[
         tuple[str, str], ...
     ] = ()  # (host, sh that succeeds once it is time): the repair is killed then, and begun anew
+    half_done: bool = False  # these interruptions are part of the fault: findings and steps are those after them
     meanwhile: tuple[
         tuple[str, str, str], ...
     ] = ()  # (host, sh that succeeds once it is time, sh that runs there then; none: another operator starts the same playbook)
     rejects: dict[str, str] = field(default_factory=dict)  # snapshot on m1 that is tried first -> words of the reason
-    undone: bool = False  # the run is undone as far as that is possible, and the cluster is repaired again
     kills: int = 0  # before the repair, so many others are killed at a moment nobody chose
     debug: bool = False  # the repair runs with every switch that makes Ansible talkative
     served: bool = False  # a client asks through the load balancer all the while, and none of its requests may fail
@@ -135,8 +135,8 @@ class Story:
 
     @property
     def is_undone(self) -> bool:
-        """Whether this play includes the undo. make test has no time for it."""
-        return self.undone and (not self.everyday or plays_all())
+        """Whether the run is undone as far as that is possible, and the cluster repaired again. make test has no time for it."""
+        return bool(self.steps) and (not self.everyday or plays_all())
 
     @property
     def is_successful(self) -> bool:

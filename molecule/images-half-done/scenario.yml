@@ -1,0 +1,20 @@
+says: >-
+  A worker had lost all images with the database of containerd, and the run was killed when it had copied only the pause image. The next
+  run copies the others.
+profile: current
+topology: 1+1
+breaks:
+  - {fault: runtime.database_corrupted, at: [w1]}
+interrupt:
+  - {at: w1, when: "grep -q 'image .*/pause:' /var/lib/kuberevive/*/journal"}
+half_done: true
+finds:
+  runtime.copy_unfinished: [w1]
+  kubelet.down: [w1]
+follows: ["node.*", "addon.*"]
+steps:
+  image_copy: [w1]
+  kubelet_start: [w1]
+prove:
+  - {at: w1, sh: "ctr -n k8s.io images ls -q | grep -q /kube-proxy:"}
+everyday: false # only in make test-all: unit tests judge and finish the copy
