@@ -8,6 +8,7 @@ breaks:
 interrupt:
   - {at: w1, when: "grep -q 'image .*/pause:' /var/lib/kuberevive/*/journal"}
 half_done: true
+allow: [runtime.database_corrupted]
 finds:
   runtime.copy_unfinished: [w1]
   kubelet.down: [w1]
