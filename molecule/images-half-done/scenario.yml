@@ -1,6 +1,6 @@
 says: >-
   A worker had lost all images with the database of containerd, and the run was killed when it had copied only the pause image. The next
-  run copies the others.
+  run copies the others of kube-system.
 profile: current
 topology: 1+1
 breaks:
@@ -18,4 +18,5 @@ steps:
   kubelet_start: [w1]
 prove:
   - {at: w1, sh: "ctr -n k8s.io images ls -q | grep -q /kube-proxy:"}
+  - {at: m1, sh: "kubectl -n kube-system rollout status daemonset kube-proxy --timeout=90s"}
 everyday: false # only in make test-all: unit tests judge and finish the copy

@@ -87,7 +87,8 @@ def test_canary_through_every_apiserver(story: Story) -> None:
 
 def _takes_pods(story: Story) -> bool:
     """Whether the worker does: kubelet keeps pods off for five minutes after its disk was full, and no registry gives back the images."""
-    return "w1" in story.on and not {("host.disk_full", "w1"), ("host.inodes_exhausted", "w1")} & story.finds
+    without_images = ("host.disk_full", "host.inodes_exhausted", "runtime.copy_unfinished")
+    return "w1" in story.on and not {(code, "w1") for code in without_images} & story.finds
 
 
 @pytest.mark.only.with_args(_takes_pods)
