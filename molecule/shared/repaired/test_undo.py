@@ -23,8 +23,9 @@ _UNUSABLE = {
 _SWAP = "host.swap_on"  # it is only back when the kubelet has been restarted: by the undo, or after its report
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
-_OF_THE_KUBELET = "/var/lib/kubelet/pki/kubelet-client-2"  # it writes such a file for each certificate that it requests
-_CURRENT = "/var/lib/kubelet/pki/kubelet-client-current.pem"  # its link to the newest of them
+# It writes such a file for each certificate that it has requested.
+_OF_THE_KUBELET = ("/var/lib/kubelet/pki/kubelet-client-2", "/var/lib/kubelet/pki/kubelet-server-2")
+_CURRENT = "/var/lib/kubelet/pki/kubelet-client-current.pem"  # its link to the newest client certificate
 
 
 def _steps(story: Story, when: str) -> list[dict[str, Any]]:
