@@ -1,5 +1,6 @@
 ---
 bugfixes:
+  - The CNI configuration of a node is backed up before the pod of its network plugin is replaced.
   - >-
     An interrupted copy of images or repair of an add-on is reported (``runtime.copy_unfinished``, ``addon.repair_unfinished``),
     and the next run finishes it.

@@ -12,6 +12,7 @@ __all__ = ["apply"]
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
-    """Nothing runs on the node itself."""
+    """On the node itself, only a backup is made."""
+    yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
     answer = work.pipe("api.sh x509.sh admin.sh addon_lib.sh network_pod.sh", step.args, at=step.args["master"])
     yield work.outcome(answer, step.title)

@@ -43,3 +43,12 @@ def test_what_is_deleted(
     answer = machine.run(SCRIPTS, AT_ONCE, node="w1")
     assert (tmp_path / "bin/kubectl.deleted").read_text().splitlines() == deleted
     assert (answer.done, bool(answer.refused)) == (is_done, not pods)
+
+
+def test_the_configuration_that_a_new_pod_overwrites_is_backed_up(shell: list[str], tmp_path: Path) -> None:
+    (folder := tmp_path / "net.d").mkdir()
+    for name in ("10-calico.conflist", "calico-kubeconfig"):
+        (folder / name).write_text("edited")
+    answer = Machine(tmp_path, shell, places={"/etc/cni/net.d": folder}).run("network_keep.sh")
+    kept = {path.name: path.read_text() for path in Path(f"{answer.backup}/files{folder}").iterdir()}
+    assert (kept, answer.done, answer.changed) == ({"10-calico.conflist": "edited"}, True, False)
