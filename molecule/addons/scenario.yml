@@ -14,7 +14,7 @@ finds:
   addon.missing: [m1]
   addon.proxy_server_unreachable: [m1]
   kubelet.network_config_missing: [w1]
-follows: [node.not_ready, kubelet.pods_stuck]
+follows: [node.not_ready, kubelet.pods_stuck, node.canary_failed] # right after the undo, the node may still be Ready
 steps:
   network_config: [w1]
   proxy_server: [m1]
