@@ -10,7 +10,7 @@ short_description: Replace the pod of the network plugin on a node, so that it i
 version_added: 0.1.0
 description:
   - Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits
-    for each new pod to be ready. If that fails on one node, the others are not changed.
+    for each new pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.
   - Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 options:
   allow:

@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Outcome
 from builders.judged import judge
-from builders.parsed import parsed_apiserver, parsed_controllers, parsed_kubelet, parsed_runtime
+from builders.parsed import parsed_apiserver, parsed_controllers, parsed_host, parsed_kubelet, parsed_runtime
 
 NOW = datetime(2026, 11, 21, 12, 0, 0, tzinfo=timezone.utc)
 EPOCH = int(NOW.timestamp())
@@ -76,6 +76,7 @@ def controllers(**changes: Any) -> ControllersFacts:
 def node(name: str, **facts: Any) -> Node:
     master = name.startswith("m")
     given: dict[str, Any] = {
+        "host": parsed_host(EPOCH),
         "kubelet": parsed_kubelet(node_name=name, running=True),
         "runtime": parsed_runtime(),
         "controllers": controllers() if master else parsed_controllers(),

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply", "copy_needed"]
 
 _SCRIPT = "image.sh"
+_PEER_LOST = "peer_lost"
 _BY_HAND = "import it, or let the node reach a registry"
 _CONTROL_PLANE = re.compile(
     r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
@@ -48,12 +49,7 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
 
     Ends with the proof that the runtime can run a container.
     """
-    system: list[str] = []
-    for peer in step.args["peers"]:
-        with suppress(AnsibleError):  # another one may know
-            system = _listed(work, step, "system", peer)
-        if len(system) > 1:  # more than the pause image
-            break
+    system, is_finished = _of_kube_system(work, step)
     images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
     images = dict.fromkeys(sorted(images, key=lambda name: "/pause" not in name))  # without that one, no pod starts
     for image in (name for name in images if name not in step.args.get("images", ())):
@@ -61,13 +57,28 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
             if (part := _copy(work, step, image)).changed or part.failed:
                 yield part
         except StepRefused as refusal:
+            is_finished = is_finished and refusal.code != _PEER_LOST
             yield Part(lines=(f"{refusal}",))
-    yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
+    if is_finished:  # else the next run asks the peer that was lost
+        yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
     trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
     if trials:  # old ones may be left that the runtime does not use
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
         yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
+
+
+def _of_kube_system(work: StepBase, step: Step) -> tuple[list[str], bool]:
+    """Its images on the first peer that has more than the pause image, and whether no peer could know more."""
+    system, is_certain = list[str](), True
+    for peer in step.args["peers"]:
+        try:
+            system = _listed(work, step, "system", peer)
+        except AnsibleError:  # another one may know
+            is_certain = False
+        if len(system) > 1:
+            return system, True
+    return system, is_certain
 
 
 def _tried(work: StepBase, step: Step, image: str) -> Answer:
@@ -125,16 +136,17 @@ def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False) -> P
 
 def _packed(work: StepBase, step: Step, args: dict[str, Any]) -> tuple[str, str]:
     """The first node that has the image, and the file there that it was exported to."""
-    reasons = []
+    reasons, code = [], "no_image"
     for host in step.args["peers"]:
         try:
             answer = work.pipe(_SCRIPT, {**args, "do": "pack"}, at=host)
         except (AnsibleConnectionFailure, AnsibleError) as error:
             reasons.append(str(error))
+            code = _PEER_LOST
             continue
         if file := answer.values.get("file"):
             return host, file
         why = answer.failure or answer.late or (answer.refused[1] if answer.refused else "")
         reasons += [f"{host}: {why}"] if why else []
     also = f" ({'; '.join(reasons[:3])})" if reasons else ""
-    raise StepRefused("no_image", f"no other node has {args['image']}{also}: {_BY_HAND}")
+    raise StepRefused(code, f"no other node has {args['image']}{also}: {_BY_HAND}")

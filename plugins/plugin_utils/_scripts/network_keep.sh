@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Backs up the CNI configuration, which a new pod of the network plugin overwrites: somebody may have edited it.
+# Writes only: backups.
 kr_ignore_changes # a pod that keeps restarting writes them again and again
 for kr_f in /etc/cni/net.d/*.conf /etc/cni/net.d/*.conflist /etc/cni/net.d/*.json; do
   [ ! -f "$kr_f" ] || kr_backup "$kr_f"

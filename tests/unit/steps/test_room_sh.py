@@ -195,19 +195,3 @@ def test_a_snapshot_is_not_taken_into_memory(shell: list[str], tmp_path: Path) -
         f"@refused no_room {tmp_path}/vault has no space for an etcd snapshot, and {tmp_path}/run/try is in memory"
         in done.stdout
     )
-
-
-def test_only_old_snapshots_beyond_the_newest_five_are_removed(shell: list[str], tmp_path: Path) -> None:
-    text = sh_file("etcd_snapshot.sh").read_text(encoding="utf-8")
-    prune = text[text.index("# Each holds all") :]
-    for age in range(8):
-        snapshot = tmp_path / "vault" / f"run{age}" / "etcd-snapshot.db"
-        snapshot.parent.mkdir(parents=True)
-        snapshot.write_text("x")
-        (snapshot.parent / "journal").write_text("x")
-        days = (0, 1, 2, 3, 40, 5, 45, 50)[age]
-        os.utime(snapshot, (snapshot.stat().st_mtime - days * 86400,) * 2)
-    run(shell, tmp_path, "lib.sh", prune)
-    left = sorted(p.parent.name for p in tmp_path.glob("vault/*/etcd-snapshot.db"))
-    assert left == ["run0", "run1", "run2", "run3", "run5"]
-    assert len(list(tmp_path.glob("vault/*/journal"))) >= 8

@@ -140,6 +140,7 @@ def test_all_but_the_five_newest_snapshots_expire_after_a_month(shell: list[str]
         os.utime(snapshot, (time.time() - days * 86400,) * 2)
     step(shell, tmp_path, "run_prune.sh", run=RUNS[8], keep="10", mib="2048")
     assert [each for each in snapshots if each.exists()] == snapshots[1:]
+    assert sorted(os.listdir(tmp_path / "vault")) == RUNS[:7]
 
 
 def test_the_backups_of_an_unfinished_repair_stay(shell: list[str], tmp_path: Path) -> None:

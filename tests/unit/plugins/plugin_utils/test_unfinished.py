@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 import pytest
+from ansible.errors import AnsibleConnectionFailure
 from builders.captured import captured, changed
 from builders.judged import judge
+from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_needed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -47,3 +51,18 @@ def test_a_run_that_is_still_at_work_was_not_interrupted() -> None:
 @pytest.mark.parametrize("name", ["run1/unfinished-notes", "run1/unfinished-coredns.bak", "my copy/unfinished-coredns"])
 def test_other_files_mean_nothing(name: str) -> None:
     assert judge(marked("m1", name))[0] == ()
+
+
+@pytest.mark.parametrize("lost_at", ["system", "pack", ""])
+def test_a_copy_whose_source_is_lost_stays_unfinished(lost_at: str) -> None:
+    asked = []
+
+    def stores(script: str, args: dict[str, Any], host: str) -> str:
+        asked.append(args["do"])
+        if args["do"] == lost_at:
+            raise AnsibleConnectionFailure("timed out")
+        return "@value images r/pause:3 r/kube-proxy:v1\n@done\n"
+
+    args = {"peers": ["m1"], "runtime": "containerd", "socket": "/s", "also": []}
+    list(copy_needed(Work(stores, "w1"), planned("image_copy", args, "w1")))
+    assert ("finish" in asked) == (not lost_at)
