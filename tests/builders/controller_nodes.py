@@ -12,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     Lease,
     NodeObject,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Outcome
 from builders.judged import judge
@@ -33,6 +34,7 @@ API = parsed_apiserver(
     log_written=EPOCH - 1,
     restarts=12,
 )
+DISK = Disk("/", "/dev/sda1", "ext4", 40 * 2**30, 30 * 2**30, 10**6, 9 * 10**5, read_only=False, holds=("/",))
 LAYERS = ("apiserver", "controllers")
 
 
@@ -76,7 +78,7 @@ def controllers(**changes: Any) -> ControllersFacts:
 def node(name: str, **facts: Any) -> Node:
     master = name.startswith("m")
     given: dict[str, Any] = {
-        "host": parsed_host(EPOCH),
+        "host": parsed_host(EPOCH, disks=(DISK,)),
         "kubelet": parsed_kubelet(node_name=name, running=True),
         "runtime": parsed_runtime(),
         "controllers": controllers() if master else parsed_controllers(),
