@@ -1,5 +1,6 @@
 ---
 bugfixes:
+  - With ansible-core 2.16, filters could not read YAML that came from a lookup or from a node.
   - The CNI configuration of a node is backed up before the pod of its network plugin is replaced.
   - >-
     An interrupted copy of images or repair of an add-on is reported (``runtime.copy_unfinished``, ``addon.repair_unfinished``),

@@ -19,7 +19,7 @@ _DEEP = 10_000  # levels; some ten thousand more exhaust the stack of its Python
 def load_yaml(text: str) -> Any:
     """The only document. Raises yaml.YAMLError or ValueError."""
     try:
-        return yaml.load(text, Loader=_loader(text))
+        return yaml.load(_plain(text), Loader=_loader(text))
     except RecursionError:
         raise ValueError("it is nested too deeply") from None
 
@@ -27,9 +27,14 @@ def load_yaml(text: str) -> Any:
 def first_yaml(text: str) -> Any:
     """The first of its documents; None: there is none. Raises yaml.YAMLError or ValueError."""
     try:
-        return next(yaml.load_all(text, Loader=_loader(text)), None)
+        return next(yaml.load_all(_plain(text), Loader=_loader(text)), None)
     except RecursionError:
         raise ValueError("it is nested too deeply") from None
+
+
+def _plain(text: str) -> str:
+    """libyaml takes no subclass of str, and str() leaves the unsafe texts of ansible-core 2.16 as they are."""
+    return str.__str__(text)
 
 
 def _loader(text: str) -> Any:

@@ -27,3 +27,13 @@ def test_only_the_first_document_is_read() -> None:
     assert first_yaml("") is None
     with pytest.raises(yaml.YAMLError):
         load_yaml("a: 1\n---\nb: 2\n")
+
+
+def test_a_text_that_ansible_has_marked_as_unsafe_is_read() -> None:
+    class Unsafe(str):
+        """As lookups of ansible-core 2.16 return it."""
+
+        def __str__(self) -> str:
+            return self
+
+    assert load_yaml(Unsafe("a: 1")) == first_yaml(Unsafe("a: 1")) == {"a": 1}
