@@ -109,6 +109,7 @@ def serving(
     (folder / "clients.pem").write_text(clients)
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=str(folder / "clients.pem"))
     context.verify_mode = ssl.CERT_OPTIONAL
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # Python 3.13 wants key identifiers; kube-apiserver does not
     context.load_cert_chain(folder / f"served-{at}.pem")
     server = ThreadingHTTPServer((at, port), Handler)
     server.socket = context.wrap_socket(server.socket, server_side=True)
