@@ -267,6 +267,7 @@ def api(tmp_path: Path) -> Iterator[Api]:
 def listening(folder: Path, state: State, at: str, port: int = 0) -> Iterator[int]:
     """Serves there, with the certificate that lies in the folder."""
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=str(folder / "ca.crt"))
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # Python 3.13 wants key identifiers; kube-apiserver does not
     context.verify_mode = ssl.CERT_OPTIONAL
     context.load_cert_chain(folder / "server.pem")
     server = ThreadingHTTPServer((at, port), type("Bound", (Handler,), {"state": state}))
