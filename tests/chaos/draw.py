@@ -22,9 +22,19 @@ EVENTS = (
 LEFT_OUT = {
     "etcd.default_quota_reached": "it takes 2 GiB on each member; etcd.no_space is the same fault",
     "host.address_changed": "the operator would have to edit the inventory",
+    "host.forward_dropped": "only a canary pod finds it, and a run without a repair starts none",
     "incident.namespace_deleted": "it deletes the objects that must be kept",
     "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
+}
+_IMPOSSIBLE = {  # by profile, which lacks that runtime, add-on or feature of the kubelet
+    "current": {"incident.unusual_legacy", "runtime.docker_database_corrupted", "runtime.sandbox_lost"},
+    "legacy": {
+        *("addon.coredns_deleted", "addon.coredns_uninstalled", "addon.proxy_deleted"),
+        *("addon.proxy_server_unreachable", "network.without_kube_proxy"),
+        *("kubelet.cgroup_outdated", "kubelet.dra_state_zeroed"),
+        *("runtime.cri_disabled", "runtime.database_corrupted", "runtime.snapshots_orphaned"),
+    },
 }
 _NODES = ("m1", "m2", "m3", "w1")
 _LATEST = 50  # seconds after the start of the first repair
@@ -39,7 +49,7 @@ class Draw:
     faults: tuple[str, ...]  # in the order of their injection, each on its default nodes
     event: str
     node: str  # where the event happens, if on a node
-    moment: float  # seconds after the start of the first repair
+    moment: float  # seconds after the start of the first repair; earlier if the last one has ended by then
 
     @property
     def encryption(self) -> str:
@@ -51,11 +61,12 @@ def draw(seed: int) -> Draw:
     """A fault that is added to the catalogue changes only the draws that it wins, so a seed stays what it was."""
     chance = random.Random(seed)
     known = {fault.name: fault for fault in catalogue()}
-    names = sorted(set(known) - set(LEFT_OUT), key=lambda name: random.Random(f"{seed} {name}").random())
+    profile = "current" if seed % 2 else "legacy"
+    possible = set(known) - set(LEFT_OUT) - _IMPOSSIBLE[profile]
+    names = sorted(possible, key=lambda name: random.Random(f"{seed} {name}").random())
     first = next(name for name in names if not _is_harmless(known[name]))  # else there is no repair to disturb
     faults = [first, *(name for name in names if name != first)][: chance.randint(1, 4)]
     faults.sort(key=lambda name: (not _needs_api(known[name], known), not _is_harmless(known[name])))
-    profile = "current" if seed % 2 else "legacy"
     event, node = chance.choice(EVENTS), chance.choice(_NODES)
     moment = round(_LATEST * chance.random() ** 3, 1)  # mostly early: many runs end soon after their only repair
     return Draw(seed, profile, tuple(faults), event, node, moment)

@@ -32,7 +32,7 @@ class Outcome:
 
     drawn: Draw
     partly: tuple[str, ...]  # faults whose injection failed
-    was_running: bool  # the first run, at the moment of the event
+    when: str  # the event came
     consents: tuple[str, ...]
     result: str  # see result_of; or hung
     left: tuple[str, ...]  # root causes, CODE@HOST
@@ -50,7 +50,7 @@ class Outcome:
         drawn = self.drawn
         faults = ", ".join(f"`{each}`{' (partly)' if each in self.partly else ''}" for each in drawn.faults)
         where = "" if drawn.event.endswith("killed") else f": {drawn.node}"
-        event = f"{drawn.event}{where}, {f'at {drawn.moment} s' if self.was_running else 'after the run'}"
+        event = f"{drawn.event}{where}, {self.when}"
         consents, left = (", ".join(f"`{each}`" for each in words) for words in (self.consents, self.left))
         data, secrets = KEPT[self.is_data_kept], KEPT[self.are_keys_kept]
         result = f"{self.result}: {left}" if left else self.result
@@ -71,11 +71,11 @@ def played(seed: int, keep: bool = False) -> Outcome:
         partly = _inject(story, drawn)
         own &= keys(cluster)  # a fault may have destroyed some
         event: list[float] = []
-        was_running, consents, result, left = True, tuple[str, ...](), "hung", tuple[str, ...]()
+        when, consents, result, left = "", tuple[str, ...](), "hung", tuple[str, ...]()
         with sampled(cluster) as samples:
             try:
                 allowed = replace(story, allow=asked_for(play(story, "diagnose", "diagnosis")))
-                was_running = disturbed(allowed, drawn, event)
+                when = disturbed(allowed, drawn, event)
                 runs, consents = repaired(allowed)
                 result = result_of(runs[-1], _named(drawn))
                 left = tuple(f"{code}@{host}" for code, host in roots(runs[-1]))
@@ -84,7 +84,7 @@ def played(seed: int, keep: bool = False) -> Outcome:
         is_restored = any(each.startswith(_STOPS_ETCD) for each in consents)
         quorum = "restored" if is_restored else quorum_of(samples, healthy[0].cluster, event)
         outcome = Outcome(
-            drawn, partly, was_running, consents, result, left, is_kept(story, data), own <= keys(cluster), quorum
+            drawn, partly, when, consents, result, left, is_kept(story, data), own <= keys(cluster), quorum
         )
         if keep and not outcome.is_good:
             raise SystemExit(outcome.row())

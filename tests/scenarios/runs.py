@@ -71,23 +71,21 @@ def play(
     folder = story.out / name
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "report.json").unlink(missing_ok=True)
-    done = subprocess.run(
-        command(story, playbook, folder, *arguments, inventory=inventory, debug=debug),
-        cwd=ROOT,
-        env={**environment(debug), **(env or {})},
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        errors="replace",
-        timeout=LIMIT,
-        check=False,
-    )
     log = folder / "output.txt"
-    log.write_text(done.stdout, encoding="utf-8")
+    with log.open("wb") as output:  # readable meanwhile, and if the run hangs
+        done = subprocess.run(
+            command(story, playbook, folder, *arguments, inventory=inventory, debug=debug),
+            cwd=ROOT,
+            env={**environment(debug), **(env or {})},
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=subprocess.STDOUT,
+            timeout=LIMIT,
+            check=False,
+        )
     report = folder / "report.json"
     data = json.loads(report.read_text(encoding="utf-8")) if report.exists() else {}
-    return Run(done.returncode, done.stdout, log, data)
+    return Run(done.returncode, log.read_text(encoding="utf-8", errors="replace"), log, data)
 
 
 def report_of(story: Story, name: str) -> dict[str, Any]:

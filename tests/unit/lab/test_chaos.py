@@ -2,12 +2,19 @@
 
 from __future__ import annotations
 
-import pytest
+from pathlib import Path
 
+import pytest
+import yaml
+from builders.work import planned
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from chaos import draw as drawing
 from chaos.draw import EVENTS, LEFT_OUT, draw
+from chaos.events import Clock
 from chaos.watch import Sample, quorum_of
 from kr_lab.faults import Fault, Step, catalogue
+from scenarios.story import ROOT
 
 
 @pytest.fixture
@@ -60,3 +67,14 @@ def test_each_draw_has_something_to_repair_and_begins_with_what_needs_the_api(fa
     drawn = {draw(seed).faults for seed in range(100)}
     assert ("c.includes",) not in drawn
     assert {each for each in drawn if len(each) == 3} == {("c.includes", "b.deleted", "a.off")}
+
+
+def test_the_event_comes_at_its_moment_or_after_the_last_repair(tmp_path: Path) -> None:
+    store, early, late = RunStore(tmp_path / "tmp/run/kuberevive"), Clock(tmp_path, 0), Clock(tmp_path, 3600)
+    assert not early.is_time()
+    store.put_lock(1, 2)
+    with store.running(planned("swap_off", {}, "w1")):
+        assert (early.is_time(), early.when, late.is_time()) == (True, "at 0 s, in `swap_off`", False)
+    (play,) = yaml.safe_load((ROOT / "playbooks/verify.yml").read_text())
+    (tmp_path / "output.txt").write_text(f"PLAY [{play['name']}] ***")
+    assert (late.is_time(), late.when) == (True, "after the last repair")
