@@ -18,6 +18,7 @@ __all__ = [
     "LargeFile",
     "MissingMount",
     "Swap",
+    "Unfinished",
     "Unit",
     "parse",
 ]
@@ -93,6 +94,15 @@ class MissingMount:
 
 
 @dataclass(frozen=True)
+class Unfinished:
+    """A repair that has begun and not ended (kr_mark_unfinished in _scripts/lib.sh)."""
+
+    path: str  # of the file that marks it
+    run: str
+    name: str
+
+
+@dataclass(frozen=True)
 class HostFacts:
     """What the machine itself says."""
 
@@ -122,7 +132,7 @@ class HostFacts:
     ip_forward: bool | None = None  # the kernel forwards IPv4 packets; None: it has no IPv4
     locked_by: Holder | None = None  # the run that is repairing the cluster
     is_being_repaired: bool = False  # a script is changing its control plane, even if its run was killed
-    unfinished: tuple[str, ...] = ()  # files that mark repairs which have begun and not ended
+    unfinished: tuple[Unfinished, ...] = ()
     unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
 
     def unit(self, name: str) -> Unit | None:
@@ -158,7 +168,7 @@ def parse(section: Section) -> HostFacts:
         plane_units=tuple(name.removesuffix(".service") for name in section.value("plane_units").split()),
         ip_forward={"0": False, "1": True}.get(section.value("ip_forward")),
         is_being_repaired=section.value("repairing") == "yes",
-        unfinished=section.all("unfinished"),
+        unfinished=tuple(Unfinished(*m.group(0, 1, 2)) for m in map(_MARK.fullmatch, section.all("unfinished")) if m),
         locked_by=holder_of(section.value("run")),
         unfiltered_bridge=next((b for b, __, on in (x.partition(" ") for x in section.all("bridge")) if on != "1"), ""),
     )
@@ -231,6 +241,7 @@ _DATA = (
 
 
 # Only checked for free space. Red Hat's tmp.mount is loaded and mounted nowhere.
+_MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z-]+)")
 TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 
 

@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply", "copy_needed"]
 
 _SCRIPT = "image.sh"
-_PEER_LOST = "peer_lost"
+_NOT_NOW = "not_now"  # a peer is unreachable or has no room. An export may fail for good: discard_unpacked_layers
 _BY_HAND = "import it, or let the node reach a registry"
 _CONTROL_PLANE = re.compile(
     r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
@@ -57,9 +57,9 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
             if (part := _copy(work, step, image)).changed or part.failed:
                 yield part
         except StepRefused as refusal:
-            is_finished = is_finished and refusal.code != _PEER_LOST
+            is_finished = is_finished and refusal.code != _NOT_NOW
             yield Part(lines=(f"{refusal}",))
-    if is_finished:  # else the next run asks the peer that was lost
+    if is_finished:  # else the next run asks that peer again
         yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
     trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
     if trials:  # old ones may be left that the runtime does not use
@@ -142,10 +142,12 @@ def _packed(work: StepBase, step: Step, args: dict[str, Any]) -> tuple[str, str]
             answer = work.pipe(_SCRIPT, {**args, "do": "pack"}, at=host)
         except (AnsibleConnectionFailure, AnsibleError) as error:
             reasons.append(str(error))
-            code = _PEER_LOST
+            code = _NOT_NOW
             continue
         if file := answer.values.get("file"):
             return host, file
+        if answer.refused and answer.refused[0] == "no_room":
+            code = _NOT_NOW
         why = answer.failure or answer.late or (answer.refused[1] if answer.refused else "")
         reasons += [f"{host}: {why}"] if why else []
     also = f" ({'; '.join(reasons[:3])})" if reasons else ""

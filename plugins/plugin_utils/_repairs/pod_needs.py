@@ -97,7 +97,7 @@ def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
         node = replace(node, etcd=node.etcd and replace(node.etcd, log_tail=()))
         node = replace(node, apiserver=node.apiserver and replace(node.apiserver, log_tail=()))
     if node.host is not None:
-        left = tuple(path for path in node.host.unfinished if not path.endswith(OF_IMAGES))
+        left = tuple(each for each in node.host.unfinished if each.name not in OF_IMAGES)
         node = replace(node, host=replace(node.host, unfinished=left))
     return _without(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
 

@@ -6,7 +6,7 @@ for kr_mark in $KR_ARG_MARKS; do
   kr_private "${kr_mark%/*/*}" || kr_refuse not_ours "${kr_mark%/*/*} is a link, or belongs to another user"
   kr_addon=${kr_mark##*/unfinished-} kr_of=${kr_mark%/*}
   if [ "$kr_addon" = proxy-pods ]; then kr_proxy_restart "$kr_mark"; continue; fi
-  kr_earlier=$kr_of/addon-$kr_addon.json
+  kr_earlier=$(kr_addon_before "$kr_mark")
   kr_addon_keep "$kr_addon-after-${kr_of##*/}" -f "$kr_earlier"
   echo @changed # also if only some of them can be replaced
   kr_addon_put_back "$kr_mark" ||

@@ -15,10 +15,12 @@ kr_addon_keep() {
   printf '@backup %s\n' "$KR_BACKUP"
 }
 
-# kr_addon_put_back MARK: the objects that were backed up before that file was written (kr_mark_unfinished).
+# kr_addon_before MARK: the backup that was made before that file was written (kr_mark_unfinished).
+kr_addon_before() { echo "${1%/*}/addon-${1##*/unfinished-}.json"; }
+
+# kr_addon_put_back MARK: the objects in that backup.
 kr_addon_put_back() {
-  grep -v '^ *"resourceVersion":' "${1%/*}/addon-${1##*/unfinished-}.json" | kr_kubectl replace -f - >/dev/null &&
-    rm -f "$1"
+  grep -v '^ *"resourceVersion":' "$(kr_addon_before "$1")" | kr_kubectl replace -f - >/dev/null && rm -f "$1"
 }
 
 kr_proxy_runs() { kr_kubectl get pods -l k8s-app=kube-proxy --no-headers | grep -q ' Running '; }

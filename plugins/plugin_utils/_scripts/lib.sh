@@ -191,7 +191,8 @@ kr_append() {
 }
 
 # kr_mark_unfinished NAME: before a change that hides the finding of a repair, although more must follow. The probe
-# reports the file KR_UNFINISHED until it is removed, also after a power cut.
+# reports the file KR_UNFINISHED until it is removed. It outlasts a power cut, unless a full disk has forced it into
+# memory with the backups.
 kr_mark_unfinished() {
   KR_BACKUP=$(kr_backup_dir) && KR_UNFINISHED=$KR_BACKUP/unfinished-$1 && true 2>/dev/null >"$KR_UNFINISHED" ||
     kr_refuse no_room "there is no space on this node to record the repair: free some space first"

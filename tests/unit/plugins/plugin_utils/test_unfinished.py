@@ -11,6 +11,8 @@ from builders.captured import captured, changed
 from builders.judged import judge
 from builders.work import Work, planned
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import parse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_needed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -21,7 +23,8 @@ HOME = "/var/lib/kuberevive"
 
 
 def marked(host: str, *names: str) -> Cluster:
-    return changed(captured("current", "healthy"), host, "host", unfinished=tuple(f"{HOME}/{name}" for name in names))
+    facts = parse(Section("host", lists={"unfinished": [f"{HOME}/{name}" for name in names]}))
+    return changed(captured("current", "healthy"), host, "host", unfinished=facts.unfinished)
 
 
 def test_the_copy_of_images_is_continued() -> None:
@@ -53,14 +56,16 @@ def test_other_files_mean_nothing(name: str) -> None:
     assert judge(marked("m1", name))[0] == ()
 
 
-@pytest.mark.parametrize("lost_at", ["system", "pack", ""])
-def test_a_copy_whose_source_is_lost_stays_unfinished(lost_at: str) -> None:
+@pytest.mark.parametrize("lost_at", ["system", "pack", "no_room", ""])
+def test_a_copy_whose_source_is_lost_or_full_stays_unfinished(lost_at: str) -> None:
     asked = []
 
     def stores(script: str, args: dict[str, Any], host: str) -> str:
         asked.append(args["do"])
         if args["do"] == lost_at:
             raise AnsibleConnectionFailure("timed out")
+        if (args["do"], lost_at) == ("pack", "no_room"):
+            return "@refused no_room the disk is full\n"
         return "@value images r/pause:3 r/kube-proxy:v1\n@done\n"
 
     args = {"peers": ["m1"], "runtime": "containerd", "socket": "/s", "also": []}
