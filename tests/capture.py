@@ -19,7 +19,7 @@ from typing import Any
 ROOT = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(ROOT / "collections"), str(ROOT / "tests")]
 
-from builders.wire import notation  # noqa: E402
+from builders.wire import notation  # noqa: E402 # path first
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import LIMITS, assemble  # noqa: E402 # path first
 

@@ -36,7 +36,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal i
 _OURS = "kuberevive.cluster."
 
 
-class CallbackModule(AnsiblesOwn):  # type: ignore[misc]
+class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type information
     """Events of this collection's tasks to lines for the operator. Other tasks, and all with -v, as Ansible prints them."""
 
     CALLBACK_VERSION = 2.0

@@ -19,7 +19,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-__all__ = ["Authority", "nss_curl", "serving"]
+__all__ = ["Authority", "nss_curl", "serving", "tls_server"]
 
 _NSS = """\
 case "$*" in -V) echo "curl 7.29.0 libcurl/7.29.0 BUILT zlib/1.2.7"; exit ;; esac
@@ -107,11 +107,20 @@ def serving(
 
     (folder / f"served-{at}.pem").write_text("".join(pair))
     (folder / "clients.pem").write_text(clients)
-    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=str(folder / "clients.pem"))
+    with tls_server(Handler, (at, port), folder / f"served-{at}.pem", folder / "clients.pem") as bound:
+        yield bound
+
+
+@contextmanager
+def tls_server(
+    handler: type[BaseHTTPRequestHandler], address: tuple[str, int], pair: Path, clients: Path
+) -> Iterator[int]:
+    """Yields its port. pair: its certificate and key; clients: the CA of theirs, which are optional."""
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=clients)
     context.verify_mode = ssl.CERT_OPTIONAL
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # Python 3.13 wants key identifiers; kube-apiserver does not
-    context.load_cert_chain(folder / f"served-{at}.pem")
-    server = ThreadingHTTPServer((at, port), Handler)
+    context.load_cert_chain(pair)
+    server = ThreadingHTTPServer(address, handler)
     server.socket = context.wrap_socket(server.socket, server_side=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     try:

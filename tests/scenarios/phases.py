@@ -61,7 +61,8 @@ def prepare(story: Story) -> None:
         time.sleep(story.settle)
     if story.half_done:
         _interrupt(story)
-        time.sleep(story.settle)
+        for name in story.on:  # scripts of the killed run
+            ask(story, name, "timeout 300 sh -c 'while pgrep -xf \"/bin/sh -s\"; do sleep 0.5; done'")
     (story.out / "broken.json").write_text(json.dumps(digest(story)), encoding="utf-8")
     if story.debug:
         (story.out / "keys.txt").write_text(

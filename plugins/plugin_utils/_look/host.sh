@@ -26,7 +26,7 @@ kr_host_disks() {
   kr_val disk_paths "${KR_PATHS# }"
   # shellcheck disable=SC2086 # paths without blanks
   KR_DF=$(kr_limit 4 df -P -k $KR_PATHS 2>&1)
-  # shellcheck disable=SC2086
+  # shellcheck disable=SC2086 # the same
   KR_DF_INODES=$(kr_limit 4 df -P -i $KR_PATHS 2>&1)
   kr_text df "$KR_DF"
   kr_text df_inodes "$KR_DF_INODES"

@@ -128,7 +128,7 @@ kr_container() {
   IFS=$kr_ifs
   # shellcheck disable=SC2295 # patterns
   KR_CONTAINER=${KR_CONTAINER%"${KR_CONTAINER##*$KR_CONTAINER_ID}"} # ends with it
-  # shellcheck disable=SC2295
+  # shellcheck disable=SC2295 # the same
   KR_CONTAINER=${KR_CONTAINER#"${KR_CONTAINER%$KR_CONTAINER_ID}"}
   [ "${#KR_CONTAINER}" -eq 64 ]
 }

@@ -204,7 +204,7 @@ kr_label() {
 kr_name_rest() {
   kr_limit 60 find "$1" -xdev -type f -size +204800 -exec stat -c '%b %n' {} + 2>/dev/null | sort -rn | head -n 8 |
     while read -r kr_blocks kr_file; do kr_note "not removed: $kr_file ($(kr_human $((kr_blocks * 512))))"; done
-  # shellcheck disable=SC2012
+  # shellcheck disable=SC2012 # the names are numbers
   ls -l /proc/[0-9]*/fd 2>/dev/null |
     awk '/^\/proc\// { split($0, p, "/") } / -> \/.* \(deleted\)$/ { print p[3], $9 }' | sort -u | head -n 200 |
     while read -r kr_p kr_fd; do

@@ -7,6 +7,7 @@
 
 - name: Log in with that host key
   ansible.builtin.set_fact:
+    # A variable of Ansible, so it cannot have the prefix of the role.
     ansible_ssh_common_args: "{{ survey_keys.ssh_common_args }}" # noqa: var-naming[no-role-prefix]
   when: kuberevive_known_hosts | length > 0
 

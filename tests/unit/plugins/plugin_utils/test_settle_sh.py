@@ -5,14 +5,12 @@ from __future__ import annotations
 import base64
 import json
 import os
-import ssl
 import subprocess
-import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from http.server import BaseHTTPRequestHandler
 from ipaddress import ip_address
 from pathlib import Path
 from typing import Any, ClassVar
@@ -21,7 +19,7 @@ from urllib.parse import parse_qsl
 import pytest
 from builders.confined import confined
 from builders.sh_files import sh_file
-from builders.tls_api import nss_curl
+from builders.tls_api import nss_curl, tls_server
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -266,16 +264,9 @@ def api(tmp_path: Path) -> Iterator[Api]:
 @contextmanager
 def listening(folder: Path, state: State, at: str, port: int = 0) -> Iterator[int]:
     """Serves there, with the certificate that lies in the folder."""
-    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=str(folder / "ca.crt"))
-    context.verify_flags &= ~ssl.VERIFY_X509_STRICT  # Python 3.13 wants key identifiers; kube-apiserver does not
-    context.verify_mode = ssl.CERT_OPTIONAL
-    context.load_cert_chain(folder / "server.pem")
-    server = ThreadingHTTPServer((at, port), type("Bound", (Handler,), {"state": state}))
-    server.socket = context.wrap_socket(server.socket, server_side=True)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    yield server.server_address[1]
-    server.shutdown()
-    server.server_close()
+    handler = type("Bound", (Handler,), {"state": state})
+    with tls_server(handler, (at, port), folder / "server.pem", folder / "ca.crt") as bound:
+        yield bound
 
 
 def test_a_settled_cluster_is_reported_at_once_and_the_canary_leaves_nothing(shell: list[str], api: Api) -> None:
