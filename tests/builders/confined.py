@@ -16,7 +16,7 @@ __all__ = ["abroad", "confined", "step"]
 _PLACES = {"/var/lib/kuberevive": "vault", "/run/kuberevive": "run", "/dev/shm/kuberevive": "shm"}
 _ABROAD = re.compile(rf"(?<![\w.-])({'|'.join(_PLACES)})(?![\w.-])")  # behind a directory of the test they are its own
 # The probe, which writes nothing.
-_READ = re.compile(rf"<({'|'.join(_PLACES)})(?![\w.-])|for kr_f in( \S+/\*/unfinished-\*)+;")
+_READ = re.compile(rf"(<|kr_host_marks )({'|'.join(_PLACES)})(?![\w.-])")
 
 
 def confined(text: str, home: Path) -> str:

@@ -220,11 +220,17 @@ kr_host_repairing() {
   case $(readlink "/proc/$kr_w/fd/9") in */control_plane.lock) kr_val repairing yes ;; esac
 }
 
-# kr_host_unfinished: see kr_mark_unfinished. Not in /dev/shm, where every user can write.
+# kr_host_unfinished: see kr_mark_unfinished.
 kr_host_unfinished() {
-  for kr_f in /var/lib/kuberevive/*/unfinished-* /run/kuberevive/*/unfinished-*; do
-    [ ! -f "$kr_f" ] || kr_val unfinished "$kr_f"
-  done
+  kr_host_marks /var/lib/kuberevive/*/unfinished-*
+  kr_host_marks /run/kuberevive/*/unfinished-*
+  kr_host_marks /dev/shm/kuberevive/*/unfinished-*
+}
+
+# kr_host_marks FILE…: below one directory, which in /dev/shm any user could have created.
+kr_host_marks() {
+  [ -e "$1" ] && [ "$(stat -c %u "${1%/*/*}")" = "$(id -u)" ] || return 0
+  for kr_f in "$@"; do [ ! -f "$kr_f" ] || kr_val unfinished "$kr_f"; done
 }
 
 kr_section_host() {

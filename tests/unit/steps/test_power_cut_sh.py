@@ -130,6 +130,16 @@ def test_the_probe_sees_a_script_that_outlives_its_run(shell: list[str], tmp_pat
     assert probe_section(shell, look).value("repairing") == ""
 
 
+@pytest.mark.parametrize("place", ["vault", "run", "shm"])
+def test_the_probe_sees_an_unfinished_repair_among_our_backups(shell: list[str], tmp_path: Path, place: str) -> None:
+    mark = tmp_path / place / "run1" / "unfinished-images"
+    mark.parent.mkdir(parents=True)
+    mark.touch()
+    look = confined(f"{sh_file('host.sh').read_text()}\nkr_host_unfinished", tmp_path)
+    assert probe_section(shell, look).value("unfinished") == str(mark)
+    assert probe_section(shell, f"id() {{ echo 4711; }}\n{look}").value("unfinished") == ""
+
+
 @pytest.mark.parametrize("tail", ["\0" * 25, 'clusterDomain: "clus'], ids=["NUL bytes", "half a string"])
 def test_a_configuration_with_a_damaged_end_is_not_taken_for_repaired(machine: Machine, tail: str) -> None:
     """Seed 5 of tests/chaos."""
