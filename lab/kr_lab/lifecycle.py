@@ -135,8 +135,8 @@ def _unmount_below(folder: Path) -> None:
         places = [line.split()[1] for line in mounts]
     for place in reversed([place for place in places if place.startswith(f"{folder}/")]):
         for _ in range(40):
-            if run(["umount", place], check=False).returncode == 0:
-                break
+            if run(["umount", place], check=False).returncode == 0 or not Path(place).exists():
+                break  # another 'lab down' may have been faster
             time.sleep(0.25)
         else:
             raise LabError(f"{place} can't be unmounted: see 'fuser -vm {place}'")

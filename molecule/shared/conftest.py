@@ -12,15 +12,16 @@ from scenarios.story import Story, of_this_process
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """The marker that says for which scenarios a test is."""
+    """The markers that say for which scenarios a test is, and when it runs."""
     config.addinivalue_line("markers", "only(condition): for scenarios of which condition(story) is true")
+    config.addinivalue_line("markers", "last: removes what other tests read")
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Keep what is for this scenario."""
     story = of_this_process()
     wanted = [i for i in items if all(mark.args[0](story) for mark in i.iter_markers("only"))]
-    items[:] = wanted
+    items[:] = sorted(wanted, key=lambda item: item.get_closest_marker("last") is not None)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -1,4 +1,4 @@
-"""The backups of the repair, with the data that it has moved away, are removed with consent. After all tests that read them."""
+"""The backups of the repair, with the data that it has moved away, are removed with consent."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from scenarios.nodes import ask
 from scenarios.runs import play, report_of
 from scenarios.story import Story
 
-pytestmark = pytest.mark.only.with_args(lambda story: story.removes)
+pytestmark = [pytest.mark.only.with_args(lambda story: story.removes), pytest.mark.last]
 
 
 def test_only_the_run_that_is_named_is_removed_and_the_cluster_stays_healthy(story: Story) -> None:
