@@ -178,7 +178,7 @@ class Writer:
         if run := next((path.rpartition("/")[2] for path in backups), ""):
             entries.append(Entry(f"to undo this: playbooks/rollback.yml -e kuberevive_run={run}"))
         failed = any(each.undone for each in done)
-        return Section("Repairs in this run:" if done else "No repair was needed.", entries, failed)
+        return Section("Repairs in this run:" if done else "No repair was made.", entries, failed)
 
 
 def _shortest(said: Collection[NodeMessage[Refusal]]) -> list[NodeMessage[Refusal]]:

@@ -127,7 +127,7 @@ def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterato
 
 def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
     if not done:
-        yield Line("No repair was needed.")
+        yield Line("No repair was made.")
         return
     yield Line("Repairs in this run:")
     before: tuple[str, str, str] | None = None

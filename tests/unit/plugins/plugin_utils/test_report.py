@@ -180,7 +180,7 @@ def test_at_the_end_stands_what_was_done() -> None:
     text = as_text(judged(), CLUSTER, show="end", done=done, full=True)
     assert "  m1  failed  swap off\n            tried\n            it came back\n" in text
     assert "Backups: m1:/var/lib/backup" in text
-    assert "No repair was needed." in as_text(judged(), CLUSTER, show="end")
+    assert "No repair was made." in as_text(judged(), CLUSTER, show="end")
 
 
 def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Path) -> None:
