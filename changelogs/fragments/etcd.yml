@@ -50,3 +50,5 @@ minor_changes:
     An emptied first control plane node is recognized even if its member has several peer URLs.
   - >-
     Free space is checked before data is copied.
+  - >-
+    A wrong owner of the data, a damaged WAL and a damaged database are also recognized in the wording of etcd 3.4.

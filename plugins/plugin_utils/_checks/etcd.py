@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     has_more,
+    is_denied,
     is_rolled_back,
     obstacle,
 )
@@ -211,7 +212,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     if view.condition(node, cluster).state != "good" or facts.status is not None:
         return NotApplicable("this node has no etcd member that does not start although it has its data")
     said = obstacle(facts)
-    if said is None or "permission denied" not in said.line or not facts.blocked.data:
+    if said is None or not is_denied(said.line) or not facts.blocked.data:
         return Ok()
     summary = f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
     return Found("critical", summary, (said.line, *facts.blocked.data[:5]), refs=("E19",))

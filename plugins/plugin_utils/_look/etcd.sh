@@ -163,7 +163,7 @@ kr_etcd_blocked() {
     kr_etcd_port_holder "${kr_used##*:}" ;;
   esac
   case $KR_ETCD_WORDS in *'flocked by another process'* | *'holds the file lock'*) kr_etcd_lock_holder ;; esac
-  case $KR_ETCD_WORDS in *'permission denied'*)
+  case $KR_ETCD_WORDS in *'permission denied'* | *'error listing data dir'*)
     kr_out rights stat -L -c '%u %U %A %n' "$kr_dir" "$kr_dir/member" "$kr_dir/member/snap" "$kr_db" \
       "$kr_wal" "$kr_wal"/*.wal
     [ -z "$ETCD_UNIT" ] || kr_out runs_as kr_limit 3 systemctl show --no-pager -p User "$ETCD_UNIT.service" ;;

@@ -16,6 +16,7 @@ __all__ = [
     "has_more",
     "inconsistent_consent",
     "is_database_damaged",
+    "is_denied",
     "is_electing",
     "is_inconsistent",
     "is_rolled_back",
@@ -39,12 +40,13 @@ NEWER = "newer than that of the quorum"  # in the evidence of a member that has 
 _DATABASE = re.compile(
     r"freepages: failed to get all reachable pages|invalid freelist page|Page expected to be: \d+, but self identifies as"
     r"|page \d+ already freed|file size too small|invalid database|invalid page type: \d+: |pgid \(?\d+\)? above high water mark"
-    r"|failed to open database.*checksum error"
+    r"|(?:failed to|cannot) open database.*checksum error"
 )
 _UNUSABLE = re.compile(
     r"walpb: crc mismatch|failed to read WAL, cannot be repaired|wal: max entry size limit exceeded|cannot use none as id"
     r"|failed to recover v3 backend from snapshot|failed to find database snapshot file|wal: file not found"
     r"|failed to repair WAL|failed to recover store from backend"
+    r"|read wal error .* cannot be repaired|WAL error .* cannot be repaired|recovering backend from snapshot error"  # etcd 3.4
     rf"|applied\(\d+\) is out of range \[prevApplied|{_CONFLICT.pattern}|{_BEHIND.pattern}|{_DATABASE.pattern}"
 )
 # Its data differs from that of the others, and it is unknown whose is right.
@@ -54,6 +56,7 @@ _DIFFERS = re.compile(
 # Logged before "failed to repair WAL": it could not keep a copy of a WAL that may only be torn.
 _NO_COPY = re.compile(
     r"failed to (?:create backup|copy).*(?:no space|quota exceeded|read-only|too many open|permission denied)"
+    r"|could not repair .*, failed to (?:create backup|copy|truncate|sync) file"  # etcd 3.4 does not say why
 )
 # After the same etcd message: a full disk keeps it from repairing a WAL that is only torn. That says nothing of the data.
 _OUTER = re.compile(
@@ -64,6 +67,7 @@ _RAFT = re.compile(r"is out of range \[|conflict with committed entry")  # its p
 # With bbolt in its stack: of a database that is shorter than its pages say, or has others in their place.
 _FAULT = re.compile(r"\[signal SIG(BUS|SEGV)|^panic: ")
 _FATAL = re.compile(r'"level":"(?:fatal|panic)"|^panic: | C \| ')
+_DENIED = re.compile(r"permission denied|error listing data dir")  # etcd 3.4 does not say why
 _IN_USE = re.compile(r"listen tcp\S* (\S+): bind: address already in use")
 _LOCKED = re.compile(r"flocked by another process|holds the file lock")
 # Of etcd 3.3 to 3.5, of 3.4 with data of 3.6, and of 3.6 and newer.
@@ -78,6 +82,11 @@ _SERVES = re.compile(r"ready to serve client requests|serving client traffic")
 def is_electing(facts: EtcdFacts) -> bool:
     """Whether a member has looked for a leader, by its newest log."""
     return any(_ELECTS.search(line) for line in facts.log_tail)
+
+
+def is_denied(line: str) -> bool:
+    """Whether this fatal line may be about file permissions."""
+    return bool(_DENIED.search(line))
 
 
 def is_inconsistent(evidence: Iterable[str]) -> bool:

@@ -103,7 +103,11 @@ def test_whose_its_data_is_is_only_asked_where_it_may_not_use_it(shell: list[str
     (tmp_path / "member/snap").mkdir(parents=True)
     systemctl = tool(tmp_path / "bin", "systemctl", "echo User=somebody")
     places = f"kr_dir={tmp_path} kr_wal={tmp_path}/member/wal kr_db={tmp_path}/member/snap/db ETCD_UNIT=etcd"
-    for words, count in (("open .touch: permission denied", 3), ("something else", 0)):
+    for words, count in (
+        ("open .touch: permission denied", 3),
+        ("error listing data dir: /x", 3),
+        ("something else", 0),
+    ):
         script = f"{places} KR_ETCD_WORDS='{words}'\nkr_etcd_blocked\nkr_val unit etcd"
         seen = parse(probe_section(shell, script, systemctl)).blocked
         assert (seen.user, len(seen.data)) == ("somebody" if count else "", count)

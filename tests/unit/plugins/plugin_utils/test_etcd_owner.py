@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 
 DENIED = '{"level":"fatal","msg":"discovery failed","error":"cannot access data directory: open /var/lib/etcd/.touch: permission denied"}'
+UNLISTED = "2026-12-27 19:15:30.861271 C | etcdmain: error listing data dir: /var/lib/etcd"
 TORN = '{"msg":"failed to read WAL, cannot be repaired"}'
 RIGHTS = "0 root drwx------ /var/lib/etcd\n1500 etcd drwx------ /var/lib/etcd/member\n1500 etcd -r-------- /var/lib/etcd/member/snap/db"
 
@@ -51,9 +52,10 @@ def test_what_that_user_may_not_use(user: str, unit: str | None, closed: list[st
     assert list(blocked(section, user).data) == closed
 
 
-def test_it_is_found_and_repaired_and_its_silence_follows() -> None:
+@pytest.mark.parametrize("line", [DENIED, UNLISTED], ids=["3.6", "3.4"])
+def test_it_is_found_and_repaired_and_its_silence_follows(line: str) -> None:
     closed = facts(
-        2, **SILENT, log_tail=(DENIED,), blocked=Blocked(user="1500", data=("/var/lib/etcd: root, drwx------",))
+        2, **SILENT, log_tail=(line,), blocked=Blocked(user="1500", data=("/var/lib/etcd: root, drwx------",))
     )
     before = cluster(facts(1), closed, facts(3))
     findings, (step,), refusals = decide(before)

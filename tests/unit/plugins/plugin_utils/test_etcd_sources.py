@@ -125,6 +125,27 @@ def test_what_etcd_says_while_it_cannot_copy_or_compare_condemns_no_data() -> No
     assert "etcd_hold" not in {step.kind for step in decide(seen)[1]}
 
 
+_NOT_REPAIRED = "C | etcdserver: WAL error (unexpected EOF) cannot be repaired"
+
+
+@pytest.mark.parametrize(
+    ("lines", "state"),
+    [
+        (["C | etcdserver: read wal error (wal: snapshot not found) and cannot be repaired"], "unusable"),
+        (["C | etcdserver: read wal error (read 0.wal: input/output error) and cannot be repaired"], "unknown"),
+        (["C | etcdserver: read wal error (no space left on device) and cannot be repaired"], "good"),
+        (["C | mvcc/backend: cannot open database at /var/lib/etcd/member/snap/db (checksum error)"], "unusable"),
+        (["C | etcdserver: recovering backend from snapshot error: snap: snapshot file doesn't exist"], "unusable"),
+        ([_NOT_REPAIRED], "unusable"),
+        (["E | wal: could not repair 0.wal, failed to copy file", _NOT_REPAIRED], "good"),
+        (["E | wal: could not repair 0.wal, failed to create backup file", _NOT_REPAIRED], "good"),
+    ],
+)
+def test_etcd_3_4_has_other_words_for_the_same_damage(lines: list[str], state: str) -> None:
+    seen = cluster(facts(1, **SILENT, log_tail=tuple(f"2026-12-27 19:15:30.861271 {line}" for line in lines)))
+    assert condition(seen.masters[0], seen).state == state
+
+
 def test_the_operator_decides_about_a_member_that_differs_from_its_peer() -> None:
     """Without that, nothing said why it was down, and no way led to a quorum."""
     differs = ('{"level":"fatal","msg":"discovery failed","error":"46 found data inconsistency with peers"}',)
