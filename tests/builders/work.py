@@ -25,7 +25,7 @@ class Work(StepBase):
     def __init__(self, answers: Callable[[str, dict[str, Any], str], str], host: str = "m1") -> None:
         self.answers = answers
         self.host = host
-        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]
+        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]  # a test double
         self._vars = {}
         self.asked: list[tuple[str, str]] = []  # (script, host)
 

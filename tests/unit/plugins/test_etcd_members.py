@@ -93,7 +93,7 @@ def peer(etcd: Etcd, args: dict[str, Any]) -> EtcdMembers:
         return [etcd.answer(url, path, json.loads(body)) for url in urls]
 
     made = EtcdMembers(Work(lambda *arguments: ""), args)
-    made.ask = MethodType(ask, made)  # type: ignore[method-assign]
+    made.ask = MethodType(ask, made)  # type: ignore[method-assign]  # a test double
     return made
 
 

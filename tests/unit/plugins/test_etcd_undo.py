@@ -105,17 +105,17 @@ def test_it_is_refused_before_anything_is_stopped() -> None:
 )
 def test_what_was_written_since_is_only_given_up_by_name(revision: int, named: list[str], undone: bool) -> None:
     subject = restored(revision)
-    undo = run_undo.read(Nodes(subject), RUN, named, subject)  # type: ignore[arg-type]
+    undo = run_undo.read(Nodes(subject), RUN, named, subject)  # type: ignore[arg-type]  # a test double
     assert undo.etcd == (("m1", "m2", "m3") if undone else ())
     assert ("put the earlier etcd data of m1, m2, m3 back" in run_undo.words(undo)) is undone
     kept = " ".join(run_undo.kept(undo))
     assert ("etcd was at revision 5000 then, and is at 6000 now" in kept) is not undone
-    other = run_undo.read(Nodes(subject, "m2"), RUN, named, subject)  # type: ignore[arg-type]
+    other = run_undo.read(Nodes(subject, "m2"), RUN, named, subject)  # type: ignore[arg-type]  # a test double
     assert (other.etcd, other.kept) == ((), ())
 
 
 def test_data_that_was_replaced_since_is_no_longer_that_of_the_run() -> None:
     subject = cluster(facts(1), facts(2), facts(3))
-    undo = run_undo.read(Nodes(subject), RUN, ["etcd_quorum_restore"], subject)  # type: ignore[arg-type]
+    undo = run_undo.read(Nodes(subject), RUN, ["etcd_quorum_restore"], subject)  # type: ignore[arg-type]  # a test double
     assert undo.etcd == ()
     assert "restore-etcd.yml can restore it" in " ".join(run_undo.kept(undo))

@@ -159,7 +159,7 @@ def test_what_is_rewritten_is_rewritten_through_a_master_that_serves() -> None:
         seen = replace(seen, nodes=tuple(nodes))
         assert peer_of(seen) == peer
     last = seen.nodes[2]
-    seen = replace(seen, nodes=(*seen.nodes[:2], replace(last, apiserver=replace(last.apiserver, listening=False))))  # type: ignore[type-var]
+    seen = replace(seen, nodes=(*seen.nodes[:2], replace(last, apiserver=replace(last.apiserver, listening=False))))  # type: ignore[type-var]  # never None here
     assert "no control plane node has both" in peer_of(seen)
 
 
@@ -305,7 +305,7 @@ def test_a_file_written_after_the_process_began_is_not_what_it_works_with() -> N
     consented = Cluster(nodes, NOW, frozenset({"apiserver.encryption_config_not_loaded"}), encryption=known)
     assert "restart it" in outcome(consented)[1]["m2"]
     assert "needs consent" not in outcome(consented)[1]["m2"]
-    again = replace(nodes[1].apiserver, encryption=replace(nodes[1].apiserver.encryption, reloads=True))  # type: ignore[union-attr,type-var]
+    again = replace(nodes[1].apiserver, encryption=replace(nodes[1].apiserver.encryption, reloads=True))  # type: ignore[union-attr,type-var]  # never None here
     assert (
         "config_not_loaded@m2"
         not in outcome(Cluster((nodes[0], replace(nodes[1], apiserver=again)), NOW, encryption=known))[0]

@@ -105,10 +105,10 @@ def test_where_no_other_kubelet_uses_the_name_the_files_of_the_others_are_read(
     others = Others(**files)
     step = Step("hosts_entry", "kubelet", "w1", "add it", (), {"name": "x", "address": "", "others": list(files)})
     if added:
-        assert [part.changed for part in apply(others, step)] == [True]  # type: ignore[arg-type]
+        assert [part.changed for part in apply(others, step)] == [True]  # type: ignore[arg-type]  # a test double
     else:
         with pytest.raises(StepRefused, match="no common address for x"):
-            list(apply(others, step))  # type: ignore[arg-type]
+            list(apply(others, step))  # type: ignore[arg-type]  # a test double
     assert others.added == added
 
 

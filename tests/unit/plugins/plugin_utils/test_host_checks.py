@@ -283,8 +283,8 @@ def test_an_unknown_clock_is_could_not_tell() -> None:
     assert "the clock of m1 is unknown" in clock_problem(node(FINE, skew=None), cluster())
 
 
-def unit(name: str, **change: str) -> HostFacts:
-    return replace(FINE, units=tuple(replace(u, **change) if u.name == name else u for u in UNITS))  # type: ignore[arg-type]
+def unit(name: str, **change: Any) -> HostFacts:
+    return replace(FINE, units=tuple(replace(u, **change) if u.name == name else u for u in UNITS))
 
 
 @pytest.mark.parametrize(
@@ -339,7 +339,7 @@ def test_a_stopped_kubelet_alone_is_not_of_this_layer_and_is_never_started_here(
     host = unit("kubelet", enabled="disabled", active="inactive")
     steps, _ = plan(cluster(node(host)), tuple(found(node(host))))
     assert steps[0].args == {"start": [], "enable": ["kubelet"], "begin": [], "attempt": [], "unheld": "", "lost": ""}
-    assert registry.KINDS["service_start"].after(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]
+    assert registry.KINDS["service_start"].after(node(host), steps[0].args).host.unit("kubelet").active == "inactive"  # type: ignore[union-attr]  # never None here
 
 
 def test_errors_that_ext4_has_recorded_are_a_warning_for_its_own_disks() -> None:

@@ -122,7 +122,7 @@ def test_the_undo_does_not_remove_the_address_at_which_the_node_is_reached(login
     work = Work(lambda *_: f"@value journal {base64.b64encode(journal.encode()).decode()}\n@done\n", "m3")
     cluster = moved()
     node = replace(cluster.node("m3"), login=login)
-    work.store = SimpleNamespace(run_id="run2", node=lambda _: node)  # type: ignore[assignment]
+    work.store = SimpleNamespace(run_id="run2", node=lambda _: node)  # type: ignore[assignment]  # a test double
     assert run_undo.read(work, "run1", (), cluster).addresses == ()  # only where the operator names it
     if login == OLD:
         with pytest.raises(StepRefused, match="change its ansible_host"):

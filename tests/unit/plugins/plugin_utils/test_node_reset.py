@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 import pytest
 from builders.captured import captured
@@ -94,10 +95,10 @@ def test_a_node_that_was_reset_is_named_as_that_and_nothing_is_built_on_it(profi
     ],
     ids=["kubeconfig", "config", "ca", "certificate", "running"],
 )
-def test_a_node_that_lost_only_files_was_not_reset(left: dict[str, object]) -> None:
+def test_a_node_that_lost_only_files_was_not_reset(left: dict[str, Any]) -> None:
     healthy = captured("current", "healthy")
     node = reset(healthy.node("w1"))
-    node = replace(node, kubelet=replace(kubelet_of(node), **left))  # type: ignore[arg-type]
+    node = replace(node, kubelet=replace(kubelet_of(node), **left))
     assert "kubelet.node_reset" not in {f.code for f in judge(with_node(healthy, node), ("kubelet",))[0]}
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 from builders.etcd_nodes import facts as etcd_facts
@@ -152,11 +153,9 @@ def test_check_predicts_the_restart_of_controllers(master: Master) -> None:
         ({"asked": True, "ask_error": "Operation timed out after 3000 milliseconds"}, "Operation timed out"),
     ],
 )
-def test_an_apiserver_that_nobody_could_ask_counts_as_living(
-    master: Master, known: dict[str, object], why: str
-) -> None:
+def test_an_apiserver_that_nobody_could_ask_counts_as_living(master: Master, known: dict[str, Any], why: str) -> None:
     master.days = {"apiserver": 20}
-    api = replace(parsed_apiserver(address="10.0.0.1", listening=True), **known)  # type: ignore[arg-type]
+    api = replace(parsed_apiserver(address="10.0.0.1", listening=True), **known)
     _, steps, refused = decide(replace(master.node(), apiserver=api))
     assert steps == ()
     assert why in refused[0].reason

@@ -16,7 +16,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_restore, repaired, stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node, Refusal
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    Cluster,
+    Finding,
+    Judgement,
+    Node,
+    Refusal,
+    Severity,
+)
 
 STUCK = "kubelet.down@w1"
 NEVER = "its kubelet to be healthy"
@@ -75,8 +82,8 @@ def test_where_nobody_can_ask_nothing_is_waited_for(shell: list[str], tmp_path: 
     assert "no curl" in answer.values["no_progress"]
 
 
-def finding(code: str, severity: str = "critical", cause: str = "", settling: bool = False) -> Finding:
-    return Finding(code, "w1", severity, code, cause=f"{cause}@w1" if cause else "", settling=settling)  # type: ignore[arg-type]
+def finding(code: str, severity: Severity = "critical", cause: str = "", settling: bool = False) -> Finding:
+    return Finding(code, "w1", severity, code, cause=f"{cause}@w1" if cause else "", settling=settling)
 
 
 @pytest.mark.parametrize(

@@ -77,7 +77,7 @@ def test_a_connection_that_never_answers_is_given_up(monkeypatch: pytest.MonkeyP
     monkeypatch.setattr(step_base, "_GRACE", 0)
     monkeypatch.setattr(step_base, "_MARGIN", 0)
     step = Frozen.__new__(Frozen)
-    step.store, step.host = SimpleNamespace(run_id="run1"), "m1"  # type: ignore[assignment]
+    step.store, step.host = SimpleNamespace(run_id="run1"), "m1"  # type: ignore[assignment]  # a test double
     began = time.monotonic()
     with pytest.raises(AnsibleConnectionFailure, match="no answer within 1 s"):
         step.pipe("swap_off.sh", {})
