@@ -52,3 +52,5 @@ minor_changes:
     Free space is checked before data is copied.
   - >-
     A wrong owner of the data, a damaged WAL and a damaged database are also recognized in the wording of etcd 3.4.
+  - >-
+    The data of the members is also compared with etcd 3.4, whose gateway has no request for that.

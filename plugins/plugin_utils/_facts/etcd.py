@@ -354,7 +354,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
         return facts
     status = etcd_gateway.status(first)
     read = _reply(section, "linearizable")
-    listed = _reply(section, "members")
+    members = etcd_gateway.members(listed) if (listed := _reply(section, "members")) else ()
     objects = _reply(section, "objects")
     return replace(
         facts,
@@ -363,11 +363,11 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
         quota=status.quota if status is not None and status.quota else facts.quota,
         gateway_off=first.http == 404,
         ask_error=first.error or (read.error if read else ""),
-        members=etcd_gateway.members(listed) if listed else (),
+        members=members,
         linearizable=read.ok if read else _healthy(section),
         objects=etcd_gateway.count(objects) if objects else None,
         data_hash=etcd_gateway.content(own) if (own := _reply(section, "hash")) else "",
-        hashes=hashes(section.outputs["hashes"].text) if "hashes" in section.outputs else (),
+        hashes=hashes(section, members),
         resources=resources(section.all("largest")),
         fsyncs=read_fsyncs(section.outputs["answers"].text),
     )

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 
 __all__ = ["COMPARABLE", "NEARLY_FULL", "Position", "Resource", "hashes", "position", "resources", "used"]
 
@@ -41,10 +42,15 @@ def position(text: str) -> Position | None:
     return Position(*numbers) if len(numbers) == 3 else None
 
 
-def hashes(text: str) -> tuple[tuple[str, str], ...]:
-    """ID and hash of each member that answered."""
-    answers = [etcd_gateway.reply(each) for each in etcd_gateway.split(text)]
-    return tuple((etcd_gateway.answered_by(each), found) for each in answers if (found := etcd_gateway.content(each)))
+def hashes(section: Section, members: Iterable[etcd_gateway.Member] = ()) -> tuple[tuple[str, str], ...]:
+    """ID and hash of each member that answered. members: the leader's list; answers at peer URLs have its order, and no ID."""
+    output = section.outputs.get("hashes") or section.outputs.get("peer_hashes")
+    answers = [etcd_gateway.reply(each) for each in etcd_gateway.split(output.text if output else "")]
+    ids = [etcd_gateway.answered_by(each) for each in answers]
+    if "peer_hashes" in section.outputs:
+        ids = [member.id for member in members if member.peer_urls]
+    found = zip(ids, map(etcd_gateway.content, answers), strict=False)  # the time limit may cut the answers short
+    return tuple((member, data) for member, data in found if data)
 
 
 def resources(lines: Iterable[str]) -> tuple[Resource, ...]:

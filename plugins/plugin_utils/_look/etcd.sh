@@ -89,11 +89,8 @@ kr_etcd_answers() {
     *) kr_etcd_listens; return 0 ;;
   esac
   # Then all members reject all requests, and only their data tells which one differs.
-  case $kr_said in *alarm:CORRUPT*)
-    kr_out hash kr_limit 9 curl -sS -m 8 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
-      --key "$kr_etcd_key" -w '\n@http=%{http_code}' -d '{"revision":"0"}' "$kr_etcd_url/v3/maintenance/hashkv" ;;
-  esac
-  kr_codes=$(printf '%s\n' "$kr_said" | while IFS= read -r kr_l; do
+  case $kr_said in *alarm:CORRUPT*) kr_etcd_own_hash ;; esac
+  kr_codes=$(printf '%s\n' "$KR_ETCD_SAID" | while IFS= read -r kr_l; do
     case $kr_l in @http=*) printf %s "$kr_l" ;; esac
   done)
   # It reads with a quorum: its log is not needed.

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Section etcd: what the members hold. Only the leader asks, once for the whole cluster.
+# Section etcd: what the members hold. But for kr_etcd_own_hash, only the leader asks, once for the whole cluster.
 
 # kr_etcd_leads: whether this member is the leader by its own answer.
 kr_etcd_leads() {
@@ -16,24 +16,54 @@ kr_etcd_curl() {
 }
 
 # kr_etcd_hashes: of the data of all members at one revision. They read their whole database for it, so that it is done
-# once a run, and not with more than 256 MiB in use. If they differ, they are asked once more: a compaction may have
-# come between the answers.
+# once a run, and not with more than 256 MiB in use.
 kr_etcd_hashes() {
   kr_l=${KR_ETCD_SAID#*'"dbSizeInUse":"'} kr_rev=${KR_ETCD_SAID#*'"revision":"'}
   kr_l=${kr_l%%\"*} kr_rev=${kr_rev%%\"*}
   case $kr_l$kr_rev in '' | *[!0-9]*) return 0 ;; esac
   [ "$kr_l" -le 268435456 ] || return 0
-  set --
-  kr_l=$KR_ETCD_SAID
-  while [ $# -lt 9 ]; do
-    case $kr_l in *'"clientURLs":["'*) ;; *) break ;; esac
-    kr_l=${kr_l#*'"clientURLs":["'}
-    set -- "$@" "${kr_l%%\"*}/v3/maintenance/hashkv"
+  case $KR_ETCD_SAID in *'"clientURLs":["'*'"clientURLs":["'*) ;; *) return 0 ;; esac
+  kr_etcd_compare clientURLs /v3/maintenance/hashkv
+  case $kr_said in *@http=404*) ;; *) kr_text hashes "$kr_said"; return 0 ;; esac
+  case $kr_said in *'Operation timed out'*) return 0 ;; esac # no time to wait for that member again
+  kr_etcd_as_peer kr_etcd_compare peerURLs /members/hashkv
+  kr_text peer_hashes "$kr_said"
+}
+
+# kr_etcd_as_peer COMMAND…: with the options for a peer URL, the only place where etcd 3.4 tells its hash. It sets
+# kr_said. HTTP/2 does not work there; a curl that is too old to turn it off does not use it.
+kr_etcd_as_peer() {
+  "$@" -X GET --http1.1
+  case $kr_said in *'option --http1.1'*) "$@" -X GET ;; esac
+}
+
+# kr_etcd_own_hash: of the data of this member as it is now.
+kr_etcd_own_hash() {
+  kr_etcd_hash_at "$kr_etcd_url/v3/maintenance/hashkv"
+  case $kr_said in *@http=404*)
+    kr_pick "$ETCD_TEXT" initial-advertise-peer-urls
+    kr_etcd_as_peer kr_etcd_hash_at "${KR_PICK%%,*}/members/hashkv" ;;
+  esac
+  kr_text hash "$kr_said"
+}
+
+kr_etcd_hash_at() {
+  kr_said=$(kr_limit 9 curl -sS -m 8 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
+    --key "$kr_etcd_key" -w '\n@http=%{http_code}' -d '{"revision":0}' "$@" 2>&1)
+}
+
+# kr_etcd_compare URLS PATH [OPTION…]: the hashes at kr_rev into kr_said, in the order of the member list. If they
+# differ, they are asked for once more: a compaction may have come between the answers.
+kr_etcd_compare() {
+  kr_l=$KR_ETCD_SAID kr_mark="\"$1\":[\"" kr_at=$2 kr_n=0
+  shift 2
+  while [ "$kr_n" -lt 9 ]; do
+    case $kr_l in *"$kr_mark"*) ;; *) break ;; esac
+    kr_l=${kr_l#*"$kr_mark"} kr_n=$((kr_n + 1))
+    set -- "$@" "${kr_l%%\"*}$kr_at"
   done
-  [ $# -gt 1 ] || return 0
-  kr_said=$(kr_etcd_curl "{\"revision\":\"$kr_rev\"}" "$@")
-  kr_etcd_alike "$kr_said" || kr_said=$(kr_etcd_curl "{\"revision\":\"$kr_rev\"}" "$@")
-  kr_text hashes "$kr_said"
+  kr_said=$(kr_etcd_curl "{\"revision\":$kr_rev}" "$@")
+  kr_etcd_alike "$kr_said" || kr_said=$(kr_etcd_curl "{\"revision\":$kr_rev}" "$@")
 }
 
 # kr_etcd_alike TEXT: whether all hashes in it are the first.

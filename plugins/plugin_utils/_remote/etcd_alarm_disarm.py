@@ -22,7 +22,7 @@ _LONG = 120  # seconds: the whole data is read
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Through the step's peer."""
     etcd = EtcdClient(work, step.args)
-    answers = etcd.ask(step.args["urls"], "/v3/maintenance/hashkv", '{"revision":"0"}', _LONG)
+    answers = etcd.hashes(step.args["urls"], 0, _LONG)
     hashes = {
         (str(a.data.get("hash")), str(a.data.get("compact_revision"))) if a.ok else ("", a.error) for a in answers
     }

@@ -53,6 +53,18 @@ class EtcdClient:
         """One request to the peer's own member."""
         return self.ask([str(self.args["peer_endpoint"])], path, body, limit)[0]
 
+    def hashes(self, urls: Sequence[str], revision: int, limit: int) -> list[Reply]:
+        """Of the data of these members up to that revision; 0: all of it. 404: etcd 3.4, which did not answer at its peer URL either."""
+        body = json.dumps({"revision": revision})
+        answers = self.ask(urls, "/v3/maintenance/hashkv", body, limit)
+        if all(answer.http != 404 for answer in answers):
+            return answers
+        listed = gateway.members(self.ask_peer("/v3/cluster/member/list"))
+        peers = {url: each.peer_urls[0] for each in listed for url in each.client_urls if urls.count(url) == 1}
+        again = zip(peers, self.ask(list(peers.values()), "/members/hashkv", body, limit), strict=True)
+        told = {url: answer for url, answer in again if answer.ok}
+        return [told.get(url, answer) for url, answer in zip(urls, answers, strict=True)]
+
     def answering(self, urls: Sequence[str]) -> list[str]:
         """The URLs at which there is a process. Only a refused connection or a timeout is none, not a failed TLS handshake."""
         answers = self.ask(urls, "/health", limit=4) if urls else []

@@ -241,7 +241,7 @@ class EtcdMembers(EtcdClient):
             return "their cluster IDs differ"
         lowest = min(s.revision for s in answered)
         hashes = self._hashes(urls, states, 20)
-        if any(answer.http == 404 for answer in hashes):  # the gateway of 3.4 does not support this request
+        if any(answer.http == 404 for answer in hashes):
             return "" if max(s.revision for s in answered) - lowest < 1000 else "their revisions differ by 1000 or more"
         found = {
             (str(a.data.get("hash")), str(a.data.get("compact_revision"))) if a.ok else ("?", a.error) for a in hashes
@@ -251,8 +251,8 @@ class EtcdMembers(EtcdClient):
     def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None], limit: int) -> list[gateway.Reply]:
         """Of the data of each member that reported its state, up to the lowest revision among them."""
         answered = [(url, state.revision) for url, state in zip(urls, states, strict=True) if state is not None]
-        body = json.dumps({"revision": str(min((revision for __, revision in answered), default=0))})
-        return self.ask([url for url, __ in answered], "/v3/maintenance/hashkv", body, limit)
+        lowest = min((revision for __, revision in answered), default=0)
+        return self.hashes([url for url, __ in answered], lowest, limit)
 
     def _canary(self) -> str:
         listed = self.members()

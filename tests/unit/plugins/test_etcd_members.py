@@ -37,6 +37,7 @@ class Etcd:
     leases: set[str] = field(default_factory=set)
     calls: list[str] = field(default_factory=list)
     hashes: dict[str, int] = field(default_factory=dict)  # by member
+    hash_at: str = ":2379/v3/maintenance/hashkv"
 
     def answer(self, url: str, path: str, body: dict[str, Any]) -> Reply:
         who = self.balancer if url == BALANCER else url.partition("//m")[2].partition(":")[0]
@@ -45,6 +46,8 @@ class Etcd:
             return Reply(0, {}, "curl: (7) Connection refused")
         header = {"cluster_id": "1", "member_id": who}
         if path.endswith("hashkv"):
+            if not f"{url}{path}".endswith(self.hash_at):
+                return Reply(404, {}, "Not Found")
             return Reply(200, {"header": header, "hash": self.hashes.get(who, 7)})
         return Reply(200, {"header": header, **self.reply(path, body)})
 
@@ -286,3 +289,10 @@ def test_a_quota_is_only_raised_while_every_member_answers_itself(
     with pytest.raises(PartFailed, match=r"still rejects writes|while all members answer|others were left alone"):
         list(steps)
     assert done == restarted
+
+
+@pytest.mark.parametrize(("place", "found"), [(":2380/members/hashkv", [7, 8]), ("nowhere", [404, 404])])
+def test_etcd_3_4_is_asked_for_its_hashes_at_its_peer_urls(place: str, found: list[int]) -> None:
+    etcd = Etcd([member(n) for n in (3, 1, 2)], {"2", "3"}, hashes={"3": 8}, hash_at=place)
+    answers = peer(etcd, ARGS).hashes(["https://m2:2379", "https://m3:2379"], 9, 5)
+    assert [answer.data.get("hash", answer.http) for answer in answers] == found
