@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 import time
 from collections.abc import Iterator, Sequence
@@ -20,8 +21,10 @@ __all__ = ["Sample", "keys", "quorum_of", "sampled"]
 _PAUSE = 5  # seconds between two samples
 _ELECTION = 20  # seconds without an answer that are no lost quorum yet
 _AFTERMATH = 60  # seconds after an event, in which a loss is its consequence
-_READ = """cd /etc/kubernetes/pki/etcd &&
-curl -sf -m 3 --cacert ca.crt --cert peer.crt --key peer.key -d '{"key":"AA=="}' https://127.0.0.1:2379/v3/kv/range"""
+_EMPTY = ", without the workload"  # an emptied first member starts a cluster with the same ID
+_WORKLOAD = base64.b64encode(b"/registry/namespaces/shop").decode()
+_READ = f"""cd /etc/kubernetes/pki/etcd &&
+curl -sf -m 3 --cacert ca.crt --cert peer.crt --key peer.key -d '{{"key":"{_WORKLOAD}"}}' https://127.0.0.1:2379/v3/kv/range"""
 _KEYS = r"""
 places='/etc/kubernetes /data /var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive'
 find $places -type f \( -name '*ca.key*' -o -name 'sa.key*' \) -exec sha256sum {} + 2>/dev/null | cut -d' ' -f1
@@ -68,7 +71,7 @@ def _sample(lab: Lab) -> Sample:
             # Not try_sh, which would mount the disk of a node that is just losing its power.
             said = podman("exec", lab.container(node), "sh", "-c", _READ, timeout=15, check=False).stdout
             if found := re.search(r'"cluster_id": ?"(\d+)"', said):
-                return Sample(began, found[1])
+                return Sample(began, found[1] if '"kvs"' in said else found[1] + _EMPTY)
     return Sample(began, "")
 
 
@@ -79,6 +82,7 @@ def quorum_of(samples: Sequence[Sample], cluster: str, event: Sequence[float]) -
     """
     if samples[-1].cluster not in ("", cluster, samples[0].cluster):
         return "MADE"
+    samples = [Sample(each.at, "") if each.cluster.endswith(_EMPTY) else each for each in samples]
     stretches = [list(each) for _, each in groupby(samples, key=lambda sample: bool(sample.cluster))]
     for first, *rest in stretches[1:]:
         is_lost = not first.cluster and rest and rest[-1].at - first.at >= _ELECTION

@@ -51,10 +51,14 @@ def test_a_new_fault_changes_only_the_draws_that_have_it(faults: list[Fault]) ->
         ("a" * 20 + "------", (8, 20), "LOWERED"),
         ("-------bbb", (), "MADE"),
         ("bbbbbbbbbb", (), "kept"),  # a fault has made it
+        ("eee-------", (), "kept"),  # a new, empty cluster was stopped
+        ("aaeeeeeeaa", (), "LOWERED"),
+        ("-------eee", (), "MADE"),
     ],
 )
 def test_the_quorum(answers: str, event: tuple[float, ...], verdict: str) -> None:
-    samples = [Sample(5 * number, answer.strip("-")) for number, answer in enumerate(answers)]
+    meant = {"-": "", "e": "a, without the workload"}
+    samples = [Sample(5 * number, meant.get(answer, answer)) for number, answer in enumerate(answers)]
     assert quorum_of(samples, "a", event) == verdict
 
 
