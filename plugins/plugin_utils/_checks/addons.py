@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -67,7 +68,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if workloads is None:
         yield CouldNotTell("Deployments and DaemonSets in kube-system could not be listed")
         return
-    gone = deleted(node, cluster)
+    gone = [] if started_empty(cluster) else deleted(node, cluster)  # etcd.cluster_empty is about all objects
     if not gone and not is_settled(cluster):
         yield NotApplicable("the control plane was started only minutes ago, or not all nodes are Ready")
         return

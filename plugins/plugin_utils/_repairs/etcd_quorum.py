@@ -62,13 +62,7 @@ _OFFERS = {
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     count = view.quorum(cluster)
     if count.unknown:
-        unreachable = not any(cluster.node(name).reachable for name in count.unknown)
-        raise Refuse(
-            f"{', '.join(count.unknown)} could not be inspected and may still have its data: make it reachable first, because what only"
-            " its etcd member has stored would be lost"
-            + (". Allow it if the machine will not come back" if unreachable else ""),
-            " ".join(map(gone_consent, count.unknown)) if unreachable else "",
-        )
+        raise _undecided([cluster.node(name) for name in count.unknown], cluster)
     facts = facts_of(node, EtcdFacts)
     codes = {f.code for f in findings}
     best = _best(node, cluster, snapshot_only=bool(codes & {"etcd.cluster_empty", "etcd.restore_asked"}))
@@ -116,6 +110,21 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if args["has_quorum"]:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
     return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
+
+
+def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
+    """Because these may have data that no other member has, and what the operator can do."""
+    risk = "because what only its etcd member has stored would be lost"
+    if node := next((each for each in nodes if each.reachable), None):
+        return Refuse(
+            f"it is unknown whether {node.name} has usable etcd data ({'; '.join(view.condition(node, cluster).evidence)}): resolve that"
+            f" first, {risk}. If its data is lost for good, shut it down and allow {gone_consent(node.name)}"
+        )
+    return Refuse(
+        f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data: make it reachable first, {risk}."
+        " Allow it if the machine will not come back",
+        " ".join(gone_consent(each.name) for each in nodes),
+    )
 
 
 def _bump(best: Source, cluster: Cluster) -> int:

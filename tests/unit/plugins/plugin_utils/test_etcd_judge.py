@@ -226,6 +226,15 @@ def test_one_lost_and_one_unreachable_of_three_is_refused() -> None:
     assert restore.startswith("m3 could not be inspected and may still have its data: make it reachable first")
 
 
+def test_a_master_that_was_inspected_is_not_called_unreachable() -> None:
+    """Seed 41 of tests/chaos: it was reset, and could not join without a quorum."""
+    _, _, refusals = decide(cluster(facts(1, linearizable=False), facts(2, **EMPTY), parsed_etcd(present=False)))
+    restore = next(r for r in refusals if r.kind == "etcd_quorum_restore")
+    assert "m3 has usable etcd data (there is no etcd manifest or unit on this node" in restore.reason
+    assert restore.reason.endswith("shut it down and allow host.gone=m3")
+    assert restore.consent == ""
+
+
 def test_after_a_power_cut_a_quorum_is_not_lost_while_a_master_that_may_have_its_data_is_off() -> None:
     """Told that only one of three can come back, somebody restores a snapshot."""
     gone = Node("m3", ("masters",), NOW, reachable=False, why="no route to host")

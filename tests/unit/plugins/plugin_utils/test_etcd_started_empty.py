@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.etcd_nodes import EMPTY
 from builders.judged import judge
 
@@ -111,3 +111,9 @@ def test_in_the_first_hour_a_snapshot_between_the_ca_and_all_objects_proves_it(m
     assert oldest is not None
     etcd = replace(facts_of(node, EtcdFacts), snapshots=(Snapshot("/x.db", 9, int(oldest.timestamp()) + 60 * minutes),))
     assert bool(found(replace(subject, nodes=(replace(node, etcd=etcd),)))) is is_found
+
+
+def test_add_ons_are_not_created_in_the_new_cluster() -> None:
+    """Seed 41 of tests/chaos: another API server still had the ConfigMap in its cache."""
+    subject = changed(emptied(kept="kube-system/coredns"), "m1", "controllers", workloads=())
+    assert {f.code for f in judge(subject)[0]} & {CODE, "addon.missing"} == {CODE}
