@@ -84,6 +84,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
 @check("etcd.data_corrupt", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
 def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     """The data of the etcd members differs. Once etcd notices it, it raises the CORRUPT alarm, and rejects all requests, reads too.
+    Before that, it is only found with up to 256 MiB of data, and among members of the same version.
 
     Repair: `etcd_alarm_disarm`, if a majority of the members has the same data; a member whose data differs is stopped first and then
     replaced, with consent.
