@@ -5,7 +5,7 @@ kr_have curl || kr_refuse no_curl "there is no curl on this node to query etcd w
 set -- -X POST
 case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work
   set -- -X GET
-  ! curl --http1.1 --version >/dev/null 2>&1 || set -- "$@" --http1.1 ;;
+  ! kr_limit 5 curl --http1.1 --version >/dev/null 2>&1 || set -- "$@" --http1.1 ;;
 esac
 kr_n=0
 for kr_u in $KR_ARG_URLS; do
