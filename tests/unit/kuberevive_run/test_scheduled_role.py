@@ -85,7 +85,8 @@ def test_the_collection_is_packed_from_a_checkout_and_from_where_it_is_installed
     try:
         with tarfile.open(built["path"]) as archive:
             names = set(archive.getnames())
-            archive.extractall(tmp_path / "installed", filter="data")
+            archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in the Python of Debian 12
+            archive.extractall(tmp_path / "installed")
     finally:
         shutil.rmtree(Path(built["path"]).parent)
     assert {"roles/scheduled_renewal/files/kuberevive_run/main.py", "playbooks/renew_certificates.yml"} <= names
