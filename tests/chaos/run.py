@@ -66,7 +66,7 @@ def played(seed: int, keep: bool = False) -> Outcome:
         cluster = load(story.lab)
         with sampled(cluster) as healthy:
             own = keys(cluster)
-        if not own or not healthy[0].cluster:
+        if not own or not healthy[0].cluster.isdigit():
             raise RuntimeError(f"the keys or the quorum of the healthy lab {story.lab} could not be read")
         partly = _inject(story, drawn)
         own &= keys(cluster)  # a fault may have destroyed some

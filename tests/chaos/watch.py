@@ -38,7 +38,7 @@ class Sample:
     """A linearizable read."""
 
     at: float  # monotonic seconds
-    cluster: str  # the ID in the first answer; empty: no member has answered
+    cluster: str  # the ID in the first answer, with _EMPTY if that applies; empty: no member has answered
 
 
 def keys(lab: Lab) -> set[str]:
