@@ -19,7 +19,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import NEARLY_FULL
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement, by_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import (
+    agreement,
+    by_cluster,
+    why_not_compared,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_inconsistent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import (
@@ -93,8 +97,11 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("this etcd member does not answer")
     found = agreement(cluster)
     is_alarmed = _alarmed(cluster, "CORRUPT") is not None
-    if cluster.would("etcd_alarm_disarm") or not (is_alarmed or found.other):
+    if cluster.would("etcd_alarm_disarm"):
         return Ok()
+    if not (is_alarmed or found.other):
+        why = why_not_compared(cluster)
+        return CouldNotTell(why) if why else Ok()
     if not is_alarmed and len(by_cluster(cluster)) > 1:
         return NotApplicable("the members belong to different clusters")
     members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]

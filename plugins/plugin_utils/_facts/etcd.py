@@ -118,7 +118,7 @@ class EtcdFacts:
     log_previous: tuple[str, ...] = ()  # last lines of the log before it: only if the newest is short
     blocked: Blocked = field(default_factory=Blocked)  # what blocks it, according to its log
     data_hash: str = ""  # of its own data; only asked under the CORRUPT alarm
-    hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them, once a run
+    hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them
     resources: tuple[Resource, ...] = ()  # the leader reports them, under the NOSPACE alarm
     quota: int = _QUOTA  # bytes that its database may not exceed
     # Backups on this node, the newest first; only looked for if it does not read with a quorum.

@@ -7,16 +7,17 @@ kr_etcd_leads() {
   case $KR_ETCD_SAID in *"\"member_id\":\"${kr_l%%\"*}\""*'"leader":"'*) ;; *) return 1 ;; esac
 }
 
-# kr_etcd_curl BODY URL…: the same question to each.
+# kr_etcd_curl SECONDS BODY URL…: the same question to each. The last four seconds are for the answer alone.
 kr_etcd_curl() {
-  kr_body=$1
-  shift
-  kr_limit 6 curl -sS --connect-timeout 1 -m 5 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
-    --key "$kr_etcd_key" -w '\n@http=%{http_code}\n' -d "$kr_body" "$@" 2>&1
+  kr_within=$1 kr_body=$2
+  shift 2
+  kr_limit $((kr_within + 1)) curl -sS --connect-timeout $((kr_within - 4)) -m "$kr_within" --noproxy '*' \
+    --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
+    -w '\n@http=%{http_code}\n' -d "$kr_body" "$@" 2>&1
 }
 
 # kr_etcd_hashes: of the data of all members at one revision. They read their whole database for it, so that it is done
-# once a run, and not with more than 256 MiB in use.
+# only until all have answered, and not with more than 256 MiB in use.
 kr_etcd_hashes() {
   kr_l=${KR_ETCD_SAID#*'"dbSizeInUse":"'} kr_rev=${KR_ETCD_SAID#*'"revision":"'}
   kr_l=${kr_l%%\"*} kr_rev=${kr_rev%%\"*}
@@ -48,8 +49,7 @@ kr_etcd_own_hash() {
 }
 
 kr_etcd_hash_at() {
-  kr_said=$(kr_limit 9 curl -sS -m 8 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
-    --key "$kr_etcd_key" -w '\n@http=%{http_code}' -d '{"revision":0}' "$@" 2>&1)
+  kr_said=$(kr_etcd_curl 8 '{"revision":0}' "$@")
 }
 
 # kr_etcd_compare URLS PATH [OPTION…]: the hashes at kr_rev into kr_said, in the order of the member list. If they
@@ -62,8 +62,8 @@ kr_etcd_compare() {
     kr_l=${kr_l#*"$kr_mark"} kr_n=$((kr_n + 1))
     set -- "$@" "${kr_l%%\"*}$kr_at"
   done
-  kr_said=$(kr_etcd_curl "{\"revision\":$kr_rev}" "$@")
-  kr_etcd_alike "$kr_said" || kr_said=$(kr_etcd_curl "{\"revision\":$kr_rev}" "$@")
+  kr_said=$(kr_etcd_curl 5 "{\"revision\":$kr_rev}" "$@")
+  kr_etcd_alike "$kr_said" || kr_said=$(kr_etcd_curl 5 "{\"revision\":$kr_rev}" "$@")
 }
 
 # kr_etcd_alike TEXT: whether all hashes in it are the first.
@@ -85,7 +85,7 @@ kr_etcd_largest() {
   while [ "$(date +%s)" -lt "$kr_l" ]; do
     kr_body="{\"key\":\"$kr_next\",\"range_end\":\"AA==\",\"limit\":\"10\",\"serializable\":true}"
     # shellcheck disable=SC2046 # three words, or two behind the last object
-    set -- $(kr_etcd_curl "$kr_body" "$kr_etcd_url/v3/kv/range" | tr ',' '\n' | awk -F '"' '
+    set -- $(kr_etcd_curl 5 "$kr_body" "$kr_etcd_url/v3/kv/range" | tr ',' '\n' | awk -F '"' '
       NF > 3 && $(NF - 3) == "key" && !n++ { first = $(NF - 1) }
       $2 == "value" { sizes = sizes (sizes == "" ? "" : ",") int(length($4) * 3 / 4) }
       $2 == "count" { count = $4 }

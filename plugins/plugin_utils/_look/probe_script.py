@@ -33,7 +33,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     """The sh text for these sections.
 
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
-    FSYNCS: set where this run knows how long etcd's disk takes;
+    FSYNCS: set where this run knows how long etcd's disk takes; HASHES: where this node has compared all etcd members;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     """
     names = [s for s in LIMITS if s in set(sections)]

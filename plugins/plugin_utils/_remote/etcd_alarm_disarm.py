@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import content
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     EtcdClient,
     PartFailed,
@@ -23,10 +24,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Through the step's peer."""
     etcd = EtcdClient(work, step.args)
     answers = etcd.hashes(step.args["urls"], 0, _LONG)
-    hashes = {
-        (str(a.data.get("hash")), str(a.data.get("compact_revision"))) if a.ok else ("", a.error) for a in answers
-    }
-    if len(hashes) != 1 or not min(hashes)[0]:
+    hashes = {content(answer) or answer.error for answer in answers}
+    if len(hashes) != 1 or not all(map(content, answers)):
         raise StepRefused("differ", f"the data of the etcd members is not the same any more: {sorted(hashes)}")
     if running := etcd.answering(step.args["silent"]):
         raise StepRefused("alive", f"another etcd member answers at {', '.join(running)}")

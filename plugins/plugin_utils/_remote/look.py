@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import ask
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import changed_by, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import has_compared_all
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
 
@@ -148,6 +149,7 @@ def _ask(
     given = {key: _variable(action, own, name) for key, name in _OVERRIDES.items()}
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
     given["FSYNCS"] = "known" if known and known.etcd and known.etcd.fsyncs else ""
+    given["HASHES"] = "known" if known and known.etcd and has_compared_all(known.etcd) else ""
     given["CLUSTER"] = "known" if "rbac" in asked and _leaves_cluster_to_first(host, known, task_vars) else ""
     script = assemble(asked, given)
     sent = datetime.now(timezone.utc)

@@ -9,13 +9,15 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["DIFFERS", "Agreement", "agreement", "by_cluster", "is_corrupt"]
+__all__ = ["DIFFERS", "Agreement", "agreement", "by_cluster", "has_compared_all", "is_corrupt", "why_not_compared"]
 
 DIFFERS = "its data differs from that of a majority of the members"
 _CONSENT = "etcd.data_corrupt"
+_MOST = 256  # MiB of data, as in kr_etcd_hashes
 _CORRUPT = re.compile(r"memberID:(\d+) alarm:CORRUPT")
 
 
@@ -86,10 +88,30 @@ def _compared(cluster: Cluster) -> dict[str, str]:
     """
     known = [node.etcd for node in cluster.masters if node.etcd is not None and node.etcd.status is not None]
     versions = {facts.status.version for facts in known if facts.status is not None}
-    reported = next((facts.hashes for facts in known if facts.hashes), ())
+    ids = {facts.status.member_id for facts in known if facts.status is not None}
+    reported = max((facts.hashes for facts in known), key=lambda each: len(ids & dict(each).keys()), default=())
     compacted = {data.partition("@")[2] for __, data in reported}
     is_comparable = len(versions) == len(compacted) == 1 and not any(facts.data_hash for facts in known)
     return dict(reported) if is_comparable else {}
+
+
+def has_compared_all(facts: EtcdFacts) -> bool:
+    """Whether it has a hash of each member that it lists. After a power loss, some of them answer only later in the run."""
+    return bool(facts.members) and {member.id for member in facts.members} <= dict(facts.hashes).keys()
+
+
+def why_not_compared(cluster: Cluster) -> str:
+    """Empty if the data of all members that serve reads was compared, or there is only one."""
+    serving = {n.name: n.etcd.status for n in cluster.masters if n.etcd and n.etcd.status and n.etcd.linearizable}
+    left = [name for name in serving if name not in dict(agreement(cluster).hashes)]
+    if len(serving) < 2 or not left:
+        return ""
+    if len({status.version for status in serving.values()}) > 1:
+        return "the hashes of different etcd versions cannot be compared"
+    why = f"the leader reported no comparable hash for {', '.join(left)}"
+    if any(status.in_use > _MOST << 20 for status in serving.values()):
+        why = f"more than {_MOST} MiB of etcd data are not read for a comparison"
+    return f"{why}; compare the members with: etcdctl endpoint hashkv --cluster --rev REVISION"
 
 
 def is_corrupt(node: Node, cluster: Cluster) -> bool:

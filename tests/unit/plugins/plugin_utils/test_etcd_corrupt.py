@@ -8,7 +8,11 @@ from typing import Any
 import pytest
 from builders.etcd_nodes import NOW, SILENT, cluster, codes, decide, facts, kinds, status
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import CouldNotTell, Ok
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.etcd_cluster import data_corrupt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import has_compared_all
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 ALARM = ("memberID:2 alarm:CORRUPT",)
@@ -129,3 +133,30 @@ def test_a_quota_that_is_nearly_full_is_reported_before_the_alarm(allowed: bool)
     assert (kinds(steps), [r.consent for r in refusals]) == (
         (["etcd_defragment@m1"], []) if allowed else ([], ["etcd.quota_raise"])
     )
+
+
+@pytest.mark.parametrize(
+    ("members", "why"),
+    [
+        (compared("a@1", "a@1", "a@1"), ""),
+        ([*compared("a@1", "a@1"), facts(3, **SILENT)], ""),
+        ([facts(1)], ""),
+        ([*compared("a@1", "a@1"), facts(3)], "no comparable hash for m3;"),
+        (compared("a@1", "b@2", "a@1"), "no comparable hash for m1, m2, m3;"),
+        (compared("a@1", "b@1", "a@1", version="3.5.20"), "different etcd versions"),
+        ([facts(n, status=status(n, in_use=257 << 20)) for n in (1, 2, 3)], "more than 256 MiB"),
+    ],
+)
+def test_data_that_was_not_compared_is_not_called_the_same(members: Any, why: str) -> None:
+    found = cluster(*members)
+    verdict = data_corrupt(found.masters[0], found)
+    assert isinstance(verdict, CouldNotTell) and why in verdict.why if why else verdict == Ok()
+
+
+def test_a_member_that_starts_late_is_compared_too() -> None:
+    early, late = compared("a@1", "a@1")[0], compared("c@1", "c@1", "d@1")[0]
+    assert [has_compared_all(each) for each in (facts(1, **SILENT), early, late)] == [False, False, True]
+    for looks in ((early, late), (late, early), (late, facts(1))):
+        assert merge(*(cluster(each).masters[0] for each in looks)).etcd == late
+    new_leader = facts(2, hashes=late.hashes)
+    assert codes(decide(cluster(early, new_leader, facts(3)))[0]) == ["etcd.data_corrupt@m1"]
