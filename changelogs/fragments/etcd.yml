@@ -54,3 +54,5 @@ minor_changes:
     A wrong owner of the data, a damaged WAL and a damaged database are also recognized in the wording of etcd 3.4.
   - >-
     The data of the members is also compared with etcd 3.4, whose gateway has no request for that.
+  - >-
+    Members that start during a run are compared, too. If the data could not be compared, the report says so.

@@ -25,6 +25,7 @@ __test__ = is_first_shard_of_all()
 _HOME = "/run/kuberevive"
 _CONFIG = "/var/lib/kubelet/config.yaml"  # of w1
 _WAITING = "ls -l /proc/[0-9]*/fd/9 | grep -q run_lock.lock"
+_VALID = 720  # seconds: the time limit of the step, and two minutes
 _UNCOVERED = 4  # seconds after an inspection in which a change is not noticed: two, and what is lost by rounding
 
 
@@ -64,14 +65,30 @@ def refusals(run: Run) -> str:
     return "\n".join(step["msg"] for step in run.report["done"] if step["state"] == "refused")
 
 
+def killed_elsewhere(story: Story, folder: Path) -> list[str]:
+    """The words of the lock that a run on the machine "jump" has left."""
+    elsewhere = ["unshare", "--uts", "sh", "-c", 'hostname jump && exec "$@"', "sh"]
+    argv = [*elsewhere, *command(story, story.playbook, folder)]
+    env = {**environment(), "ANSIBLE_LOCAL_TEMP": str(folder / "tmp")}
+    with stalled(story):
+        cut_off(argv, env, folder / "output.txt", lambda: succeeds(story, "m3", _WAITING))
+    return ask(story, "m1", f"cat {_HOME}/run").split()
+
+
+def test_a_lock_that_is_not_renewed_expires(broken: Story, tmp_path: Path) -> None:
+    """The time that it would take is subtracted from its end, not waited for."""
+    killed_elsewhere(broken, tmp_path)
+    assert {"m1", "m2"} <= set(locked(broken))
+    for host in broken.masters:
+        aged = f"awk '{{ $NF -= {_VALID}; print }}' run >aged && mv aged run"
+        ask(broken, host, f"cd {_HOME} && [ ! -s run ] || {{ {aged}; }}")
+    run = play(broken, broken.playbook, "lock-expired")
+    assert (run.rc, locked(broken)) == (0, []), run.log
+
+
 def test_the_lock_of_a_run_that_was_killed_elsewhere_counts_until_it_is_broken(broken: Story, tmp_path: Path) -> None:
     before = config(broken)
-    elsewhere = ["unshare", "--uts", "sh", "-c", 'hostname jump && exec "$@"', "sh"]
-    argv = [*elsewhere, *command(broken, broken.playbook, tmp_path)]
-    env = {**environment(), "ANSIBLE_LOCAL_TEMP": str(tmp_path / "tmp")}
-    with stalled(broken):
-        cut_off(argv, env, tmp_path / "output.txt", lambda: succeeds(broken, "m3", _WAITING))
-    holder, user, *_ = ask(broken, "m1", f"cat {_HOME}/run").split()
+    holder, user, *_ = killed_elsewhere(broken, tmp_path)
     for playbook in ("diagnose", broken.playbook):
         run = play(broken, playbook, f"locked-{playbook}", "-e", "kuberevive_break_lock=20200101T000000Z-other")
         assert f"{holder}, started by {user} on jump" in json.dumps(run.report["findings"]), run.log
