@@ -33,14 +33,16 @@ def start(lab: Lab, nodes: Sequence[Node]) -> None:
     each(lambda node: wait_booted(lab, node), nodes)
 
 
-def cut(lab: Lab, nodes: Sequence[Node], *, torn: bool = False) -> None:
+def cut(lab: Lab, nodes: Sequence[Node], *, torn: bool = False, keep_ssh: bool = False) -> None:
     """The power of these nodes goes at the same moment.
 
     With ``torn`` the disk is one that lies about flushes: a copy taken while the node writes, its blocks
     from different moments, is what the node finds when the power is back.
+    With ``keep_ssh`` the shared SSH connections, of all nodes, are not ended first: a run is using them.
     """
     live = [node for node in nodes if is_on(lab, node)]
-    close_ssh(lab)
+    if not keep_ssh:
+        close_ssh(lab)
     if torn:
         each(lambda node: _copy_live(lab, node), live)
     for node in live:

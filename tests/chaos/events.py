@@ -12,6 +12,7 @@ from pathlib import Path
 
 from chaos.draw import Draw
 from kr_lab.node import halt, node_sh
+from kr_lab.power import cut
 from kr_lab.state import load
 from scenarios.interrupts import EndedBefore, cut_off
 from scenarios.runs import command, environment, lab, play
@@ -88,5 +89,5 @@ def _happen(story: Story, drawn: Draw) -> None:
         if drawn.event == "reboot":
             halt(cluster, node)
         else:
-            lab("cut", "--name", story.lab, *(["--torn"] if drawn.event == "torn cut" else []), node.name)
+            cut(cluster, [node], torn=drawn.event == "torn cut", keep_ssh=True)
         lab("start", "--name", story.lab, node.name)

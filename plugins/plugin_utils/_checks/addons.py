@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
     is_settled,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
@@ -33,7 +34,9 @@ _NO_PODS = ("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubele
 
 def _reporter(cluster: Cluster) -> Node | None:
     """The first master that lists them."""
-    return next((n for n in cluster.masters if n.controllers is not None and n.controllers.workloads is not None), None)
+    return next(
+        (n for n in witnesses(cluster) if n.controllers is not None and n.controllers.workloads is not None), None
+    )
 
 
 @check(

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_con
     lost_authorities,
     missing_authorities,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import (
     JOIN_ACCESS,
     SHOWN,
@@ -39,7 +40,7 @@ _VITAL = (
 
 
 def _first(cluster: Cluster) -> Node | None:
-    return next((m for m in cluster.masters if m.reachable and m.rbac is not None), None)
+    return next((m for m in witnesses(cluster) if m.rbac is not None), None)
 
 
 def _to_restart(cluster: Cluster) -> Node | None:

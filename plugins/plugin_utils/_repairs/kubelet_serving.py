@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -86,7 +87,7 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 def _reading_master(node: Node, cluster: Cluster) -> Node | None:
     """A master from whose API server CSRs could be read, preferably the node itself."""
-    readable = [m for m in cluster.masters if m.reachable and m.controllers and m.controllers.requests is not None]
+    readable = [m for m in witnesses(cluster) if m.controllers and m.controllers.requests is not None]
     return min(readable, key=lambda m: m.name != node.name, default=None)
 
 

@@ -33,6 +33,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = [
     "BETWEEN",
     "LOST",
+    "ON_ITS_OWN",
     "Condition",
     "Quorum",
     "condition",
@@ -49,6 +50,7 @@ __all__ = [
     "places",
     "quorum",
     "reference",
+    "witnesses",
 ]
 
 # good: data that can start. empty: no data at all. unusable: data that etcd can't or mustn't start from.
@@ -60,6 +62,8 @@ LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not 
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
 
 BETWEEN = 1000  # changes that may be made between the looks at two nodes
+
+ON_ITS_OWN = "its etcd member runs as a cluster of its own"  # why a reachable master is none of the witnesses
 
 _RESTORING = "restoring"  # stopped by a run that was about to restore etcd from the data of another node
 _KEPT: dict[str, State] = {"empty": "empty", "unusable": "unusable", "removed": "removed", "rogue": "rogue"}
@@ -252,6 +256,12 @@ def _alone(node: Node, cluster: Cluster) -> bool:
     new = is_first(facts) and is_young and not facts.restored
     others = [n for n in cluster.masters if n.name != node.name and not _is_left_behind(n.etcd, facts)]
     return any(_holds_data(n, new) for n in others if not _would_be_new(n, cluster))
+
+
+@once
+def witnesses(cluster: Cluster) -> tuple[Node, ...]:
+    """The masters through which the objects of the cluster can be read. An emptied first one shows a cluster that lacks them all."""
+    return tuple(node for node in cluster.masters if node.reachable and not _alone(node, cluster))
 
 
 def _is_left_behind(facts: EtcdFacts | None, other: EtcdFacts | None) -> bool:

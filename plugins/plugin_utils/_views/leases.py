@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Lease, NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import ON_ITS_OWN, witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -77,9 +78,9 @@ def heartbeats(cluster: Cluster) -> Heartbeats | None:
     pulses: dict[tuple[str, str], Pulse] = {}
     nodes: dict[str, NodeObject] = {}
     answered = listed = False
-    for master in cluster.masters:
+    for master in witnesses(cluster):
         facts = master.controllers
-        if not master.reachable or facts is None or not facts.api_answers:
+        if facts is None or not facts.api_answers:
             continue
         answered = answered or facts.scope == "all"
         listed = listed or facts.nodes_listed is True
@@ -99,6 +100,7 @@ def unread(cluster: Cluster) -> str:
         m.name: m.controllers.api_error if m.controllers is not None else m.sections.get("controllers", m.why)
         for m in cluster.masters
     }
+    reported |= {m.name: ON_ITS_OWN for m in cluster.masters if m.reachable and m not in witnesses(cluster)}
     whys = "; ".join(f"{name}: {why}" for name, why in reported.items() if why)
     return f"leases and Node objects could not be read from any kube-apiserver ({whys})"
 

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
     minor_of,
     opens,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import ON_ITS_OWN, witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
     heartbeats,
     kubelet_version,
@@ -85,8 +86,8 @@ class RbacView:
 def reporting_master(cluster: Cluster) -> Node | None:
     """The master whose answer counts: one that read all of it through its API, else one that knows the names."""
     for source in ("api", "etcd"):
-        for node in cluster.masters:
-            if node.reachable and node.rbac is not None and node.rbac.source == source:
+        for node in witnesses(cluster):
+            if node.rbac is not None and node.rbac.source == source:
                 return node
     return None
 
@@ -97,6 +98,7 @@ def view(cluster: Cluster) -> RbacView | str:
     node = reporting_master(cluster)
     if node is None or node.rbac is None:
         whys = sorted({m.rbac.why for m in cluster.masters if m.reachable and m.rbac is not None and m.rbac.why})
+        whys += [f"{m.name}: {ON_ITS_OWN}" for m in cluster.masters if m.reachable and m not in witnesses(cluster)]
         return "roles could not be read from any control plane node: " + ("; ".join(whys) or "none could be inspected")
     minor = minor_of(apiserver_version(node, cluster))
     if minor is None:

@@ -14,6 +14,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import SIGNER, ServingRequest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     may_be_taken,
@@ -172,7 +173,7 @@ def _certified(master: Node) -> set[str]:
 
 def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
     """What the first master that could be asked reports; None: none could."""
-    advertised = (m.controllers.requests for m in cluster.masters if m.controllers is not None)
+    advertised = (m.controllers.requests for m in witnesses(cluster) if m.controllers is not None)
     return next((requests for requests in advertised if requests is not None), None)
 
 
