@@ -56,3 +56,7 @@ minor_changes:
     The data of the members is also compared with etcd 3.4, whose gateway has no request for that.
   - >-
     Members that start during a run are compared, too. If the data could not be compared, the report says so.
+  - >-
+    Roles and Node objects are not reported as missing because the new, empty cluster of an emptied node lacks them.
+  - >-
+    A blocked peer port of the member that joined last is also found when the others have started without a quorum.

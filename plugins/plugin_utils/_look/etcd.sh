@@ -97,15 +97,25 @@ kr_etcd_answers() {
   case $kr_codes in @http=???@http=???@http=200*) return 1 ;; esac
 }
 
+# kr_etcd_members_at PEER_URL [OPTION…]: the member list into kr_said. A member that has started without a quorum
+# answers only there, and its --initial-cluster lacks those that joined later.
+kr_etcd_members_at() {
+  kr_url=$1
+  shift
+  case $kr_url in http*) kr_said=$(kr_etcd_curl 2 '' "$@" "${kr_url%/}/members") ;; esac
+}
+
 # kr_etcd_peers HOW: the other members that this one cannot connect to, by its own list of them, else by what it was
 # given at its first start. HOW (healthy, unhealthy): without a quorum all of them are tried, also names, which cost a
 # resolver each, and those to which it has a connection: for minutes that may be one whose packets are dropped.
 kr_etcd_peers() {
   kr_pick "$ETCD_TEXT" initial-advertise-peer-urls
   kr_own=$KR_PICK
+  kr_said=$KR_ETCD_SAID
+  case $kr_said in *'"peerURLs":['*) ;; *'curl: (28)'*) kr_etcd_as_peer kr_etcd_members_at "${kr_own%%,*}" ;; esac
   kr_pick "$ETCD_TEXT" initial-cluster
-  case $KR_ETCD_SAID in
-    *'"peerURLs":['*) kr_l=$KR_ETCD_SAID kr_mark='"peerURLs":["' ;;
+  case $kr_said in
+    *'"peerURLs":['*) kr_l=$kr_said kr_mark='"peerURLs":["' ;;
     *) kr_l=$KR_PICK, kr_mark='=' ;;
   esac
   kr_n=0

@@ -7,11 +7,11 @@ kr_etcd_leads() {
   case $KR_ETCD_SAID in *"\"member_id\":\"${kr_l%%\"*}\""*'"leader":"'*) ;; *) return 1 ;; esac
 }
 
-# kr_etcd_curl SECONDS BODY URL…: the same question to each. The last four seconds are for the answer alone.
+# kr_etcd_curl SECONDS BODY URL…: the same question to each.
 kr_etcd_curl() {
   kr_within=$1 kr_body=$2
   shift 2
-  kr_limit $((kr_within + 1)) curl -sS --connect-timeout $((kr_within - 4)) -m "$kr_within" --noproxy '*' \
+  kr_limit $((kr_within + 1)) curl -sS -m "$kr_within" --noproxy '*' \
     --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
     -w '\n@http=%{http_code}\n' -d "$kr_body" "$@" 2>&1
 }
@@ -31,7 +31,7 @@ kr_etcd_hashes() {
   kr_text peer_hashes "$kr_said"
 }
 
-# kr_etcd_as_peer COMMAND…: with the options for a peer URL, the only place where etcd 3.4 tells its hash. It sets
+# kr_etcd_as_peer COMMAND…: with the options for a peer URL, where etcd 3.4 tells its hash, for example. It sets
 # kr_said. HTTP/2 does not work there; a curl that is too old to turn it off does not use it.
 kr_etcd_as_peer() {
   "$@" -X GET --http1.1
@@ -57,6 +57,7 @@ kr_etcd_hash_at() {
 kr_etcd_compare() {
   kr_l=$KR_ETCD_SAID kr_mark="\"$1\":[\"" kr_at=$2 kr_n=0
   shift 2
+  set -- --connect-timeout 1 "$@"
   while [ "$kr_n" -lt 9 ]; do
     case $kr_l in *"$kr_mark"*) ;; *) break ;; esac
     kr_l=${kr_l#*"$kr_mark"} kr_n=$((kr_n + 1))

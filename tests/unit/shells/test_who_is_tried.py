@@ -94,6 +94,19 @@ def test_the_other_members_of_etcd_are_tried(shell: list[str], answer: str, how:
     assert set(probe_output(shell, script).splitlines()) == tried
 
 
+@pytest.mark.parametrize(("at_peer_url", "tried"), [(_LIST, {"10.0.0.2"}), ("curl: (35)", {"10.0.0.3", "m4.example"})])
+def test_a_member_that_waits_for_a_quorum_knows_who_joined_after_it(
+    shell: list[str], at_peer_url: str, tried: set[str]
+) -> None:
+    script = f"""kr_unreached() {{ echo "$1"; }}
+    kr_etcd_curl() {{ case $* in *'-X GET'*' https://10.0.0.1:2380/members') echo '{at_peer_url}' ;; esac; }}
+    ETCD_TEXT='--initial-advertise-peer-urls=https://10.0.0.1:2380
+{_TOLD}'
+    KR_ETCD_SAID='curl: (28) SSL connection timeout'
+    kr_etcd_peers unhealthy"""
+    assert set(probe_output(shell, script).splitlines()) == tried
+
+
 def test_a_running_kubelets_api_server_is_tried(shell: list[str]) -> None:
     script = """kr_unreached() { echo "tried $*"; }
     kr_said='{"server": "https://10.0.0.9:6443", "x": "y"}'
