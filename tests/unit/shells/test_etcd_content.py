@@ -71,7 +71,7 @@ def test_the_leader_asks_again_before_it_says_that_data_differs(shell: list[str]
     asked = (tmp_path / "asked").read_text().splitlines()
     assert len(asked) == 2
     assert asked[0].endswith(
-        '-d {"revision":9} https://m1:2379/v3/maintenance/hashkv https://m2:2379/v3/maintenance/hashkv'
+        '-d {"revision":9} --connect-timeout 1 https://m1:2379/v3/maintenance/hashkv https://m2:2379/v3/maintenance/hashkv'
     )
     said = said.replace('"leader":"1"', '"leader":"2"')
     follower = f"{REACH} KR_ETCD_SAID='{said}'; kr_etcd_leads || kr_val follows yes"
