@@ -60,3 +60,5 @@ minor_changes:
     Roles and Node objects are not reported as missing because the new, empty cluster of an emptied node lacks them.
   - >-
     A blocked peer port of the member that joined last is also found when the others have started without a quorum.
+  - >-
+    An answer of etcd is no longer lost when the next request fails.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 from dataclasses import dataclass
 from typing import Any
 
@@ -20,6 +21,8 @@ __all__ = [
     "split",
     "status",
 ]
+
+_ERROR = re.compile(r"(curl: \(\d+\)[^\r\n]*)\r?\n?")
 
 
 @dataclass(frozen=True)
@@ -70,17 +73,20 @@ def coded(data: str | bytes) -> str:
 
 
 def split(text: str) -> list[str]:
-    """The answers to several questions in one call of curl, each as reply reads it. curl names its errors before all of them."""
-    errors = [line for line in text.splitlines() if line.startswith("curl: (")]
+    """The answers to several questions in one call of curl, each as reply reads it.
+
+    curl buffers the answers but not its errors, so an error may come within an earlier answer, even within a line.
+    """
+    errors = _ERROR.findall(text)
     found: list[str] = []
     body: list[str] = []
-    for line in text.splitlines():
+    for line in _ERROR.sub("", text).splitlines():
         if line.startswith("@http="):
             if line == "@http=000" and errors:
                 body.append(errors.pop(0))
             found.append("\n".join([*body, line]))
             body = []
-        elif not line.startswith("curl: ("):
+        else:
             body.append(line)
     return found
 

@@ -9,7 +9,12 @@ import pytest
 from builders.probe_functions import probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import Resource, hashes, resources
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import (
+    Member,
+    content,
+    reply,
+    split,
+)
 
 KEYS = {
     **{f"/registry/secrets/default/helm.{n}": 3000 for n in range(25)},
@@ -76,6 +81,14 @@ def test_the_leader_asks_again_before_it_says_that_data_differs(shell: list[str]
     said = said.replace('"leader":"1"', '"leader":"2"')
     follower = f"{REACH} KR_ETCD_SAID='{said}'; kr_etcd_leads || kr_val follows yes"
     assert probe_section(shell, follower, curl).value("follows") == "yes"
+
+
+def test_an_error_of_curl_does_not_spoil_the_answer_before_it() -> None:
+    """Seed 77 of tests/chaos: curl 7.88 writes it right behind the body."""
+    error, first, rest = "curl: (7) Failed to connect", answer(1, 7), f"\n@http=000\n{answer(3, 8)}"
+    for at in range(len(first) + 1):
+        found = [reply(each) for each in split(f"{first[:at]}{error}\n{first[at:]}{rest}")]
+        assert [(content(each), each.error) for each in found] == [("7@5", ""), ("", error), ("8@5", "")], at
 
 
 OLD_ETCD = r"""
