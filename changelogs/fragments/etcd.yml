@@ -62,3 +62,5 @@ minor_changes:
     A blocked peer port of the member that joined last is also found when the others have started without a quorum.
   - >-
     An answer of etcd is no longer lost when the next request fails.
+  - >-
+    A member that the inventory lacks prevents a restore of the quorum also if the survivor was restarted.

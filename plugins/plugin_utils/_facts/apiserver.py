@@ -32,7 +32,7 @@ __all__ = ["ApiserverFacts", "parse"]
 
 _CODE = re.compile(r"^@code=(\d+)$", re.MULTILINE)
 _FAILED = re.compile(r"^\[-\](\S+)", re.MULTILINE)
-_CURL = re.compile(r"^curl: \((\d+)\) (.*)$", re.MULTILINE)
+_CURL = re.compile(r"curl: \((\d+)\) (.*)")  # it may follow the "ok" of the request before
 # The node's curl is too old to override the target address.
 _UNABLE = re.compile(r"^curl: (?:\([24]\) |option .*unknown).*$", re.MULTILINE)
 # What curl says if the certificate could not be verified.

@@ -118,6 +118,7 @@ class EtcdFacts:
     log_previous: tuple[str, ...] = ()  # last lines of the log before it: only if the newest is short
     blocked: Blocked = field(default_factory=Blocked)  # what blocks it, according to its log
     data_hash: str = ""  # of its own data; only asked under the CORRUPT alarm
+    last_members: tuple[etcd_gateway.Member, ...] = ()  # its list, while it waits for a quorum and answers no client
     hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them
     resources: tuple[Resource, ...] = ()  # the leader reports them, under the NOSPACE alarm
     quota: int = _QUOTA  # bytes that its database may not exceed
@@ -364,6 +365,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
         gateway_off=first.http == 404,
         ask_error=first.error or (read.error if read else ""),
         members=members,
+        last_members=etcd_gateway.peer_members(told.text) if (told := section.outputs.get("peer_members")) else (),
         linearizable=read.ok if read else _healthy(section),
         objects=etcd_gateway.count(objects) if objects else None,
         data_hash=etcd_gateway.content(own) if (own := _reply(section, "hash")) else "",

@@ -17,6 +17,7 @@ __all__ = [
     "content",
     "count",
     "members",
+    "peer_members",
     "reply",
     "split",
     "status",
@@ -120,6 +121,12 @@ def _object(body: str) -> dict[str, Any]:
 def members(answer: Reply) -> tuple[Member, ...]:
     """The members of any answer that lists them."""
     return tuple(_member(each) for each in answer.data.get("members") or ())
+
+
+def peer_members(text: str) -> tuple[Member, ...]:
+    """From what curl printed for /members of a peer URL."""
+    listed = _object('{"members": ' + text.partition("\n")[0] + "}").get("members")
+    return tuple(_member({**each, "ID": each["id"]}) for each in listed) if isinstance(listed, list) else ()
 
 
 def _member(data: dict[str, Any]) -> Member:

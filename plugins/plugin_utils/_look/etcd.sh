@@ -112,7 +112,10 @@ kr_etcd_peers() {
   kr_pick "$ETCD_TEXT" initial-advertise-peer-urls
   kr_own=$KR_PICK
   kr_said=$KR_ETCD_SAID
-  case $kr_said in *'"peerURLs":['*) ;; *'curl: (28)'*) kr_etcd_as_peer kr_etcd_members_at "${kr_own%%,*}" ;; esac
+  case $kr_said in
+    *'"peerURLs":['*) ;;
+    *'curl: (28)'*) kr_etcd_as_peer kr_etcd_members_at "${kr_own%%,*}"; kr_text peer_members "$kr_said" ;;
+  esac
   kr_pick "$ETCD_TEXT" initial-cluster
   case $kr_said in
     *'"peerURLs":['*) kr_l=$kr_said kr_mark='"peerURLs":["' ;;

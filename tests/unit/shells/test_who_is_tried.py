@@ -10,6 +10,7 @@ import pytest
 from builders.probe_functions import probe_output, probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached, unreached
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import peer_members
 
 _HEAD = "  sl  local_address rem_address   st\n"
 # To 10.77.0.10:6443, from a client to its own port 6443, to a client, and one that was closed.
@@ -73,6 +74,7 @@ def test_how_a_connection_failed(shell: list[str], tmp_path: Path, curl: str, ho
 
 
 _LIST = '{"members":[{"name":"m1","peerURLs":["https://10.0.0.1:2380"]},{"name":"m2","peerURLs":["https://10.0.0.2:2380"]}]}'
+_AT_PEER_URL = '[{"id":9270875485894235611,"peerURLs":["https://10.0.0.2:2380"],"name":"m2"}]\n@http=200'
 _TOLD = "--initial-cluster=m1=https://10.0.0.1:2380,m3=https://10.0.0.3:2380,m4=https://m4.example:2380"
 
 
@@ -94,17 +96,22 @@ def test_the_other_members_of_etcd_are_tried(shell: list[str], answer: str, how:
     assert set(probe_output(shell, script).splitlines()) == tried
 
 
-@pytest.mark.parametrize(("at_peer_url", "tried"), [(_LIST, {"10.0.0.2"}), ("curl: (35)", {"10.0.0.3", "m4.example"})])
+@pytest.mark.parametrize(
+    ("at_peer_url", "tried"), [(_AT_PEER_URL, {"10.0.0.2"}), ("curl: (35)", {"10.0.0.3", "m4.example"})]
+)
 def test_a_member_that_waits_for_a_quorum_knows_who_joined_after_it(
     shell: list[str], at_peer_url: str, tried: set[str]
 ) -> None:
-    script = f"""kr_unreached() {{ echo "$1"; }}
+    script = f"""kr_unreached() {{ kr_val tried "$1"; }}
     kr_etcd_curl() {{ case $* in *'-X GET'*' https://10.0.0.1:2380/members') echo '{at_peer_url}' ;; esac; }}
     ETCD_TEXT='--initial-advertise-peer-urls=https://10.0.0.1:2380
 {_TOLD}'
     KR_ETCD_SAID='curl: (28) SSL connection timeout'
     kr_etcd_peers unhealthy"""
-    assert set(probe_output(shell, script).splitlines()) == tried
+    found = probe_section(shell, script)
+    assert set(found.all("tried")) == tried
+    ids = [each.id for each in peer_members(found.outputs["peer_members"].text)]
+    assert ids == (["9270875485894235611"] if at_peer_url == _AT_PEER_URL else [])
 
 
 def test_a_running_kubelets_api_server_is_tried(shell: list[str]) -> None:

@@ -90,6 +90,7 @@ def test_the_checks_that_failed_are_named() -> None:
     ("health", "tls", "error"),
     [
         (EXPIRED, "SSL certificate problem: certificate has expired", ""),
+        ("okcurl: (28) timed out\n\n@code=200\n\n@code=000\n", "", "timed out"),
         (REFUSED, "", "Failed to connect to 10.77.0.11 port 6443 after 0 ms: Couldn't connect to server"),
     ],
 )

@@ -68,8 +68,11 @@ def test_one_that_nobody_could_look_at_may_have_more() -> None:
     assert refusal.consent == "host.gone=m5"
 
 
-def test_a_member_on_a_host_that_the_inventory_lacks_may_have_more() -> None:
-    each = [facts(1, **ALONE, members=members(4)), *(facts(i, **EMPTY) for i in (2, 3))]
+@pytest.mark.parametrize(
+    "survivor", [facts(1, **ALONE, members=members(4)), facts(1, **SILENT, last_members=members(4))]
+)
+def test_a_member_on_a_host_that_the_inventory_lacks_may_have_more(survivor: EtcdFacts) -> None:
+    each = [survivor, *(facts(i, **EMPTY) for i in (2, 3))]
     _, steps, refusals = decide(cluster(*each, allow=("etcd.quorum_restore=m1",)))
     assert "etcd_quorum_restore" not in {s.kind for s in steps}
     assert f"a member at {url(4)}" in next(r.reason for r in refusals if r.kind == "etcd_quorum_restore")
