@@ -25,7 +25,7 @@ __test__ = is_first_shard_of_all()
 _HOME = "/run/kuberevive"
 _CONFIG = "/var/lib/kubelet/config.yaml"  # of w1
 _WAITING = "ls -l /proc/[0-9]*/fd/9 | grep -q run_lock.lock"
-_VALID = 720  # seconds: the time limit of the step, and two minutes
+_VALID = 810  # seconds: the time limit of the step with its margins, and two minutes
 _UNCOVERED = 4  # seconds after an inspection in which a change is not noticed: two, and what is lost by rounding
 
 
