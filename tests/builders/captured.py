@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import re
 from collections.abc import Iterator
 from dataclasses import replace
@@ -24,7 +25,20 @@ def answers(profile: str, situation: str) -> Iterator[tuple[str, tuple[str, ...]
         head, _, answer = path.read_text(encoding="utf-8").partition("\n")
         found = re.search(r"groups=(\S+); at=(\S+)", head)
         assert found, f"{path}: no head"
-        yield path.stem, tuple(found[1].split(",")), datetime.fromisoformat(found[2]), answer
+        yield path.stem, tuple(found[1].split(",")), datetime.fromisoformat(found[2]), _with_hashes(answer)
+
+
+def _with_hashes(answer: str) -> str:
+    """Made up, for captures from before the probe compared the etcd members: all that are listed have the same data."""
+    listed = re.search(r"^etcd\|out\tmembers\t(\S+)\n", answer, re.MULTILINE)  # only these have such a record
+    ids = re.findall(r'"ID":"(\d+)"', base64.b64decode(listed[1]).decode()) if listed else []
+    if not listed or not ids:
+        return answer
+    said = "".join(
+        f'{{"header":{{"member_id":"{each}"}},"hash":1,"compact_revision":"-1"}}\n@http=200\n' for each in ids
+    )
+    coded = base64.b64encode(f"{said}@rc=0".encode()).decode()
+    return answer.replace(listed[0], f"{listed[0]}etcd|out\thashes\t{coded}\n")
 
 
 def captured(profile: str, situation: str) -> Cluster:

@@ -11,7 +11,7 @@ from datetime import datetime
 import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Node
-from builders.captured import FIXTURES
+from builders.captured import answers
 from builders.wire import observe
 
 __all__ = ["FORMS", "KUBECONFIGS", "MANIFESTS", "rewritten", "with_files"]
@@ -41,15 +41,12 @@ def rewritten(
     record = re.compile(rf"^(?P<head>\w+\|file\t{files}\tok\t.*\t)(?P<text>[\w+/=]+)$", re.MULTILINE)
     nodes: list[Node] = []
     now = datetime.min
-    for path in sorted((FIXTURES / profile / "healthy").glob("*.txt")):
-        head, _, answer = path.read_text(encoding="utf-8").partition("\n")
-        found = re.search(r"groups=(\S+); at=(\S+)", head)
-        assert found
-        now = datetime.fromisoformat(found[2])
-        answer, count = record.subn(lambda found: _encoded(found, change), answer)
-        assert count or "masters" not in found[1]
+    for name, groups, moment, text in answers(profile, "healthy"):
+        now = moment
+        answer, count = record.subn(lambda found: _encoded(found, change), text)
+        assert count or "masters" not in groups
         answer = answer.replace(f"{section}|end=0", f"{more}{section}|end=0")
-        nodes.append(observe(path.stem, tuple(found[1].split(",")), answer, LAYERS, now, now))
+        nodes.append(observe(name, groups, answer, LAYERS, now, now))
     return Cluster(tuple(nodes), now)
 
 

@@ -60,7 +60,6 @@ State = Literal["good", "empty", "unusable", "removed", "rogue", "unknown", "non
 LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not be started before it is replaced
 
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
-
 BETWEEN = 1000  # changes that may be made between the looks at two nodes
 
 ON_ITS_OWN = "its etcd member runs as a cluster of its own"  # why a reachable master is none of the witnesses

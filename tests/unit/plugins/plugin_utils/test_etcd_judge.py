@@ -39,8 +39,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 
 
 def test_healthy_members_give_no_finding_and_every_check_an_answer() -> None:
-    leader = facts(1, hashes=tuple((member, "a@1") for member in "123"))
-    findings, outcomes = judge(cluster(leader, facts(2), facts(3)), ("etcd",))
+    findings, outcomes = judge(cluster(facts(1, hashes=tuple((n, "a") for n in "123")), facts(2), facts(3)), ("etcd",))
     assert findings == ()
     assert {o.state for o in outcomes} <= {"ok", "not_applicable"}
 
