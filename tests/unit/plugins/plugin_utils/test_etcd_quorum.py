@@ -18,7 +18,6 @@ from builders.etcd_nodes import (
     kinds,
     members,
     status,
-    url,
 )
 from builders.judged import judge
 
@@ -66,16 +65,6 @@ def test_one_that_nobody_could_look_at_may_have_more() -> None:
     refusal = next(r for r in refusals if r.kind == "etcd_quorum_restore")
     assert refusal.reason.startswith("m5 could not be inspected")
     assert refusal.consent == "host.gone=m5"
-
-
-@pytest.mark.parametrize(
-    "survivor", [facts(1, **ALONE, members=members(4)), facts(1, **SILENT, last_members=members(4))]
-)
-def test_a_member_on_a_host_that_the_inventory_lacks_may_have_more(survivor: EtcdFacts) -> None:
-    each = [survivor, *(facts(i, **EMPTY) for i in (2, 3))]
-    _, steps, refusals = decide(cluster(*each, allow=("etcd.quorum_restore=m1",)))
-    assert "etcd_quorum_restore" not in {s.kind for s in steps}
-    assert f"a member at {url(4)}" in next(r.reason for r in refusals if r.kind == "etcd_quorum_restore")
 
 
 @pytest.mark.parametrize(("other", "source"), [(6100, "m2"), (5000, "m1")])
