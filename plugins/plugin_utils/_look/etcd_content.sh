@@ -86,7 +86,7 @@ kr_etcd_largest() {
   while [ "$(date +%s)" -lt "$kr_l" ]; do
     kr_body="{\"key\":\"$kr_next\",\"range_end\":\"AA==\",\"limit\":\"10\",\"serializable\":true}"
     # shellcheck disable=SC2046 # three words, or two behind the last object
-    set -- $(kr_etcd_curl 5 "$kr_body" "$kr_etcd_url/v3/kv/range" | tr ',' '\n' | awk -F '"' '
+    set -- $(kr_etcd_curl 5 "$kr_body" --connect-timeout 1 "$kr_etcd_url/v3/kv/range" | tr ',' '\n' | awk -F '"' '
       NF > 3 && $(NF - 3) == "key" && !n++ { first = $(NF - 1) }
       $2 == "value" { sizes = sizes (sizes == "" ? "" : ",") int(length($4) * 3 / 4) }
       $2 == "count" { count = $4 }
