@@ -16,6 +16,7 @@ __all__ = [
     "coded",
     "content",
     "count",
+    "difference",
     "members",
     "peer_members",
     "reply",
@@ -168,6 +169,12 @@ def answered_by(answer: Reply) -> str:
 def content(answer: Reply) -> str:
     """The hash of a member's data, with the revision up to which that is compacted; empty: not reported."""
     return f"{answer.data['hash']}@{answer.data.get('compact_revision')}" if "hash" in answer.data else ""
+
+
+def difference(answers: list[Reply]) -> str:
+    """Their hashes and errors; empty only if there are answers, and all have the same hash."""
+    found = {content(answer) or answer.error for answer in answers}
+    return "" if len(found) == 1 and all(map(content, answers)) else str(sorted(found))
 
 
 def count(answer: Reply) -> int | None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import content
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import difference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     EtcdClient,
     PartFailed,
@@ -23,10 +23,8 @@ _LONG = 120  # seconds: the whole data is read
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Through the step's peer."""
     etcd = EtcdClient(work, step.args)
-    answers = etcd.hashes(step.args["urls"], 0, _LONG)
-    hashes = {content(answer) or answer.error for answer in answers}
-    if len(hashes) != 1 or not all(map(content, answers)):
-        raise StepRefused("differ", f"the data of the etcd members is not the same any more: {sorted(hashes)}")
+    if found := difference(etcd.hashes(step.args["urls"], 0, _LONG)):
+        raise StepRefused("differ", f"the data of the etcd members is not the same any more: {found}")
     if running := etcd.answering(step.args["silent"]):
         raise StepRefused("alive", f"another etcd member answers at {', '.join(running)}")
     yield did(etcd.disarm("CORRUPT"), "disarmed the CORRUPT alarm")

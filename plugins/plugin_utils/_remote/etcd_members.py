@@ -243,9 +243,8 @@ class EtcdMembers(EtcdClient):
         hashes = self._hashes(urls, states, 20)
         if any(answer.http == 404 for answer in hashes):
             return "" if max(s.revision for s in answered) - lowest < 1000 else "their revisions differ by 1000 or more"
-        found = {gateway.content(answer) or answer.error for answer in hashes}
-        is_same = len(found) == 1 and all(map(gateway.content, hashes))
-        return "" if is_same else f"their data at revision {lowest} differs: {sorted(found)}"
+        found = gateway.difference(hashes)
+        return f"their data at revision {lowest} differs: {found}" if found else ""
 
     def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None], limit: int) -> list[gateway.Reply]:
         """Of the data of each member that reported its state, up to the lowest revision among them."""
