@@ -64,3 +64,5 @@ minor_changes:
     An answer of etcd is no longer lost when the next request fails.
   - >-
     A member that the inventory lacks prevents a restore of the quorum also if the survivor was restarted.
+  - >-
+    A firewall in front of a member that is replaced is opened in the same run.

@@ -42,7 +42,7 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     names = ", ".join(dict.fromkeys(each.by for each in failed))
     return Found(
         "critical",
-        f"{names} cannot connect to port {ports} of {node.name}, although it is in use there: a firewall, or the network between them",
+        f"{names} cannot connect to port {ports} of {node.name}, although the node is up: a firewall, or the network between them",
         (*(each.line for each in failed), *_tools(node)),
         refs=("H08",),
     )

@@ -45,7 +45,7 @@ def blocked(cluster: Cluster) -> dict[str, tuple[Failed, ...]]:
     found: dict[str, list[Failed]] = {}
     for by, to in _failed(cluster):
         target = _host_of(to.address, cluster)
-        if to.how and target is not None and target is not by and _listens(target, to):
+        if to.how and target is not None and target is not by and _should_answer(target, to):
             found.setdefault(target.name, []).append(Failed(by.name, to))
     return {name: tuple(dict.fromkeys(failed)) for name, failed in found.items()}
 
@@ -138,12 +138,16 @@ def _kubelet_listens(node: Node, to: Unreached) -> bool:
     return bool(to.how) and not (to.how == "refused" and lately)
 
 
-def _listens(node: Node, to: Unreached) -> bool:
-    """Whether a component of that node listens on that port, and did when the connection was tried."""
+def _should_answer(node: Node, to: Unreached) -> bool:
+    """Whether a component of that node listens on that port, and did when the connection was tried. For an etcd member that a run has
+    stopped, the kernel answers that it refuses the connection, unless the port is blocked.
+    """
     api, etcd, runtime = node.apiserver, node.etcd, node.runtime
     if api is not None and api.port == to.port:
         began, listens = api.started, api.listening
     elif etcd is not None and any(url.rstrip("/").endswith(f":{to.port}") for url in etcd.peer_urls):
+        if etcd.manifest_held:
+            return to.how != "refused"
         container = runtime.container("etcd") if runtime is not None else None
         began, listens = container.created if container is not None else 0, etcd.listening is True
     else:

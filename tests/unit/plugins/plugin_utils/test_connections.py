@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
+from builders.etcd_nodes import ETCD_HELD, HELD, SILENT
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
@@ -88,6 +89,15 @@ def test_a_server_that_is_down_or_has_just_begun_blocks_nobody() -> None:
     assert not found(changed(tried, "m2", "apiserver", listening=False), "network.blocked")
     began = int(node.seen_at.timestamp()) - 5
     assert not found(changed(tried, "m2", "apiserver", started=began), "network.blocked")
+
+
+@pytest.mark.parametrize("held", [True, False])
+@pytest.mark.parametrize("how", ["timed out", "no route to host", "refused"])
+def test_a_firewall_is_still_found_after_its_etcd_member_was_stopped_for_a_replacement(how: str, held: bool) -> None:
+    """Any other member that does not listen may be on a node that was still booting."""
+    subject = changed(healthy(), "m2", "etcd", held_dir=HELD, **SILENT, **(ETCD_HELD if held else {}))
+    subject = changed(subject, "m1", "etcd", unreached=(Unreached(at(subject.node("m2")), 2380, how),))
+    assert [f.host for f in found(subject, "network.blocked")] == (["m2"] if held and how != "refused" else [])
 
 
 def test_ports_are_opened_with_consent_for_nodes_and_load_balancer() -> None:
