@@ -59,10 +59,12 @@ def plan_cgroup(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     kubelet = facts_of(node, KubeletFacts)
     if driver := rejected_driver(kubelet)[1]:
         return _plan_driver(node, kubelet, driver)
+    if kubelet.config is None or not kubelet.config_kind_ok:
+        raise Refuse(
+            "boot the machine with cgroup v2: the kubelet has no configuration file in which failCgroupV1 could be set"
+        )
     if _CONSENT not in cluster.allow:
         raise Refuse("boot the machine with cgroup v2, or allow the kubelet to use cgroup v1", _CONSENT)
-    if kubelet.config is None or not kubelet.config_kind_ok:
-        raise Refuse("the kubelet has no configuration file in which failCgroupV1 could be set")
     args = {"path": kubelet.config.path, "key": "failCgroupV1", "value": "false", "healthz": ""}
     return Planned(f"set failCgroupV1 to false in {kubelet.config.path}", args)
 

@@ -170,6 +170,14 @@ def test_a_machine_with_cgroup_v1_needs_a_persons_word() -> None:
     assert ([step.kind for step in steps], refusals) == (["kubelet_cgroup", "kubelet_start"], ())
 
 
+def test_no_consent_is_asked_for_a_setting_that_has_no_file() -> None:
+    line = f'E1220 09:00:00.000000 1 run.go:72] "command failed" err="{CGROUP}"'
+    subject = changed(running=False, healthz="", log_tail=(line,), active="activating", config_kind_ok=False)
+    (refusal,) = (each for each in plan(subject, judge(subject)[0])[1] if each.kind == "kubelet_cgroup")
+    assert refusal.consent == ""
+    assert "no configuration file" in refusal.reason
+
+
 _DRIVER = (
     'E1220 09:00:00.000000 1 server.go:294] "Failed to run kubelet" err="failed to run Kubelet: misconfiguration: '
     'kubelet cgroup driver: \\"systemd\\" is different from docker cgroup driver: \\"cgroupfs\\""'
