@@ -19,11 +19,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
     is_settled,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__: list[str] = []

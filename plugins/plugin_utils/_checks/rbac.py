@@ -16,7 +16,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_con
     lost_authorities,
     missing_authorities,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import (
     JOIN_ACCESS,
     SHOWN,
@@ -28,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac imp
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import retired
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 # Without these the cluster goes wrong by itself: admins, yearly rotation of kubelets' certificates, logs, services.

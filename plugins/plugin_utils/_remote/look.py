@@ -81,6 +81,8 @@ def _speaks_for(first: Node, other: Node | None) -> bool:
         return False
     if first.controllers is None or not first.controllers.nodes_listed:
         return False
+    if first.etcd and len(first.etcd.members) == 1 and other and other.etcd and other.etcd.here:
+        return False
     lists = {frozenset(m.id for m in n.etcd.members) for n in (first, other) if n and n.etcd and n.etcd.members}
     return len(lists) < 2
 

@@ -18,8 +18,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []

@@ -33,7 +33,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = [
     "BETWEEN",
     "LOST",
-    "ON_ITS_OWN",
     "Condition",
     "Quorum",
     "condition",
@@ -50,7 +49,7 @@ __all__ = [
     "places",
     "quorum",
     "reference",
-    "witnesses",
+    "runs_alone",
 ]
 
 # good: data that can start. empty: no data at all. unusable: data that etcd can't or mustn't start from.
@@ -61,8 +60,6 @@ LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not 
 
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
 BETWEEN = 1000  # changes that may be made between the looks at two nodes
-
-ON_ITS_OWN = "its etcd member runs as a cluster of its own"  # why a reachable master is none of the witnesses
 
 _RESTORING = "restoring"  # stopped by a run that was about to restore etcd from the data of another node
 _KEPT: dict[str, State] = {"empty": "empty", "unusable": "unusable", "removed": "removed", "rogue": "rogue"}
@@ -238,7 +235,7 @@ def places(facts: EtcdFacts) -> tuple[str, ...]:
 def _answering(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     status = facts.status
     revision = status.revision if status else 0
-    if not _alone(node, cluster):
+    if not runs_alone(node, cluster):
         return Condition(node, "good", (f"answers a linearizable read at revision {revision}",))
     line = f"answers as a cluster with one member at revision {revision}, but other control plane nodes have data"
     if revision < _ROGUE_REVISION and is_first(facts):
@@ -246,7 +243,7 @@ def _answering(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     return Condition(node, "unknown", (f"{line}: an operator must decide which one is the real cluster",))
 
 
-def _alone(node: Node, cluster: Cluster) -> bool:
+def runs_alone(node: Node, cluster: Cluster) -> bool:
     """Whether it answers as a cluster of one although others hold data that no cluster has removed."""
     facts = node.etcd
     if facts is None or not facts.linearizable or len(facts.members) != 1:
@@ -255,12 +252,6 @@ def _alone(node: Node, cluster: Cluster) -> bool:
     new = is_first(facts) and is_young and not facts.restored
     others = [n for n in cluster.masters if n.name != node.name and not _is_left_behind(n.etcd, facts)]
     return any(_holds_data(n, new) for n in others if not _would_be_new(n, cluster))
-
-
-@once
-def witnesses(cluster: Cluster) -> tuple[Node, ...]:
-    """The masters through which the objects of the cluster can be read. An emptied first one shows a cluster that lacks them all."""
-    return tuple(node for node in cluster.masters if node.reachable and not _alone(node, cluster))
 
 
 def _is_left_behind(facts: EtcdFacts | None, other: EtcdFacts | None) -> bool:
@@ -348,7 +339,7 @@ def equals(cluster: Cluster, without: str = "") -> list[Node]:
         facts = node.etcd
         if node.name == without or not node.reachable or not (facts and facts.status and facts.linearizable):
             continue
-        if not _alone(node, cluster):
+        if not runs_alone(node, cluster):
             each = (len(facts.members), facts.status.revision, node)
             clusters.setdefault(facts.status.cluster_id, []).append(each)
     return [node for __, __, node in max(clusters.values(), key=lambda known: known[0][:2], default=[])]

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Lease, NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import ON_ITS_OWN, witnesses
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import disregarded, witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -100,7 +100,7 @@ def unread(cluster: Cluster) -> str:
         m.name: m.controllers.api_error if m.controllers is not None else m.sections.get("controllers", m.why)
         for m in cluster.masters
     }
-    reported |= {m.name: ON_ITS_OWN for m in cluster.masters if m.reachable and m not in witnesses(cluster)}
+    reported |= disregarded(cluster)
     whys = "; ".join(f"{name}: {why}" for name, why in reported.items() if why)
     return f"leases and Node objects could not be read from any kube-apiserver ({whys})"
 

@@ -18,12 +18,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
     minor_of,
     opens,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import ON_ITS_OWN, witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
     heartbeats,
     kubelet_version,
     names_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import disregarded, witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -98,7 +98,7 @@ def view(cluster: Cluster) -> RbacView | str:
     node = reporting_master(cluster)
     if node is None or node.rbac is None:
         whys = sorted({m.rbac.why for m in cluster.masters if m.reachable and m.rbac is not None and m.rbac.why})
-        whys += [f"{m.name}: {ON_ITS_OWN}" for m in cluster.masters if m.reachable and m not in witnesses(cluster)]
+        whys += [f"{name}: {why}" for name, why in disregarded(cluster).items()]
         return "roles could not be read from any control plane node: " + ("; ".join(whys) or "none could be inspected")
     minor = minor_of(apiserver_version(node, cluster))
     if minor is None:

@@ -14,7 +14,6 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import SIGNER, ServingRequest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     may_be_taken,
@@ -22,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_nam
     reported_names,
     same_host,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without

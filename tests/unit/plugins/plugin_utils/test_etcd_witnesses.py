@@ -9,7 +9,6 @@ from builders.captured import captured, changed
 from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import ON_ITS_OWN
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 
@@ -34,4 +33,4 @@ def test_no_object_is_missing_because_a_new_cluster_lacks_it(profile: str, silen
     findings, outcomes = judge(cluster)
     assert [f.code for f in findings if f.code.startswith(("rbac.", "node.", "addon."))] == []
     assert [(step.kind, step.host) for step in plan(cluster, findings)[0]] == [("etcd_hold", "m1")]
-    assert any(f"m1: {ON_ITS_OWN}" in each.why for each in outcomes) == bool(silent)
+    assert any("m1: its etcd member runs as a cluster of its own" in each.why for each in outcomes) == bool(silent)

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import rbac
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
@@ -88,6 +88,15 @@ def test_the_others_read_the_cluster_only_if_the_first_could_not(
         look.look(ACTION, [host], VARIABLES)
     nodes = [node for name in MASTERS if (node := store.node(name))]
     assert [node.name for node in nodes if node.rbac and node.rbac.source == "api"] == readers
+
+
+@pytest.mark.parametrize("has_member", [True, False])
+def test_a_cluster_of_one_is_not_read_for_a_node_whose_own_member_is_silent(store: RunStore, has_member: bool) -> None:
+    healthy = captured("current", "healthy")
+    store.put_node(_alone(healthy.node("m1")))
+    other = changed(healthy, "m2", "etcd", members=()).node("m2")
+    other = other if has_member else replace(other, etcd=EtcdFacts(present=False))
+    assert look._leaves_cluster_to_first("m2", other, VARIABLES) != has_member
 
 
 def test_nothing_is_left_to_a_node_that_is_not_inspected(store: RunStore) -> None:
