@@ -54,7 +54,7 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     out = [c for c in facts.controllers if is_rejected(c, facts.now)]
     old = [c for c in facts.controllers if outdated(c, node.pki) and c not in out]
     if not out and not old:
-        return Ok() if facts.api_answers else CouldNotTell(_unheard(cluster))
+        return Ok() if facts.api_answers else CouldNotTell(_unheard(facts, cluster))
     evidence = [f"{c.name}: {c.unauthorized_line[:300]}" for c in out]
     evidence += [
         f"{c.name}: running since {_clock(c.started)}, {c.kubeconfig} was modified {_clock(c.kubeconfig_mtime)}"
@@ -76,11 +76,11 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def _unheard(cluster: Cluster) -> str:
+def _unheard(facts: ControllersFacts, cluster: Cluster) -> str:
     """A rejection only shows when the API server is back."""
     if heartbeats(cluster) is None:
         return unread(cluster)
-    return "kube-apiserver on this node does not answer"
+    return f"the leases could not be read through kube-apiserver on this node: {facts.api_error or 'no answer'}"
 
 
 @check("controllers.kubeconfig_rewritten", on="masters", needs=("controllers",))

@@ -148,6 +148,12 @@ def test_where_nodes_could_not_be_listed_no_object_is_missing() -> None:
     assert found(given) == {}
 
 
+def test_an_api_server_that_nobody_could_ask_is_not_called_silent() -> None:
+    unasked = controllers(api_answers=None, api_error="no admin.conf", leases=(), nodes=(), workloads=None)
+    (why,) = (o.why for o in unknown(cluster(m2={"controllers": unasked})) if o.code == "controllers.unauthorized")
+    assert why.endswith("on this node: no admin.conf")
+
+
 def test_with_no_api_it_is_unknown() -> None:
     dumb = controllers(api_answers=False, leases=(), nodes=(), workloads=None)
     given = cluster(m1={"controllers": dumb}, m2={"controllers": dumb})
