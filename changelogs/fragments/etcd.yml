@@ -66,3 +66,5 @@ minor_changes:
     A member that the inventory lacks prevents a restore of the quorum also if the survivor was restarted.
   - >-
     A firewall in front of a member that is replaced is opened in the same run.
+  - >-
+    With both alarms, CORRUPT is disarmed before etcd is compacted for NOSPACE.

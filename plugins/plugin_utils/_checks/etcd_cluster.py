@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_con
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import (
     agreement,
+    alarmed,
     by_cluster,
     why_not_compared,
 )
@@ -40,18 +41,9 @@ __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disag
 _CORRUPT = re.compile(r"memberID:(\d+) alarm:CORRUPT")
 
 
-def _alarmed(cluster: Cluster, alarm: str = "NOSPACE") -> Node | None:
-    """The first master whose member reports the alarm."""
-    for node in cluster.masters:
-        status = node.etcd.status if node.etcd is not None else None
-        if status is not None and any(alarm in error for error in status.errors):
-            return node
-    return None
-
-
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
     """The first master whose member reports the alarm, else the first that answers."""
-    return _alarmed(cluster, alarm) or _first_that_answers(cluster)
+    return alarmed(cluster, alarm) or _first_that_answers(cluster)
 
 
 @check("etcd.no_space", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="NOSPACE"))
@@ -66,7 +58,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("this etcd member does not answer")
     members = [(n.name, n.etcd, n.etcd.status) for n in cluster.masters if n.etcd is not None]
     full = max((status.in_use / each.quota for __, each, status in members if status is not None), default=0)
-    is_alarmed = _alarmed(cluster) is not None
+    is_alarmed = alarmed(cluster, "NOSPACE") is not None
     if cluster.would("etcd_defragment") or not (is_alarmed or full > NEARLY_FULL):
         return Ok()
     evidence = tuple(
@@ -96,7 +88,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     if facts_of(node, EtcdFacts).status is None:
         return NotApplicable("this etcd member does not answer")
     found = agreement(cluster)
-    is_alarmed = _alarmed(cluster, "CORRUPT") is not None
+    is_alarmed = alarmed(cluster, "CORRUPT") is not None
     if cluster.would("etcd_alarm_disarm"):
         return Ok()
     if not (is_alarmed or found.other):
@@ -107,9 +99,9 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]
     raised = {found for __, status in members for error in status.errors for found in _CORRUPT.findall(error)}
     for_whom = sorted(name for name, status in members if status.member_id in raised) or sorted(raised)
+    differs = ", whose data differs from that of the others" if set(for_whom) <= set(found.other) else ""
     summary = (
-        f"etcd has raised the CORRUPT alarm for the member on {', '.join(for_whom)}, whose data differs from that of the others: "
-        "it rejects all requests"
+        f"etcd has raised the CORRUPT alarm for the member on {', '.join(for_whom)}{differs}: it rejects all requests"
     )
     if not is_alarmed:
         same, other = ", ".join(found.same), ", ".join(found.other)

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     wait,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quota import ensure_room
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -30,6 +30,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
     if status is None:
         raise PartFailed(f"the revision of etcd could not be read on {etcd.peer}")
+    if any("CORRUPT" in error for error in status.errors):  # etcd 3.4 stops enforcing both alarms when one is disarmed
+        raise StepRefused("corrupt", "the CORRUPT alarm must be disarmed first")
     body = json.dumps({"revision": str(status.revision), "physical": True})
     work.say("etcd", f"compacting etcd ({status.db_size >> 20} MiB), for at most {_LONG} s")
     compacted = etcd.ask_peer("/v3/kv/compaction", body, _LONG)

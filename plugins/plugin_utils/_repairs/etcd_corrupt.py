@@ -21,12 +21,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_mem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import gone_hosts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__: list[str] = []
+__all__ = ["plan_disarm"]
 
 _CONSENT = "etcd.data_corrupt"
 
 
-def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Refused unless a majority has the same data, and all other members are stopped."""
     found = agreement(cluster)
     if not found.is_majority:
         raise Refuse(
@@ -69,15 +70,16 @@ def _is_stopped(node: Node, cluster: Cluster) -> bool:
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     if node.etcd is None or node.etcd.status is None:
         return node
-    return replace(node, etcd=replace(node.etcd, linearizable=True, status=replace(node.etcd.status, errors=())))
+    left = tuple(error for error in node.etcd.status.errors if "CORRUPT" not in error)
+    return replace(node, etcd=replace(node.etcd, linearizable=True, status=replace(node.etcd.status, errors=left)))
 
 
 register(
     StepKind(
         "etcd_alarm_disarm",
         "etcd",
-        8,
-        _plan,
+        4,  # before etcd_defragment: the alarm rejects a compaction, too
+        plan_disarm,
         _effect,
         answers=("etcd.data_corrupt", "etcd.members_disagree"),
         undo=Undoing("never", "the alarm would stop the cluster again"),

@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_corrupt import plan_disarm
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
     Refuse,
@@ -14,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement, alarmed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import equals
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
@@ -25,7 +27,7 @@ _SPARE = 64 << 20  # bytes that must stay free on the disk while both the old an
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    readers = equals(cluster)
+    readers = _readers(node, cluster)
     if not readers:
         raise Refuse("no etcd member reaches a quorum")
     room: dict[str, int] = {}  # by member ID; how much the new file needs is only known after the compaction
@@ -52,6 +54,17 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "largest": f"{largest.path} ({human(largest.size)})" if largest else "",
     }
     return Planned("compact and defragment etcd, and disarm its NOSPACE alarm", args)
+
+
+def _readers(node: Node, cluster: Cluster) -> list[Node]:
+    """The members that serve requests when it is this step's turn."""
+    if alarmed(cluster, "CORRUPT") is None:
+        return equals(cluster)
+    try:
+        plan_disarm(node, cluster, ())
+    except Refuse as no:
+        raise Refuse(f"the CORRUPT alarm must be disarmed first: {no.reason}", no.consent) from None
+    return [cluster.node(name) for name in agreement(cluster).same]
 
 
 def _free(node: Node) -> int | None:

@@ -13,7 +13,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["DIFFERS", "Agreement", "agreement", "by_cluster", "has_compared_all", "is_corrupt", "why_not_compared"]
+__all__ = [
+    "DIFFERS",
+    "Agreement",
+    "agreement",
+    "alarmed",
+    "by_cluster",
+    "has_compared_all",
+    "is_corrupt",
+    "why_not_compared",
+]
 
 DIFFERS = "its data differs from that of a majority of the members"
 _CONSENT = "etcd.data_corrupt"
@@ -62,6 +71,15 @@ def agreement(cluster: Cluster) -> Agreement:
             other.append(node.name)
     hashes = tuple((name, data) for data, names in groups.items() for name in names)
     return Agreement(tuple(same), tuple(other), voters, hashes)
+
+
+def alarmed(cluster: Cluster, alarm: str) -> Node | None:
+    """The first master whose member reports the alarm: CORRUPT or NOSPACE."""
+    for node in cluster.masters:
+        status = node.etcd.status if node.etcd is not None else None
+        if status is not None and any(alarm in error for error in status.errors):
+            return node
+    return None
 
 
 def by_cluster(cluster: Cluster) -> dict[str, list[str]]:

@@ -160,3 +160,25 @@ def test_a_member_that_starts_late_is_compared_too() -> None:
         assert merge(*(cluster(each).masters[0] for each in looks)).etcd == late
     new_leader = facts(2, hashes=late.hashes)
     assert codes(decide(cluster(early, new_leader, facts(3)))[0]) == ["etcd.data_corrupt@m1"]
+
+
+def full(hashes: str, reads: bool) -> list[Any]:
+    errors = (*ALARM, "memberID:1 alarm:NOSPACE")
+    return [facts(i, status=status(i, errors=errors), linearizable=reads, data_hash=h) for i, h in enumerate(hashes, 1)]
+
+
+@pytest.mark.parametrize("reads", [True, False])
+def test_with_both_alarms_etcd_is_compacted_after_the_corrupt_one_was_disarmed(reads: bool) -> None:
+    before = cluster(*full("aaa", reads))
+    findings, steps, _ = decide(before)
+    assert kinds(steps) == ["etcd_alarm_disarm@m1", "etcd_defragment@m1"]
+    assert not any("differs" in each.summary for each in findings)
+    after = registry.KINDS[steps[0].kind].after(before.nodes[0], steps[0].args)
+    assert "etcd.no_space@m1" in codes(decide(cluster(after))[0])
+
+
+@pytest.mark.parametrize(("hashes", "consent"), [("aba", "etcd.data_corrupt"), ("abc", "")])
+def test_the_history_is_not_compacted_while_the_corrupt_alarm_has_to_stay(hashes: str, consent: str) -> None:
+    _, steps, refusals = decide(cluster(*full(hashes, reads=True)))
+    assert steps == ()
+    assert {each.kind: each.consent for each in refusals} == {"etcd_alarm_disarm": consent, "etcd_defragment": consent}
