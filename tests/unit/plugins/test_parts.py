@@ -199,6 +199,17 @@ def test_a_key_that_cannot_be_fetched_leaves_every_master_as_it_is() -> None:
     assert cluster.did == []
 
 
+def test_nothing_is_compacted_if_the_corrupt_alarm_is_still_raised() -> None:
+    status = base64.b64decode(STATUS).replace(b'"version"', b'"errors":["memberID:2 alarm:CORRUPT "],"version"')
+
+    def node(script: str, args: dict[str, Any], host: str) -> str:
+        assert args["path"].endswith("/status")
+        return f"@value reply_0 {base64.b64encode(status).decode()}\n@done\n"
+
+    with pytest.raises(StepRefused, match="CORRUPT alarm must be disarmed first"):
+        list(etcd_defragment.apply(Work(node), planned("etcd_defragment", PEER)))
+
+
 @pytest.mark.parametrize("down", ["", "m3"])
 def test_etcd_is_compacted_defragmented_with_its_leader_last_and_takes_writes_again(down: str) -> None:
     """Members 1 to 3 at revision 900, member 2 leads; the alarm stands until it is lifted."""
