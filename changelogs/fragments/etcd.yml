@@ -68,3 +68,5 @@ minor_changes:
     A firewall in front of a member that is replaced is opened in the same run.
   - >-
     With both alarms, CORRUPT is disarmed before etcd is compacted for NOSPACE.
+  - >-
+    Without a quorum, no API server is restarted to recreate roles.

@@ -100,6 +100,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "pki.shared_key_damaged",
         "pki.cert_untrusted",
         "kubelet.down",
+        "kubelet.drop_in_missing",
         "runtime.down",
         "host.address_changed",
         "kubelet.upgrade_unfinished",

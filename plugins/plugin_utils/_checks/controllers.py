@@ -149,6 +149,7 @@ def _state(node: Node, name: str) -> str:
         "pki.shared_key_damaged",
         "controllers.manifest_broken",
         "kubelet.down",
+        "kubelet.drop_in_missing",
         "runtime.down",
         "host.address_changed",
         "kubelet.upgrade_unfinished",

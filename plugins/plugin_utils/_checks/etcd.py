@@ -237,6 +237,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "pki.cert_unreadable",
         "pki.cert_not_yet_valid",
         "kubelet.down",
+        "kubelet.drop_in_missing",
         "runtime.down",
         "host.address_changed",
         "runtime.image_missing",
@@ -257,6 +258,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "runtime.image_missing@any",
         "pki.cert_expired@master",
         "kubelet.down@master",
+        "kubelet.drop_in_missing@master",
         "host.service_disabled",
         "network.blocked@any",
     ),
@@ -284,6 +286,11 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
             f"{facts.endpoint}: its CA is an intermediate CA, which curl on this node does not trust without the root CA"
         )
     evidence = tuple(line for line in (f"{facts.endpoint}: {facts.ask_error}", *seen.evidence) if line)
+    voters = sum(not each.learner for each in facts.members or facts.last_members)
+    if voters > len(cluster.masters):
+        evidence += (
+            f"it lists {voters} voting members, more than the inventory has; a quorum needs {voters // 2 + 1}",
+        )
     if facts.status is not None or facts.gateway_off:
         errors = ", ".join(facts.status.errors) if facts.status is not None else ""
         summary = f"etcd on {node.name} is running, but does not reach a quorum"

@@ -75,6 +75,7 @@ __all__ = ["node_not_ready"]
             "kubelet.node_reset",
             "etcd.cluster_empty@any",
             "kubelet.down",
+            "kubelet.drop_in_missing",
             "kubelet.client_cert_expired",
             "kubelet.client_cert_empty",
             "kubelet.client_cert_untrusted",

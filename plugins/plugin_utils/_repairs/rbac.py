@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_config import missing_authorities
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import RbacView, some, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
@@ -83,6 +84,8 @@ def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     api = node.apiserver
     if api is None or not api.listening:
         raise Refuse(_SILENT)
+    if node.etcd is not None and node.etcd.linearizable is False and reference(cluster) is None:
+        raise Refuse(f"no etcd member reaches a quorum, so kube-apiserver would not start again; {LATER}")
     keep_keys(node, cluster)
     args = restart_args(node, cluster, ("kube-apiserver",))
     others = [m for m in cluster.masters if m.name != node.name and m.apiserver is not None and m.apiserver.listening]
