@@ -54,6 +54,14 @@ class StepRefused(_Stopped):
     """The step must not be applied now; nothing was changed."""
 
 
+class _OtherLost(AnsibleConnectionFailure):
+    """The connection to another node than that of the task."""
+
+    def __init__(self, host: str, why: str) -> None:
+        super().__init__(f"{host}: {why}")
+        self.host, self.why = host, why
+
+
 class Answer:
     """The output of a repair script."""
 
@@ -149,7 +157,8 @@ class StepBase(ActionBase):
                         if done.failed:
                             break
         except AnsibleConnectionFailure as error:
-            done = replace(done, failed=f"{step.title}: the connection to {step.host} was lost: {error}")
+            host, why = (error.host, error.why) if isinstance(error, _OtherLost) else (step.host, str(error))
+            done = replace(done, failed=f"{step.title}: the connection to {host} was lost: {why}")
             more = {"lost_contact": True}
         except _Stopped as refusal:
             # After a change it is a failure, not a refusal: the report must show what was changed.
@@ -280,7 +289,7 @@ class StepBase(ActionBase):
         try:
             answer = ask(self._there[at] if at else self, text, seconds + _GRACE + _MARGIN)
         except AnsibleConnectionFailure as error:
-            raise AnsibleConnectionFailure(f"{at}: {error}" if at else str(error)) from None
+            raise (_OtherLost(at, str(error)) if at else error) from None
         said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
         if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
             raise _Stopped(*said.refused)

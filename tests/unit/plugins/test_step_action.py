@@ -182,3 +182,11 @@ def test_a_step_that_judge_did_not_plan_is_not_taken(monkeypatch: pytest.MonkeyP
 )
 def test_what_is_taken_on_one_node_at_a_time(kind: str, args: dict[str, Any], alone: bool) -> None:
     assert registry.KINDS[kind].is_alone(args) is alone
+
+
+def test_the_node_is_named_whose_connection_was_lost(monkeypatch: pytest.MonkeyPatch) -> None:
+    run = Run(monkeypatch, AnsibleConnectionFailure("Connection refused"))
+    monkeypatch.setattr(step_base, "reach", lambda action, *more: action)
+    monkeypatch.setattr(subject.ActionModule, "leave", lambda work: None)
+    monkeypatch.setattr(subject.ActionModule, "apply", lambda work, step: work.pipe("image.sh", {}, at="m2"))
+    assert run.apply()["msg"] == f"{TITLE}: the connection to m2 was lost: Connection refused"
