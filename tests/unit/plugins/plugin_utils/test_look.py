@@ -95,7 +95,7 @@ def test_a_cluster_of_one_is_not_read_for_a_node_whose_own_member_is_silent(stor
     healthy = captured("current", "healthy")
     store.put_node(_alone(healthy.node("m1")))
     other = changed(healthy, "m2", "etcd", members=()).node("m2")
-    other = other if has_member else replace(other, etcd=EtcdFacts(present=False))
+    other = other if has_member else replace(other, etcd=healthy.node("w1").etcd)
     assert look._leaves_cluster_to_first("m2", other, VARIABLES) != has_member
 
 
