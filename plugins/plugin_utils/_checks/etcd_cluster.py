@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from functools import partial
 
@@ -37,8 +36,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disagree", "no_space", "quorum_lost"]
-
-_CORRUPT = re.compile(r"memberID:(\d+) alarm:CORRUPT")
 
 
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
@@ -97,7 +94,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     if not is_alarmed and len(by_cluster(cluster)) > 1:
         return NotApplicable("the members belong to different clusters")
     members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]
-    raised = {found for __, status in members for error in status.errors for found in _CORRUPT.findall(error)}
+    raised = {found for __, status in members for found in status.accused}
     for_whom = sorted(name for name, status in members if status.member_id in raised) or sorted(raised)
     differs = ", whose data differs from that of the others" if set(for_whom) <= set(found.other) else ""
     summary = (

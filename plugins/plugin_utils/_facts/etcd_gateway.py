@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 __all__ = [
@@ -53,6 +53,19 @@ class Status:
     errors: tuple[str, ...] = ()
     in_use: int = 0  # bytes of db_size; 0: not reported
     quota: int = 0  # bytes that db_size may not exceed; 0: not reported (before 3.6)
+
+    @property
+    def accused(self) -> set[str]:
+        """The IDs of the members for which the CORRUPT alarm is raised."""
+        return {found for error in self.errors for found in re.findall(r"memberID:(\d+) alarm:CORRUPT", error)}
+
+    def has_alarm(self, alarm: str) -> bool:
+        """CORRUPT or NOSPACE."""
+        return any(alarm in error for error in self.errors)
+
+    def disarmed(self, alarm: str) -> Status:
+        """The same without that alarm."""
+        return replace(self, errors=tuple(error for error in self.errors if alarm not in error))
 
 
 @dataclass(frozen=True)

@@ -30,7 +30,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
     if status is None:
         raise PartFailed(f"the revision of etcd could not be read on {etcd.peer}")
-    if any("CORRUPT" in error for error in status.errors):  # etcd 3.4 stops enforcing both alarms when one is disarmed
+    if status.has_alarm("CORRUPT"):  # etcd 3.4 stops enforcing both alarms when one is disarmed
         raise StepRefused("corrupt", "the CORRUPT alarm must be disarmed first")
     body = json.dumps({"revision": str(status.revision), "physical": True})
     work.say("etcd", f"compacting etcd ({status.db_size >> 20} MiB), for at most {_LONG} s")

@@ -70,8 +70,7 @@ def _is_stopped(node: Node, cluster: Cluster) -> bool:
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     if node.etcd is None or node.etcd.status is None:
         return node
-    left = tuple(error for error in node.etcd.status.errors if "CORRUPT" not in error)
-    return replace(node, etcd=replace(node.etcd, linearizable=True, status=replace(node.etcd.status, errors=left)))
+    return replace(node, etcd=replace(node.etcd, linearizable=True, status=node.etcd.status.disarmed("CORRUPT")))
 
 
 register(

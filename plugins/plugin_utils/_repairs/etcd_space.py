@@ -78,8 +78,7 @@ def _free(node: Node) -> int | None:
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     if node.etcd is None or node.etcd.status is None:
         return node
-    left = tuple(error for error in node.etcd.status.errors if "NOSPACE" not in error)
-    return replace(node, etcd=replace(node.etcd, status=replace(node.etcd.status, errors=left)))
+    return replace(node, etcd=replace(node.etcd, status=node.etcd.status.disarmed("NOSPACE")))
 
 
 register(

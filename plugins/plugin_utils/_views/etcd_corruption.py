@@ -6,7 +6,6 @@ changes, and each member's own hash is compared.
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
@@ -27,7 +26,6 @@ __all__ = [
 DIFFERS = "its data differs from that of a majority of the members"
 _CONSENT = "etcd.data_corrupt"
 _MOST = 256  # MiB of data, as in kr_etcd_hashes
-_CORRUPT = re.compile(r"memberID:(\d+) alarm:CORRUPT")
 
 
 @dataclass(frozen=True)
@@ -56,7 +54,7 @@ def agreement(cluster: Cluster) -> Agreement:
     for node in cluster.masters:
         if node.etcd is None or node.etcd.status is None:
             continue
-        accused |= {found for error in node.etcd.status.errors for found in _CORRUPT.findall(error)}
+        accused |= node.etcd.status.accused
         voters = max(voters, tuple(member for member in node.etcd.members if not member.learner), key=len)
         own = node.etcd.data_hash or compared.get(node.etcd.status.member_id)
         if found := f"cluster {node.etcd.status.cluster_id}" if len(clusters) > 1 else own:
@@ -77,7 +75,7 @@ def alarmed(cluster: Cluster, alarm: str) -> Node | None:
     """The first master whose member reports the alarm: CORRUPT or NOSPACE."""
     for node in cluster.masters:
         status = node.etcd.status if node.etcd is not None else None
-        if status is not None and any(alarm in error for error in status.errors):
+        if status is not None and status.has_alarm(alarm):
             return node
     return None
 
