@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from kr_lab.host import LabError, say
+from kr_lab.host import LabError, remove_tree, say
 from kr_lab.images import write_image
 from kr_lab.recipes import Plan, Recipe, load_plan, profile_names
 
@@ -207,7 +207,7 @@ def _ensure_component(recipe: Recipe) -> _Built:
             if not place.exists():
                 fresh = place.with_name(f".{place.name}")
                 # What a build that was killed left behind.
-                shutil.rmtree(fresh, ignore_errors=True)
+                remove_tree(fresh)
                 (fresh / "bin").mkdir(parents=True)
                 _BUILDERS[recipe.kind](recipe, fresh)
                 fresh.rename(place)

@@ -10,7 +10,7 @@ from pathlib import Path
 from kr_lab import podman
 from kr_lab.base import bootstrap, tree_hash
 from kr_lab.build import CACHE
-from kr_lab.host import LAB_DIR, lock, run, say, step
+from kr_lab.host import LAB_DIR, lock, remove_tree, run, say, step
 from kr_lab.inventory import write_known_hosts
 from kr_lab.network import make_network
 from kr_lab.node import identify, wait_booted
@@ -68,7 +68,7 @@ def _wheels() -> Path:
     with lock("wheels"):
         if not place.exists():
             fresh = place.with_suffix(".new")
-            shutil.rmtree(fresh, ignore_errors=True)
+            remove_tree(fresh)
             with step("packages of kuberevive-run downloaded"):
                 run(["/usr/bin/python3", "-m", "venv", fresh / "venv"])  # of the Debian that the machine has too
                 run([fresh / "venv/bin/pip", "download", "-q", "-r", _REQUIREMENTS, "-d", fresh / "files"])

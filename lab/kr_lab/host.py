@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import fcntl
 import os
+import shutil
 import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TypeVar
 
@@ -20,6 +21,7 @@ __all__ = [
     "each",
     "lock",
     "raise_inotify_limit",
+    "remove_tree",
     "restore_inotify_limit",
     "run",
     "say",
@@ -35,6 +37,12 @@ _Out = TypeVar("_Out")
 
 class LabError(Exception):
     """One sentence for the person at the terminal: what, where, what to do."""
+
+
+def remove_tree(folder: Path) -> None:
+    """Remove a directory, if it exists."""
+    with suppress(FileNotFoundError):
+        shutil.rmtree(folder)
 
 
 def say(text: str) -> None:

@@ -13,7 +13,18 @@ from kr_lab.build import ensure_profile
 from kr_lab.encryption import check_provider
 from kr_lab.golden import copy_golden, golden_indexes, has_golden, make_golden
 from kr_lab.health import wait_healthy
-from kr_lab.host import RUN, LabError, each, lock, raise_inotify_limit, restore_inotify_limit, run, say, step
+from kr_lab.host import (
+    RUN,
+    LabError,
+    each,
+    lock,
+    raise_inotify_limit,
+    remove_tree,
+    restore_inotify_limit,
+    run,
+    say,
+    step,
+)
 from kr_lab.inventory import inventory, write_known_hosts
 from kr_lab.network import free_index, remove_network
 from kr_lab.power import close_ssh, start
@@ -92,7 +103,7 @@ def down(lab: Lab) -> None:
     each(podman.remove, podman.containers(lab.name))
     _unmount_below(lab.home)
     remove_network(lab.network)
-    shutil.rmtree(lab.disks, ignore_errors=True)
+    remove_tree(lab.disks)
     shutil.rmtree(lab.home)
 
 
@@ -117,12 +128,12 @@ def down_all() -> None:
     _unmount_below(RUN / "labs")
     if is_mounted(STORE):
         _unmount_below(STORE / "base")
-        shutil.rmtree(STORE / "labs", ignore_errors=True)
+        remove_tree(STORE / "labs")
         (STORE / "labs").mkdir()
     close_store()
     _free_loops()
     restore_inotify_limit()
-    shutil.rmtree(RUN / "labs", ignore_errors=True)
+    remove_tree(RUN / "labs")
 
 
 def _networks() -> list[str]:

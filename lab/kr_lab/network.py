@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 from kr_lab import podman
-from kr_lab.host import LabError, run
+from kr_lab.host import LabError, remove_tree, run
 from kr_lab.state import Lab, all_labs
 
 __all__ = ["free_index", "make_network", "remove_network", "start_balancer"]
@@ -53,7 +53,7 @@ def make_network(lab: Lab) -> None:
     """A bridge of the lab's own."""
     if podman.podman("network", "exists", lab.network, check=False).returncode == 0:
         return
-    shutil.rmtree(_LEASES / lab.network, ignore_errors=True)
+    remove_tree(_LEASES / lab.network)
     podman.podman(
         *("network", "create", "--label", f"{podman.LABEL}={lab.name}", "--disable-dns"),
         *("--subnet", f"10.77.{lab.index}.0/24", "--gateway", f"10.77.{lab.index}.1", lab.network),
@@ -63,7 +63,7 @@ def make_network(lab: Lab) -> None:
 def remove_network(name: str) -> None:
     """Remove the bridge and the addresses that were given out on it."""
     podman.podman("network", "rm", "-f", name, check=False)
-    shutil.rmtree(_LEASES / name, ignore_errors=True)
+    remove_tree(_LEASES / name)
 
 
 def haproxy_config(lab: Lab) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import fcntl
 import os
-import shutil
 import struct
 import subprocess
 import time
@@ -12,7 +11,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from kr_lab import podman
-from kr_lab.host import LabError, each, run
+from kr_lab.host import LabError, each, remove_tree, run
 from kr_lab.network import make_network, start_balancer
 from kr_lab.node import boot, halt, is_on, wait_booted
 from kr_lab.state import Lab, Node
@@ -108,5 +107,5 @@ def close_ssh(lab: Lab) -> None:
             timeout=10,
             check=False,
         )
-    shutil.rmtree(folder, ignore_errors=True)
+    remove_tree(folder)
     folder.mkdir(mode=0o700)

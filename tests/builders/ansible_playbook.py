@@ -93,7 +93,7 @@ def _play(command: Any, arguments: list[str], env: dict[str, str], out: str, err
         os.dup2(os.open(path, os.O_WRONLY | os.O_CREAT), number)
     place = Path(constants.DEFAULT_LOCAL_TMP).parent
     constants.DEFAULT_LOCAL_TMP = tempfile.mkdtemp(prefix=f"ansible-local-{os.getpid()}", dir=place)
-    atexit.register(shutil.rmtree, constants.DEFAULT_LOCAL_TMP, ignore_errors=True)
+    atexit.register(shutil.rmtree, constants.DEFAULT_LOCAL_TMP)
     rc = 1
     try:
         command.cli_executor(["ansible-playbook", *arguments])

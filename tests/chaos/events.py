@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
@@ -11,6 +10,7 @@ from glob import glob
 from pathlib import Path
 
 from chaos.draw import Draw
+from kr_lab.host import remove_tree
 from kr_lab.node import halt, node_sh
 from kr_lab.power import cut
 from kr_lab.state import load
@@ -54,7 +54,7 @@ def disturbed(story: Story, drawn: Draw, during: list[float]) -> str:
     during: gets the monotonic seconds at which an event on a node began and ended.
     """
     folder = story.out / "disturbed"
-    shutil.rmtree(folder, ignore_errors=True)
+    remove_tree(folder)
     folder.mkdir()
     env = {"ANSIBLE_LOCAL_TEMP": str(folder / "tmp"), "PYTHONUNBUFFERED": "1"}
     clock = Clock(folder, drawn.moment)

@@ -146,7 +146,8 @@ def _run(task: Task, started: float, asked: Callable[[], str]) -> Result:
     found = artifacts / "report"
     found.mkdir(mode=0o700, parents=True)
     # ansible-runner keeps what it once wrote there and mixes it into every later run.
-    shutil.rmtree(task.directory / "env", ignore_errors=True)
+    if (task.directory / "env").exists():
+        shutil.rmtree(task.directory / "env")
     watch = _Watch(time.monotonic() + task.job.time_limit, asked, task.job.time_limit)
     runner = ansible_runner.run(
         private_data_dir=str(task.directory),
