@@ -24,3 +24,5 @@ minor_changes:
   - >-
     Kubeconfigs are read in any valid form (JSON, several clusters and users, paths, tokens, plugins). Only the current
     user is checked and renewed. A file that is not fully understood is not changed.
+  - >-
+    A controller whose Python package cryptography is older than 42 is refused before any node is inspected.

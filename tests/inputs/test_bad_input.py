@@ -174,6 +174,13 @@ def test_an_ansible_core_that_is_too_old() -> None:
     assert problems(groups, [], "2.16.0") == []
 
 
+@pytest.mark.parametrize(("version", "is_refused"), [("3.4.8", True), ("41.0.7", True), ("42.0.0", False)])
+def test_a_cryptography_that_is_too_old(monkeypatch: pytest.MonkeyPatch, version: str, is_refused: bool) -> None:
+    monkeypatch.setattr("cryptography.__version__", version)
+    said = " ".join(problems({"masters": ["m1"]}, [], "2.16.3"))
+    assert (f"cryptography {version} is too old: install 42 or newer" in said) is is_refused
+
+
 @pytest.mark.parametrize(
     "written",
     ["{{ inventory_hostname }}.nodes.invalid", "{{ long_name }}"],

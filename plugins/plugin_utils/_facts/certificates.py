@@ -44,6 +44,8 @@ __all__ = [
 Authorities = tuple[tuple[str, "x509.Certificate"], ...]
 
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----", re.DOTALL)
+# In base64, after the two lengths: version 3 and serial number 0. B instead of the last A makes the number 4.
+_SERIAL_ZERO = re.compile(r"(-----\s+MII.{8}gAwIBAgIB)A(?=[A-P])")
 _USAGES = {"1.3.6.1.5.5.7.3.1": "serverAuth", "1.3.6.1.5.5.7.3.2": "clientAuth"}
 
 
@@ -88,7 +90,10 @@ class Cert:
 
 
 def load_pems(text: str) -> tuple[x509.Certificate, ...]:
-    """Every certificate of a PEM text that can be parsed, in order."""
+    """Every certificate of a PEM text that can be parsed, in order.
+
+    Raises RuntimeError if cryptography rejects an intact one, which must not be reported as damaged.
+    """
     found: list[x509.Certificate] = []
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")  # CAs made by kubeadm up to 1.20 have serial number 0
@@ -96,8 +101,21 @@ def load_pems(text: str) -> tuple[x509.Certificate, ...]:
             try:
                 found.append(x509.load_pem_x509_certificate(block.encode()))
             except ValueError:
-                continue
+                if _is_intact_with_serial_zero(block):
+                    raise RuntimeError(
+                        "the Python package cryptography on the controller rejects the serial number 0 of kubeadm's CAs:"
+                        " pip install 'cryptography<51'"
+                    ) from None
     return tuple(found)
+
+
+def _is_intact_with_serial_zero(block: str) -> bool:
+    """cryptography has announced that it will reject these."""
+    try:
+        x509.load_pem_x509_certificate(_SERIAL_ZERO.sub(r"\1B", block).encode())
+    except ValueError:
+        return False
+    return True
 
 
 def fingerprints(text: str) -> tuple[str, ...]:

@@ -1,9 +1,10 @@
-"""What must be right before anything is inspected: inventory, names of consent, ansible-core. Pure."""
+"""What must be right before anything is inspected: inventory, names of consent, the controller's packages. Pure."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Collection, Mapping
+from contextlib import suppress
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import (
     CONSENTS,
@@ -16,9 +17,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
     gone_consent,
 )
 
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    import cryptography
+
 __all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered"]
 
 OLDEST_CORE = (2, 16)
+_OLDEST_CRYPTOGRAPHY = (42,)  # ansible-core accepts any version
 _VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}  # of consents
 # Nothing reads these. Ignoring them would do the opposite of what the operator wants, or nothing.
 _INSTEAD = {
@@ -50,7 +55,8 @@ def problems(
         *_consents(allow, groups),
         *_variables(own or {}),
         *_down(down, groups, allow),
-        *_core(core),
+        *_too_old("ansible-core", core, OLDEST_CORE),
+        *_too_old("the Python package cryptography", cryptography.__version__, _OLDEST_CRYPTOGRAPHY),
     ]
 
 
@@ -131,9 +137,8 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
     return found
 
 
-def _core(core: str) -> list[str]:
-    parts = core.split(".")
-    version = tuple(int(p) for p in parts[:2] if p.isdigit())
-    if version >= OLDEST_CORE:
+def _too_old(package: str, version: str, oldest: tuple[int, ...]) -> list[str]:
+    if tuple(int(p) for p in version.split(".")[:2] if p.isdigit()) >= oldest:
         return []
-    return [f"ansible-core {core} is too old: install 2.16 or newer on the machine that runs the playbooks"]
+    wanted = ".".join(map(str, oldest))
+    return [f"{package} {version} is too old: install {wanted} or newer on the machine that runs the playbooks"]
