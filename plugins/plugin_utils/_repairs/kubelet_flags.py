@@ -59,8 +59,6 @@ def plan_cgroup(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     kubelet = facts_of(node, KubeletFacts)
     if driver := rejected_driver(kubelet)[1]:
         return _plan_driver(node, kubelet, driver)
-    if kubelet.standalone:
-        raise Refuse("restore the kubelet's drop-in 10-kubeadm.conf first, which names its configuration file")
     if kubelet.config is None or not kubelet.config_kind_ok:
         raise Refuse(
             "boot the machine with cgroup v2: the kubelet has no configuration file in which failCgroupV1 could be set"

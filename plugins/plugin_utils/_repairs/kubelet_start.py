@@ -148,14 +148,24 @@ def together(own: str) -> Plan:
     """Refused if the kubelet could not start afterwards: a running kubelet is not stopped, a stopped one not partially repaired."""
 
     def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-        decided = _STOPPED[own](node, cluster, findings)
+        start = _refused_start(node, cluster)
         try:
-            plan_own_start(node, cluster, ())
+            decided = _STOPPED[own](node, cluster, findings)
         except Refuse as no:
-            why = (
-                NO_RESTART if facts_of(node, KubeletFacts).healthy else "the kubelet could not start after this repair"
-            )
-            raise Refuse(f"{why}: {no.reason}", no.consent) from None
+            if no.consent and start and not start.consent:  # the consent would only lead to this refusal
+                raise start from None
+            raise
+        if start:
+            raise start
         return replace(decided, args={**decided.args, "unheld": unheld(node, cluster)})
 
     return decide
+
+
+def _refused_start(node: Node, cluster: Cluster) -> Refuse | None:
+    try:
+        plan_own_start(node, cluster, ())
+    except Refuse as no:
+        why = NO_RESTART if facts_of(node, KubeletFacts).healthy else "the kubelet could not start after this repair"
+        return Refuse(f"{why}: {no.reason}", no.consent)
+    return None

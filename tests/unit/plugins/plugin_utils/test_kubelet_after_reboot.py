@@ -170,13 +170,20 @@ def test_a_machine_with_cgroup_v1_needs_a_persons_word() -> None:
     assert ([step.kind for step in steps], refusals) == (["kubelet_cgroup", "kubelet_start"], ())
 
 
-@pytest.mark.parametrize("facts", [{"config_kind_ok": False}, {"standalone": "now"}])
-def test_no_consent_is_asked_for_a_setting_that_has_no_file(facts: dict[str, Any]) -> None:
+@pytest.mark.parametrize(
+    ("facts", "why"),
+    [
+        ({"config_kind_ok": False}, "no configuration file"),
+        ({"standalone": "now"}, "restore its drop-in"),
+        ({"load": "masked"}, "is masked"),
+    ],
+)
+def test_no_consent_is_asked_that_would_only_lead_to_another_refusal(facts: dict[str, Any], why: str) -> None:
     line = f'E1220 09:00:00.000000 1 run.go:72] "command failed" err="{CGROUP}"'
     subject = changed(running=False, healthz="", log_tail=(line,), active="activating", **facts)
     (refusal,) = (each for each in plan(subject, judge(subject)[0])[1] if each.kind == "kubelet_cgroup")
     assert refusal.consent == ""
-    assert "configuration file" in refusal.reason
+    assert why in refusal.reason
 
 
 _DRIVER = (
