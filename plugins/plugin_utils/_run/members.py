@@ -68,7 +68,8 @@ def _named(inspected: Collection[Node], stored: Collection[str]) -> list[tuple[s
     for node in inspected:
         if node.etcd is None:
             continue
-        named += [(m.name, host, True) for m in node.etcd.members for url in m.peer_urls if (host := _host(url))]
+        listed = node.etcd.members or node.etcd.last_members
+        named += [(m.name, host, True) for m in listed for url in m.peer_urls if (host := _host(url))]
         named += [
             (name, host, True) for name, url in initial_members(node.etcd.initial_cluster) if (host := _host(url))
         ]
