@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import NO_STATIC_PODS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
@@ -99,15 +100,10 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "pki.ca_missing",
         "pki.shared_key_damaged",
         "pki.cert_untrusted",
-        "kubelet.down",
-        "kubelet.drop_in_missing",
-        "runtime.down",
-        "host.address_changed",
+        *NO_STATIC_PODS,
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "runtime.image_damaged",
-        "kubelet.cgroup_driver",
-        "kubelet.resolver_missing",
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",
         "apiserver.manifest_broken",

@@ -12,9 +12,18 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import places
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node
 
-__all__ = ["PLACES", "link", "without"]
+__all__ = ["NO_STATIC_PODS", "PLACES", "link", "without"]
 
 PLACES = ("any", "master", "mount")
+# What keeps the whole control plane of a node from starting.
+NO_STATIC_PODS = (
+    "kubelet.down",
+    "kubelet.drop_in_missing",
+    "runtime.down",
+    "host.address_changed",
+    "kubelet.cgroup_driver",
+    "kubelet.resolver_missing",
+)
 
 
 def _kubelet_files(node: Node) -> tuple[str, ...]:

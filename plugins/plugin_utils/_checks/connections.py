@@ -25,8 +25,8 @@ __all__: list[str] = []
 
 @check("network.blocked", layer="host", on="masters", needs=("host",))
 def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
-    """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen: usually a firewall that was
-    turned on again by a reboot.
+    """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen, or would if the etcd member
+    were not held: usually a firewall that was turned on again by a reboot.
 
     Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
     """

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timezone
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import NO_STATIC_PODS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
@@ -148,15 +149,10 @@ def _state(node: Node, name: str) -> str:
         "pki.ca_missing",
         "pki.shared_key_damaged",
         "controllers.manifest_broken",
-        "kubelet.down",
-        "kubelet.drop_in_missing",
-        "runtime.down",
-        "host.address_changed",
+        *NO_STATIC_PODS,
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "runtime.image_damaged",
-        "kubelet.cgroup_driver",
-        "kubelet.resolver_missing",
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",
         "pki.cert_unreadable",

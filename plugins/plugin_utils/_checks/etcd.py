@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime, timezone
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import NO_STATIC_PODS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     CouldNotTell,
     Found,
@@ -236,14 +237,9 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "pki.cert_expired",
         "pki.cert_unreadable",
         "pki.cert_not_yet_valid",
-        "kubelet.down",
-        "kubelet.drop_in_missing",
-        "runtime.down",
-        "host.address_changed",
+        *NO_STATIC_PODS,
         "runtime.image_missing",
         "runtime.image_damaged",
-        "kubelet.cgroup_driver",
-        "kubelet.resolver_missing",
         "host.disk_full",
         "kubelet.manifest_shadowed",
         "etcd.learner_stuck",
