@@ -15,6 +15,8 @@ rc=0
 .venv/bin/pytest -n 2 tests/unit tests/inputs | tee "$said" || rc=$?
 tail -n 1 "$said" >"$last"
 if [ "$rc" -eq 0 ]; then
+  # Inside a test, the first build would show no progress for half an hour.
+  PYTHONPATH=lab .venv/bin/python -m kr_lab.build current legacy >/dev/null
   .venv/bin/pytest --capture=sys tests/scenarios | tee "$said" || rc=$?
   tail -n 1 "$said" >>"$last"
 fi

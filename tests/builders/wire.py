@@ -15,10 +15,10 @@ from collections.abc import Iterator
 from datetime import datetime
 from functools import cache
 
-from cryptography import x509
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway, records
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import observe as looks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -158,11 +158,7 @@ def _halves(text: str) -> dict[str, str]:
         if data.startswith(b"0\x82"):
             pems.append(f"-----BEGIN CERTIFICATE-----\n{word}\n-----END CERTIFICATE-----")
     found = {}
-    for pem in set(pems):
-        try:
-            key = x509.load_pem_x509_certificate(pem.encode()).public_key()
-        except ValueError:
-            continue
-        data = key.public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
+    for certificate in load_pems("\n".join(set(pems))):
+        data = certificate.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
         found[hashlib.sha256(data).hexdigest()] = base64.b64encode(data).decode()
     return found

@@ -21,7 +21,7 @@ from kr_lab.state import Lab
 from scenarios.memory import passed, remember
 from scenarios.story import INHERITED, ROOT, Story, plays_all
 
-__all__ = ["Pool", "Result"]
+__all__ = ["Pool", "Result", "say"]
 
 # Of Ansible: a failed task; of pytest: the heading above its failures.
 _FAILED = re.compile(r"^(fatal|failed): |^=+ (FAILURES|ERRORS) =+$")
@@ -145,7 +145,7 @@ def _played_before(story: Story) -> Result | None:
     seconds = passed(story) if plays_all() and not story.must_fail else 0
     if not seconds:
         return None
-    _say(f"scenario {story.name}: passed before on this tree, in {seconds:.0f} s")
+    say(f"scenario {story.name}: passed before on this tree, in {seconds:.0f} s")
     return Result(0, 0, story.out.with_suffix(".log"))
 
 
@@ -154,9 +154,7 @@ def _molecule(story: Story, lab: str) -> Result:
     began = time.monotonic()
     log = story.out.with_suffix(".log")
     log.parent.mkdir(parents=True, exist_ok=True)
-    _say(
-        f"scenario {story.name}: started{f' on the lab of {lab}' if lab else ''}; follow it in {log.relative_to(ROOT)}"
-    )
+    say(f"scenario {story.name}: started{f' on the lab of {lab}' if lab else ''}; follow it in {log.relative_to(ROOT)}")
     env = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "MOLECULE_", "PYTEST_"))}
     env.update(NO_COLOR="1", COLUMNS="160", PATH=f"{ROOT / '.venv/bin'}:{os.environ['PATH']}")
     _down(*story.labs)  # of a run that was killed
@@ -175,12 +173,10 @@ def _molecule(story: Story, lab: str) -> Result:
     result = Result(done.returncode, time.monotonic() - began, log)
     if result.rc == 0:
         remember(story, result.seconds)
-    _say(
-        f"scenario {story.name}: {'ok' if (result.rc == 0) != story.must_fail else 'FAILED'} in {result.seconds:.0f} s"
-    )
+    say(f"scenario {story.name}: {'ok' if (result.rc == 0) != story.must_fail else 'FAILED'} in {result.seconds:.0f} s")
     return result
 
 
-def _say(text: str) -> None:
+def say(text: str) -> None:
     """Beside pytest's own output: a run of an hour must show that it lives."""
     print(f"\n{time.strftime('%H:%M:%S')} {text}", file=sys.__stderr__, flush=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from chaos import run as chaos
+from scenarios.pool import say
 from scenarios.story import is_first_shard_of_all, plays_all
 
 _EVERYDAY = (1, 2, 18)  # short ones, of both profiles
@@ -16,5 +17,6 @@ __test__ = is_first_shard_of_all() or not plays_all()
 
 @pytest.mark.parametrize("seed", _ALL if plays_all() else _EVERYDAY)
 def test_an_interrupted_repair_of_random_faults_loses_nothing(seed: int) -> None:
+    say(f"chaos seed {seed}: started; follow it in tests/output/chaos-{seed}")
     outcome = chaos.played(seed)
     assert outcome.is_good, outcome.row()
