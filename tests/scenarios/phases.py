@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import json
+import shutil
 import sys
 import time
 
-from kr_lab.host import remove_tree
 from scenarios import unattended
 from scenarios.client import CLIENT, keep, served
 from scenarios.interrupts import interrupt, kill_at_random
@@ -29,7 +29,8 @@ _DATA = "stat -c %i /var/lib/etcd/member /var/lib/etcd/member/snap/db"
 
 def create(story: Story) -> None:
     """A healthy cluster, and what must be the same at the end."""
-    remove_tree(story.out)
+    if story.out.exists():
+        shutil.rmtree(story.out)
     story.out.mkdir(parents=True)
     lab_up(story)
     for other in story.beside:
