@@ -168,8 +168,7 @@ def _build_go(recipe: Recipe, place: Path) -> None:
     for number, (binary, package) in enumerate(recipe.packages.items(), 1):
         say(f"building {recipe.title} {binary} ({number}/{len(recipe.packages)}) …")
         _run(recipe, ["go", "build", *flags, "-o", str(place / "bin" / binary), package], source, _GO_ENV)
-    if work.exists():
-        shutil.rmtree(work)
+    remove_tree(work)
 
 
 def _build_debian(recipe: Recipe, place: Path) -> None:
@@ -182,8 +181,7 @@ def _build_debian(recipe: Recipe, place: Path) -> None:
     for package in sorted(packages.glob("*.deb")):
         _run(recipe, ["dpkg-deb", "-x", str(package), str(tree)], place)
     for unused in ("doc", "man", "locale", "lintian", "bug"):
-        if (tree / "usr/share" / unused).exists():
-            shutil.rmtree(tree / "usr/share" / unused)
+        remove_tree(tree / "usr/share" / unused)
     for name, link in recipe.links.items():
         (tree / name).symlink_to(link)
     shutil.rmtree(packages)
