@@ -282,7 +282,7 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
             f"{facts.endpoint}: its CA is an intermediate CA, which curl on this node does not trust without the root CA"
         )
     evidence = tuple(line for line in (f"{facts.endpoint}: {facts.ask_error}", *seen.evidence) if line)
-    voters = sum(not each.learner for each in facts.members or facts.last_members)
+    voters = sum(not each.learner for each in facts.known_members)
     if voters > len(cluster.masters):
         evidence += (
             f"it lists {voters} voting members, more than the inventory has; a quorum needs {voters // 2 + 1}",

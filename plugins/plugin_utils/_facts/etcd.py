@@ -25,6 +25,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_log
     user_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_metrics import Fsyncs, read_fsyncs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_snapshots import (
+    Snapshot,
+    as_noted,
+    failed_to_restore,
+    snapshots,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import last_log_lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
@@ -36,7 +42,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, held_by, unit_of
 
-__all__ = ["EtcdFacts", "Member", "Snapshot", "Status", "parse", "wal_of"]
+__all__ = ["EtcdFacts", "Member", "Status", "parse", "wal_of"]
 
 _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as etcd_member.sh rewrites it
 _NO_PLACE = ": no hostPath"
@@ -44,16 +50,6 @@ _QUOTA = 2 << 30  # etcd's default
 # Seconds after which a failing member has logged it again (systemd waits for some, kubelet up to 300). If a process runs, any
 # older error is from an earlier process.
 _UNIT_AGAIN, _POD_AGAIN = 120, 600
-
-
-@dataclass(frozen=True)
-class Snapshot:
-    """A file that may be a backup of etcd."""
-
-    path: str
-    size: int  # bytes
-    mtime: int  # epoch seconds
-    revision: int = 0  # of its last change; 0: not reported
 
 
 @dataclass(frozen=True)
@@ -131,6 +127,11 @@ class EtcdFacts:
     fsyncs: Fsyncs | None = None  # as the first inspection of a run found them; None: not reported
 
     @property
+    def known_members(self) -> tuple[Member, ...]:
+        """Its member list, whether it gave it to a client or, without a quorum, only to a peer."""
+        return self.members or self.last_members
+
+    @property
     def own_wal(self) -> bool:
         """Whether the WAL is outside the data directory (--wal-dir)."""
         return bool(self.wal_dir) and self.wal_dir != f"{self.data_dir}/member/wal"
@@ -143,7 +144,7 @@ class EtcdFacts:
     @property
     def has_restored(self) -> bool:
         """Whether its data was made from the snapshot that the operator names."""
-        return self.snapshot_named and self.restored.partition(" ")[2] in map(_named, self.snapshots)
+        return self.snapshot_named and self.restored.partition(" ")[2] in map(as_noted, self.snapshots)
 
     @property
     def source(self) -> str:
@@ -175,7 +176,7 @@ def parse(section: Section) -> EtcdFacts:
         apiserver_unit=section.value("apiserver_unit"),
         listening={"yes": True, "no": False}.get(section.value("listening")),
         unreached=unreached(section),
-        snapshots=_snapshots(section),
+        snapshots=snapshots(section),
         snapshot_named=bool(section.value("snapshot_named")),
         restored=section.value("restored"),
         rewound=section.number("rewound"),
@@ -183,26 +184,6 @@ def parse(section: Section) -> EtcdFacts:
     facts = _of_unit(facts, section) if manifest is None else _with_flags(facts)
     facts = replace(facts, blocked=blocked(section, facts.blocked.user))
     return _with_answers(_with_reason(_with_data(facts, section), section), section)
-
-
-def _snapshots(section: Section) -> tuple[Snapshot, ...]:
-    reported = (line.partition(" ") for line in section.all("snapshot_revision"))
-    revisions = {path: int(number) for number, __, path in reported if number.isdigit()}
-    return tuple(
-        Snapshot(path, file.size, file.mtime, revisions.get(path, 0))
-        for path in section.all("snapshot")
-        if (file := section.file(path)).state == "ok" and file.size and not _damaged(section, file)
-    )
-
-
-def _damaged(section: Section, file: FileFact) -> bool:
-    """Whether a run failed to restore this exact file (etcd_restore.sh notes it)."""
-    return _named(file) in section.all("damaged")
-
-
-def _named(file: FileFact | Snapshot) -> str:
-    """As etcd_restore.sh writes it down."""
-    return f"{file.size} {file.mtime} {file.path}"
 
 
 def _inside(path: str, directory: str) -> bool:
@@ -301,7 +282,7 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
         db_size=db.size,
         db_used=used(section.value("db_meta")),
         db_revision=section.number("db_revision"),
-        db_damaged=_damaged(section, db),
+        db_damaged=failed_to_restore(section, db),
         data_mtime=max(times, default=0),
     )
 

@@ -186,7 +186,7 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
 def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
     """Peer URLs in the member list that no inspected control plane node has."""
     known = {url for n in cluster.masters if n.etcd is not None for url in n.etcd.peer_urls}
-    listed = facts.members or facts.last_members
+    listed = facts.known_members
     gone = gone_hosts(listed, cluster)
     return [", ".join(m.peer_urls) for m in listed if not known & set(m.peer_urls) and m.id not in gone]
 

@@ -68,7 +68,7 @@ def _named(inspected: Collection[Node], stored: Collection[str]) -> list[tuple[s
     for node in inspected:
         if node.etcd is None:
             continue
-        listed = node.etcd.members or node.etcd.last_members
+        listed = node.etcd.known_members
         named += [(m.name, host, True) for m in listed for url in m.peer_urls if (host := _host(url))]
         named += [
             (name, host, True) for name, url in initial_members(node.etcd.initial_cluster) if (host := _host(url))

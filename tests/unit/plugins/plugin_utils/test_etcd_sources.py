@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, decide, facts, members, status
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import position
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_snapshots import Snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
