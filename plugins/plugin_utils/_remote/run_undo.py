@@ -43,6 +43,11 @@ _SWITCHES = {
     "rmmod": "unload the kernel module",
     "modprobe": "load the kernel module",
 }
+_STAYS = {  # when that object is as before
+    "/configmaps/kube-proxy": "not undone: the pods of kube-proxy keep their server; if the earlier one answers, restart them:"
+    " kubectl -n kube-system rollout restart daemonset kube-proxy",
+    "/daemonsets/kube-proxy": "not undone: the rules that kube-proxy has made stay on each node until it reboots",
+}
 _NOTHING = {
     "back": "",
     "away": "",
@@ -196,6 +201,7 @@ def kept(undo: Undo) -> tuple[str, ...]:
     repairs = (f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
     return (
         *repairs,
+        *(what for path, __ in undo.objects for end, what in _STAYS.items() if path.endswith(end)),
         *(
             f"not undone: start {name}: the cluster depends on it; to stop it: systemctl stop {name}"
             for name in undo.running

@@ -96,10 +96,8 @@ register(
         40,
         _plan_server,
         answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
-        scripts="api.sh x509.sh admin.sh addon_lib.sh proxy_server.sh",
-        undo=Undoing(
-            "never", "kube-proxy could not reach the earlier server; its ConfigMap is in the backup directory"
-        ),
+        scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
+        undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
         doc="""Let kube-proxy use the API server that the kubelets use.
 
 Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods on all nodes. Needs C(kubectl) on
@@ -114,8 +112,8 @@ register(
         50,
         _plan_restore,
         answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing"),),
-        scripts="api.sh x509.sh admin.sh addon_lib.sh addon_restore.sh",
-        undo=Undoing("never", "pods depend on the add-on"),
+        scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
+        undo=Undoing("if_named", "pods depend on the add-on"),
         doc="""Create a deleted CoreDNS or kube-proxy again.
 
 Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap, Service, account

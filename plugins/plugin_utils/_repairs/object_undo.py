@@ -14,6 +14,8 @@ __all__ = ["ObjectChange", "object_changes"]
 
 _OF_THE_SERVER = ("uid", "resourceVersion", "generation", "creationTimestamp", "managedFields", "selfLink")
 _SIGNATURE = "jws-kubeconfig-"  # kube-controller-manager keeps one for each bootstrap token in cluster-info
+_REVISION = "deployment.kubernetes.io/revision"
+_OF_CONTROLLERS = ("status", "secrets")  # until 1.23, each ServiceAccount got a Secret
 
 
 @dataclass(frozen=True)
@@ -81,4 +83,6 @@ def _fingerprint(whole: Mapping[str, Any]) -> str:
     if not whole:
         return "missing"
     data = {key: value for key, value in (whole.get("data") or {}).items() if not key.startswith(_SIGNATURE)}
-    return json.dumps({**_content(whole), "data": data}, sort_keys=True)
+    content = {key: value for key, value in _content(whole).items() if key not in _OF_CONTROLLERS}
+    content["metadata"]["annotations"] = {**(whole["metadata"].get("annotations") or {}), _REVISION: ""}
+    return json.dumps({**content, "data": data}, sort_keys=True)

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# For repairs of add-ons, by default in kube-system. Needs admin.sh. Their ConfigMaps stay on the node.
+# For repairs of add-ons, by default in kube-system. Needs admin.sh. The backups stay on the node.
 
 kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" --cache-dir=/run/kuberevive/kubectl; }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Lets kubeadm create KR_ARG_ADDONS (kube-proxy, coredns) again. What is left of them, which kubeadm may overwrite,
-# keeps its content. Needs addon_lib.sh.
+# keeps its content. Needs addon_lib.sh and object_lib.sh.
 
 # kr_addon_config NAME: for kubeadm. With the settings of kube-proxy, so that its first pods have them already.
 kr_addon_config() {
@@ -14,8 +14,30 @@ kr_addon_config() {
   kr_kubectl get configmap kube-proxy -o 'jsonpath={.data.config\.conf}'
 }
 
+# kr_addon_absent KIND/NAME…: the paths of those that do not exist.
+kr_addon_absent() {
+  for kr_each in "$@"; do
+    case $kr_each in
+      clusterrole*) kr_at=/apis/rbac.authorization.k8s.io/v1 ;;
+      role*) kr_at=/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system ;;
+      *) kr_at=/api/v1/namespaces/kube-system ;;
+    esac
+    kr_at=$kr_at/${kr_each%/*}s/${kr_each#*/}
+    kr_with 8 GET "$kr_at"
+    [ "$KR_CODE" != 404 ] || echo "$kr_at"
+  done
+}
+
+# kr_addon_made PATH…: records those that kubeadm has created.
+kr_addon_made() {
+  for kr_at in "$@"; do
+    kr_with 8 GET "$kr_at"
+    case $KR_CODE in 200) kr_object_made "$kr_at" ;; 404) ;; *) kr_journal "object $kr_at" ;; esac
+  done
+}
+
 kr_addon_ready() {
-  kr_with 8 GET "$1"
+  kr_with 8 GET "$1?pretty=0"
   case $KR_BODY in *'"readyReplicas":'[1-9]* | *'"numberReady":'[1-9]*) ;; *) return 1 ;; esac
 }
 
@@ -30,19 +52,26 @@ trap '[ ! -f "${KR_UNFINISHED:-}" ] || kr_addon_put_back "$KR_UNFINISHED"' EXIT
 kr_trap_signals
 for kr_addon in $KR_ARG_ADDONS; do
   case $kr_addon in
-    coredns) kr_kind=deployments; set -- svc/kube-dns clusterrole/system:coredns clusterrolebinding/system:coredns ;;
+    coredns) kr_kind=deployments
+      set -- service/kube-dns clusterrole/system:coredns clusterrolebinding/system:coredns ;;
     *) kr_kind=daemonsets; set -- role/kube-proxy rolebinding/kube-proxy clusterrolebinding/kubeadm:node-proxier ;;
   esac
-  kr_workload="/apis/apps/v1/namespaces/kube-system/$kr_kind/$kr_addon?pretty=0"
+  kr_workload=/apis/apps/v1/namespaces/kube-system/$kr_kind/$kr_addon
   kr_with 8 GET "$kr_workload"
   [ "$KR_CODE" != 200 ] || { kr_note "$kr_addon already exists"; continue; }
   [ "$KR_CODE" = 404 ] || kr_fail "$kr_addon could not be read: $(kr_answered)"
-  kr_addon_keep "$kr_addon" "configmap/$kr_addon" "serviceaccount/$kr_addon" "$@"
+  set -- "configmap/$kr_addon" "serviceaccount/$kr_addon" "$@"
+  kr_addon_keep "$kr_addon" "$@"
+  kr_absent=$(kr_addon_absent "$@")
   kr_config=$(kr_addon_config "$kr_addon") || kr_fail "the settings of $kr_addon could not be read"
   kr_mark_unfinished "$kr_addon"
   echo @changed # also if kubeadm fails half way
   kr_said=$(printf '%s\n' "$kr_config" |
-    kr_limit 120 kubeadm init phase addon "$kr_addon" --kubeconfig "$KR_CONF" --config /dev/stdin 2>&1) ||
+    kr_limit 120 kubeadm init phase addon "$kr_addon" --kubeconfig "$KR_CONF" --config /dev/stdin 2>&1)
+  kr_ended=$?
+  # shellcheck disable=SC2086 # a list
+  kr_addon_made $kr_absent "$kr_workload"
+  [ "$kr_ended" = 0 ] ||
     kr_fail "kubeadm init phase addon $kr_addon: $(printf '%s\n' "$kr_said" | tail -n 2 | tr '\n' ' ')"
   kr_did "created $kr_addon again"
   kr_addon_put_back "$KR_UNFINISHED" ||

@@ -2,10 +2,14 @@
 # Records what a repair does to objects of the API, so that it can be undone. Needs admin.sh. Not for Secrets: the
 # records are sent to the control machine. Lines of the file "objects": before or after, path, JSON in base64, a dot.
 
-# kr_object_coded: the object of the last answer; "-": there is none.
+# kr_object_coded: the object of the last answer; "-": there is none. "?": it is kube-proxy's ConfigMap, and somebody
+# has put a credential into its kubeconfig, so it stays on the node.
 kr_object_coded() {
-  if [ "$KR_CODE" = 404 ]; then echo -
-  else printf '%s\n' "$KR_BODY" | grep -v '^@code=' | base64 | tr -d '\n'; fi
+  case $KR_CODE:$KR_BODY in
+    404:*) echo - ;;
+    *kubeconfig.conf*[!/]token[:\\]* | *kubeconfig.conf*client-key-data* | *kubeconfig.conf*password*) echo '?' ;;
+    *) printf '%s\n' "$KR_BODY" | grep -v '^@code=' | base64 | tr -d '\n' ;;
+  esac
 }
 
 # kr_object_record WHEN PATH: a line that a full disk has cut off lacks its dot.

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import json
 from pathlib import Path
 
 import pytest
+from builders.confined import step
 from builders.small_steps import AT_ONCE, Machine
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo
 
-LIB = "api.sh x509.sh admin.sh addon_lib.sh"
+LIB = "api.sh x509.sh admin.sh object_lib.sh addon_lib.sh"
 PROXY = "GET /apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy"
 MAP = '"data": "  server: https://10.0.0.9:6443\\n  name: a",\n  "resourceVersion": "7",\n'
 KUBECTL = """case $* in
@@ -17,7 +21,7 @@ KUBECTL = """case $* in
   *jsonpath*) echo 'mode: ipvs' ;;
   *'get pods'*) echo 'kube-proxy-a 1/1 Running 0' ;;
   *' get '*) cat "$0.map" ;;
-  *' replace '*) cat >"$0.map" ;;
+  *' replace '*) tee "$0.map" ;;
   *) echo "$*" >>"$0.more" ;;
 esac"""
 
@@ -85,3 +89,60 @@ def test_the_next_run_restarts_kube_proxy_after_a_power_cut(machine: Machine) ->
     finish(machine)
     assert "delete pods -l k8s-app=kube-proxy" in (machine.root / "bin/kubectl.more").read_text()
     assert "api.example" in (machine.root / "bin/kubectl.map").read_text()
+
+
+SYSTEM = "/api/v1/namespaces/kube-system"
+DNS = "/apis/apps/v1/namespaces/kube-system/deployments/coredns"
+METADATA = {"uid": "u", "resourceVersion": "7"}
+
+
+def shown(**content: object) -> tuple[int, str]:
+    return 200, json.dumps({"metadata": METADATA, **content}, separators=(",", ":"))
+
+
+def planned(machine: Machine, now: dict[str, tuple[int, str]], *named: str) -> Undo:
+    machine.answers({f"GET {path}": [answer] for path, answer in now.items()})
+    told = step(machine.shell, machine.root, run_undo.SCRIPTS, do="tell", id="run1")
+    read = machine.run(f"{LIB} object_undo.sh", do="read", paths=" ".join(now))
+    return run_undo.undo_in(told.values, named, read.values)
+
+
+@pytest.mark.parametrize("rc", [0, 1])
+def test_an_undo_deletes_only_what_kubeadm_has_created(machine: Machine, rc: int) -> None:
+    kubeadm(machine, "v1.30.4", rc)
+    account, settings = f"{SYSTEM}/serviceaccounts/coredns", f"{SYSTEM}/configmaps/coredns"
+    running = shown(
+        status={"readyReplicas": 1}, metadata={**METADATA, "annotations": {"deployment.kubernetes.io/revision": "1"}}
+    )
+    made = [(404, "{}"), shown()]
+    machine.answers({f"GET {DNS}": [*made, running], f"GET {account}": made, f"GET {settings}": [shown()]})
+    machine.run(f"{LIB} addon_restore.sh", "KR_STEP=addon_restore@m1", addons="coredns", advertised="a", socket="/cri")
+    now = {DNS: running, account: shown(secrets=[{"name": "coredns-token-a"}]), settings: shown()}
+    assert planned(machine, now).objects == ()
+    undo = planned(machine, now, "addon_restore")
+    assert [(path, change.request[0]) for path, change in undo.objects] == [(DNS, "DELETE"), (account, "DELETE")]
+    scaled = planned(machine, {**now, DNS: shown(spec={"replicas": 5})}, "addon_restore")
+    assert scaled == Undo(kept=(("addon_restore", f"{DNS} was changed after this run"),))
+
+
+def server_changed(machine: Machine, user: str) -> Undo:
+    path, file = f"{SYSTEM}/configmaps/kube-proxy", machine.root / "bin/kubectl.map"
+    before = shown(data={"kubeconfig.conf": f"server: https://old:6443\n  {user}\n"})
+    file.write_text(before[1])
+    machine.answers({f"GET {path}": [before]})
+    assert machine.run(f"{LIB} proxy_server.sh", "KR_STEP=proxy_server@m1", server="https://new:6443").done
+    return planned(machine, {path: (200, file.read_text())}, "proxy_server")
+
+
+def test_an_undo_restores_the_server_and_says_that_the_pods_keep_theirs(machine: Machine) -> None:
+    undo = server_changed(machine, "tokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token")
+    ((__, change),) = undo.objects
+    assert "https://old:6443" in change.request[1]
+    assert "rollout restart daemonset kube-proxy" in run_undo.kept(undo)[0]
+
+
+@pytest.mark.parametrize("user", ["token: abc", '{"token": "abc"}', "client-key-data: abc", "password: abc"])
+def test_a_credential_of_kube_proxy_stays_on_the_node(machine: Machine, user: str) -> None:
+    undo = server_changed(machine, user)
+    assert (undo.objects, list(dict(undo.kept))) == ((), ["proxy_server"])
+    assert (machine.root / "vault/run1/objects").read_text().split()[2::4] == ["?", "?"]
