@@ -237,7 +237,8 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     there = beats.object(node) if beats is not None else None
     others = _with_network(cluster)
-    is_current = there is not None and there.ready == "True" and kubelet.healthy and (kubelet.active_for or 0) > STALE
+    had_time = (kubelet.active_for or 0) > STALE and not 0 <= needs.network_lost_for <= STALE
+    is_current = there is not None and there.ready == "True" and kubelet.healthy and had_time
     if there is not None and "NetworkPluginNotReady" in there.message:
         evidence = there.message
     elif others is not None and needs.network_state in ("missing", "empty", "nul") and not is_current:

@@ -81,6 +81,7 @@ class PodNeeds:
     network_config: str = ""  # the configuration of the network plugin that counts; empty: there is none
     network: str = ""  # its name
     network_state: str = ""  # of that file: missing | empty | nul | ok | …; not set: it was not reported
+    network_lost_for: int = -1  # seconds since that file, if unusable, or its directory changed; negative: unknown
     plugins: tuple[str, ...] = ()  # the programs that it names
     programs: tuple[tuple[str, tuple[str, ...]], ...] = ()  # directory of such programs -> what is there
     reserved: tuple[Reserved, ...] = ()
@@ -141,6 +142,7 @@ def parse(section: Section) -> PodNeeds:
         network_config=config,
         network=str(network.get("name") or ""),
         network_state=section.file(config).state if config else section.value("network_state"),
+        network_lost_for=section.number("network_lost_for", -1),
         plugins=_plugins(network),
         programs=tuple((row[0], tuple(row[1:])) for row in directories if row),
         reserved=tuple(Reserved(r[2], int(r[0]), r[1]) for r in leases if len(r) == 3 and r[0].isdigit()),

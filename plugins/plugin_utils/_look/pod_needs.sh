@@ -38,6 +38,12 @@ kr_needs_loop() {
   [ -z "$kr_own" ] || kr_val resolver_loop "$kr_own"
 }
 
+# kr_network_lost PATH: seconds since it last changed. By its ctime: a file that was put back has its old mtime.
+kr_network_lost() {
+  [ -e "$1" ] && kr_w=$(stat -L -c %Z "$1") || return 0
+  kr_val network_lost_for "$(($(date +%s) - kr_w))"
+}
+
 # kr_needs_network: the first configuration of a network plugin, which is the one that counts, and the programs that are
 # there: the runtime starts those that it names.
 kr_needs_network() {
@@ -48,9 +54,12 @@ kr_needs_network() {
       *.conf | *.conflist | *.json) if [ -f "$kr_f" ]; then kr_cni=$kr_f; break; fi ;;
     esac
   done
-  [ -n "$kr_cni" ] || { kr_val network_state missing; return 0; }
+  [ -n "$kr_cni" ] || { kr_val network_state missing; kr_network_lost "$KR_PICK"; return 0; }
   kr_val network_config "$kr_cni"
   kr_guarded "$kr_cni" foreign
+  kr_w=
+  [ "$KR_STATE" != ok ] || read -r kr_w <"$kr_cni" # nothing, if it is full of NUL bytes
+  [ -n "$kr_w" ] || kr_network_lost "$kr_cni"
   kr_pick "$KUBELET_TEXT" cni-bin-dir "/opt/cni/bin /usr/lib/cni /usr/libexec/cni"
   for kr_d in $KR_PICK; do
     [ -d "$kr_d" ] || continue

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -59,6 +60,19 @@ def test_programs_of_the_network_plugin_are_those_of_its_first_configuration(she
     assert found.plugins == ("calico", "calico-ipam", "portmap")
     assert found.missing_plugins == ("calico-ipam", "portmap")
     assert "hunter2" not in str(found)
+
+
+@pytest.mark.parametrize(("content", "seconds"), [(None, 7), ("", 7), ("\0\0\0", 7), ("{}", -1)])
+def test_since_when_the_configuration_is_lost(
+    shell: list[str], tmp_path: Path, content: str | None, seconds: int
+) -> None:
+    path = conf = tmp_path / "net.d"
+    conf.mkdir()
+    if content is not None:
+        (path := conf / "10.conf").write_text(content)
+    os.utime(path, (1, 1))
+    clock = f"date() {{ echo {int(path.stat().st_ctime) + 7}; }}"
+    assert needs(shell, f"{clock}; KUBELET_TEXT=--cni-conf-dir={conf}$NL; kr_needs_network").network_lost_for == seconds
 
 
 def test_files_that_flags_name_are_told_with_their_state(shell: list[str], tmp_path: Path) -> None:

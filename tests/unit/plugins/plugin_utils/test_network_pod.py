@@ -102,3 +102,10 @@ def test_it_is_found_before_the_kubelet_has_reported_it(state: str, active_for: 
     own = PodNeeds(network_config=BRIDGE.network_config * (state in ("empty", "ok")), network_state=state)
     findings, _ = judge(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=active_for))
     assert [(f.repair, f.settling) for f in findings] == [("network_config", False)] * is_found
+
+
+@pytest.mark.parametrize(("lost_for", "is_found"), [(0, True), (8, True), (900, False), (-3600, False)])
+def test_a_node_is_still_ready_just_after_the_file_was_lost(lost_for: int, is_found: bool) -> None:
+    own = PodNeeds(network_config=BRIDGE.network_config, network_state="empty", network_lost_for=lost_for)
+    findings, _ = judge(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=900))
+    assert [f.code for f in findings] == ["kubelet.network_config_missing"] * is_found
