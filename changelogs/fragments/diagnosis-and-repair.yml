@@ -6,6 +6,8 @@ bugfixes:
     An interrupted copy of images or repair of an add-on is reported (``runtime.copy_unfinished``, ``addon.repair_unfinished``),
     and the next run finishes it.
   - A CNI configuration that has just been lost, for example by ``rollback``, is reported while the node is still Ready.
+  - An image is not reported as missing if the manifest names another version by now.
+  - Check mode predicts that a node becomes Ready when its CNI configuration is repaired.
   - Roles whose autoupdate is enabled are backed up, and ``rollback`` restores them on request.
   - On request, ``rollback`` restores the server in the ConfigMap of kube-proxy, and deletes an add-on that the run has created.
   - The canaries failed if the certificate of another API server was not for the address that it advertised.

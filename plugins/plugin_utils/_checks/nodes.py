@@ -122,9 +122,10 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
             settling=True,
             refs=("O01",),
         )
-    if claimed is not None and claimed.ready != "True":
-        return _not_ready(claimed, pulse)
-    return Ok()
+    if claimed is None or claimed.ready == "True":
+        return Ok()
+    gets_network = cluster.would("network_config", node.name) or cluster.would("network_pod", node.name)
+    return Ok() if gets_network and "NetworkPluginNotReady" in claimed.message else _not_ready(claimed, pulse)
 
 
 def _last_error(node: Node) -> tuple[str, ...]:

@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     damaged_units,
     has_network_pods,
     missing_files,
+    missing_images,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_IMAGES, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
@@ -90,12 +91,13 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
     """
     needs = facts_of(node, KubeletFacts).needs
-    if not needs.missing_images and node.runtime is not None and node.runtime.lost_images:
+    images = missing_images(node)
+    if not images and node.runtime is not None and node.runtime.lost_images:
         summary = "containerd has no images any more, so no pod starts unless a registry answers"
         return Found("critical", summary, ("ctr -n k8s.io images ls: empty",), refs=("R04", "R11"), settling=True)
-    if not needs.missing_images:
+    if not images:
         return Ok()
-    names = " and ".join(needs.missing_images)
+    names = " and ".join(images)
     whose = "static pods of the control plane" if needs.errors else "pods"
     summary = f"{names} cannot be pulled, so that {whose} do not start"
     return Found("critical", summary, needs.errors[-2:] or needs.stuck, refs=("R10", "R11"))

@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     damaged_units,
     is_local_unit,
     missing_files,
+    missing_images,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import damaged_images
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import not_started
@@ -69,7 +70,7 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     if runtime is None or runtime.kind not in ("containerd", "docker"):
         raise Refuse("images can only be copied between nodes with containerd or Docker")
     plan_own_start(node, cluster, ())  # the kubelet is restarted
-    images = list(kubelet.needs.missing_images)
+    images = list(missing_images(node))
     damaged = list(damaged_images(node))
     names = briefly([*damaged, *images]) or "the images of kube-system"
     same = [n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == runtime.kind and n.runtime.answers]

@@ -19,6 +19,7 @@ __all__ = [
     "is_local_unit",
     "kubelet_says",
     "missing_files",
+    "missing_images",
     "resolver_stopped",
 ]
 
@@ -31,6 +32,7 @@ REFERENCE_PLUGINS = frozenset(
         *("macvlan", "portmap", "ptp", "sbr", "static", "tap", "tuning", "vlan", "vrf"),
     )
 )
+_CONTAINER = re.compile(r'StartContainer\\*" for \\*"([\w-]+)')
 _WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kindnet")  # by the name of the file
 
 
@@ -38,6 +40,20 @@ def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
     """As evidence: the kubelet's last line about the static pod of that component, if it does not run."""
     said = node.kubelet.needs.error_of(component) if node.kubelet is not None else ""
     return (f"the kubelet: {said[:400]}",) if said else ()
+
+
+def missing_images(node: Node) -> tuple[str, ...]:
+    """Those that cannot be pulled. The log may be older than a manifest, which names another version by now."""
+    kubelet = facts_of(node, KubeletFacts)
+    named = [pod.image.rpartition("/")[2] for pod in kubelet.pods]
+
+    def is_obsolete(line: str) -> bool:
+        failed = _CONTAINER.findall(line)
+        versions = [each.rpartition(":")[2] for each in named if failed == [re.split("[:@]", each)[0]] and ":" in each]
+        return bool(versions) and not any(re.search(rf":{re.escape(each)}(?![\w.-])", line) for each in versions)
+
+    errors = tuple(line for line in kubelet.needs.errors if not is_obsolete(line))
+    return replace(kubelet.needs, errors=errors).missing_images
 
 
 def resolver_stopped(node: Node) -> bool:

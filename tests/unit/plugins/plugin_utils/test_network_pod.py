@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 CALICO = PodNeeds(network_config="/etc/cni/net.d/10-calico.conflist", network="k8s", plugins=("calico",))
@@ -109,3 +110,10 @@ def test_a_node_is_still_ready_just_after_the_file_was_lost(lost_for: int, is_fo
     own = PodNeeds(network_config=BRIDGE.network_config, network_state="empty", network_lost_for=lost_for)
     findings, _ = judge(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=900))
     assert [f.code for f in findings] == ["kubelet.network_config_missing"] * is_found
+
+
+def test_check_mode_predicts_that_the_node_becomes_ready() -> None:
+    subject = cluster(BRIDGE, PodNeeds())
+    findings, _ = judge(subject)
+    assert "node.not_ready" in {f.code for f in findings}
+    assert judge(predict(subject, plan(subject, findings)[0]))[0] == ()

@@ -120,6 +120,12 @@ def test_an_image_that_cannot_be_pulled_is_copied_from_a_node_that_has_it() -> N
     assert step.args["peers"][:2] == ["m1", "m3"]
 
 
+@pytest.mark.parametrize(("container", "is_found"), [("kube-apiserver", False), ("init", True)])
+def test_a_version_that_the_manifest_no_longer_names_is_not_missing(container: str, is_found: bool) -> None:
+    line = PULL.replace("v1.36.3", "v1.36.30").replace("kube-apiserver", container, 1)
+    assert [f.code for f in judge(lacking("m2", errors=(line,)))[0]] == ["runtime.image_missing"] * is_found
+
+
 def answer(script: str, args: dict[str, Any], host: str) -> str:
     """m3 has the image; m1 has no room for a copy of it."""
     if args.get("do") == "pack" and host == "m1":
