@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import same_history
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_members import EtcdMembers
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -18,6 +18,8 @@ _SCRIPTS = "unit_hold.sh etcd_hold.sh etcd_member.sh"  # they run on the member'
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Each part checks the current state, so that a run continues after an interrupted one."""
+    if why := step.args.get("cannot_join"):  # its learner would keep every other member from being replaced
+        raise StepRefused("certificate", f"a new member could not join, because {why}: repair that first")
     etcd = EtcdMembers(work, step.args)
 
     def own(do: str, **more: str) -> Part:

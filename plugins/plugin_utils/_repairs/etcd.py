@@ -19,6 +19,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import is_foreign
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import broken, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more, inconsistent_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
@@ -162,6 +164,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     args = {**own_args(node), **_why(node, cluster), **peer_args(peer), "lost": [node.name, *others_lost]}
     listed = view.entry_of(member_of(node).peer_urls, member_of(peer).members)
     args["entry"] = listed.id if listed else ""
+    args["cannot_join"] = _cannot_join(node, cluster)  # not refused here, because an earlier phase usually repairs it
     if view.condition(node, cluster).state in view.LOST:
         args["readd"] = (
             ""  # if it has lost its data again since it was re-added, it is re-added once more, with a new ID
@@ -174,6 +177,20 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             "consent": code,
         }
     return Planned(title, args)
+
+
+def _cannot_join(node: Node, cluster: Cluster) -> str:
+    """Why a new member could not connect to the others with the peer certificate of this node; empty: no reason is known."""
+    cert = next((c for c in managed(node) if c.name == "etcd-peer"), None) if node.pki is not None else None
+    if (
+        cert is None
+        or cert.state == "in_image"
+        or not all(url.startswith("https:") for url in member_of(node).peer_urls)
+    ):
+        return ""
+    if is_foreign(cert, node):
+        return f"{cert.path} was not signed by the CA of etcd"
+    return f"{cert.path} has expired" if cert.expired(cluster.now) else broken(cert)
 
 
 def _is_older(node: Node, cluster: Cluster) -> bool:
