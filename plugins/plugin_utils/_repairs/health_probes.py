@@ -72,6 +72,11 @@ def _conf_dir(node: Node) -> str:
     return node.pki.conf_dir if node.pki else "/etc/kubernetes"
 
 
+def _named(kinds: tuple[str, ...]) -> str:
+    *first, last = kinds
+    return f"{', '.join(first)} and {last} probes" if first else f"{last} probe"
+
+
 def _change(api: ApiserverFacts, manifest: FileFact, minor: int, anonymous: bool, conf_dir: str) -> _Change:
     change = _Change(manifest.content)
     wrong = tuple(p.kind for p in misdirected(api))
@@ -80,7 +85,7 @@ def _change(api: ApiserverFacts, manifest: FileFact, minor: int, anonymous: bool
     if wrong:
         host = next((p.host for p in api.probes if p.host and p.port == api.port), api.address)
         change.text = edit.https_probes(change.text, wrong, api.port, _PATHS, host)
-        change.says.append(f"change the {' and '.join(wrong)} probe of kube-apiserver to HTTPS on port {api.port}")
+        change.says.append(f"change the {_named(wrong)} of kube-apiserver to HTTPS on port {api.port}")
         open_flags = tuple(name for name in _INSECURE if flag_value(api.flags, name) not in ("", "0"))
         if open_flags and minor >= 20:
             change.text, change.remove = edit.set_flags(change.text, open_flags), open_flags
@@ -92,9 +97,7 @@ def _change(api: ApiserverFacts, manifest: FileFact, minor: int, anonymous: bool
     elif kinds:
         change.text = edit.tcp_probes(change.text, kinds, api.port, api.at)
         change.patched = kinds
-        change.says.append(
-            f"change the {' and '.join(kinds)} probe of kube-apiserver to a TCP connection to port {api.port}"
-        )
+        change.says.append(f"change the {_named(kinds)} of kube-apiserver to a TCP connection to port {api.port}")
     return change
 
 
