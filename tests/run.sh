@@ -2,17 +2,18 @@
 # Everything: lint, unit tests, probe and repairs under three shells, lab scenarios. --all: also the scenarios
 # that `make test` leaves out.
 # The unit tests take both cores, and the labs after them: beside each other, time limits of the
-# shells' tests would be missed.
+# shells' tests would be missed. A third of their time is waiting, hence three workers.
 # Last line: N passed, N failed, over all of them; no lab is started where something before it has failed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+unset PYTHONDONTWRITEBYTECODE # as in the Makefile, which CI does not run this from
 [ "${1:-}" != --all ] || export KUBEREVIVE_SCENARIOS=all
 tests/lint.sh
 said=$(mktemp)
 last=$(mktemp)
 trap 'rm -f "$said" "$last"' EXIT
 rc=0
-.venv/bin/pytest -n 2 --dist worksteal tests/unit tests/inputs | tee "$said" || rc=$?
+.venv/bin/pytest -n 3 --dist worksteal tests/unit tests/inputs | tee "$said" || rc=$?
 tail -n 1 "$said" >"$last"
 # Inside a test, the first build would show no progress for half an hour.
 if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build current legacy >/dev/null; then

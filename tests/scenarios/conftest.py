@@ -9,10 +9,9 @@ from typing import Any
 import pytest
 
 from scenarios.client import CLIENT
-from scenarios.pool import Pool
+from scenarios.pool import MOST_LABS, Pool, labs_at_once
 from scenarios.story import Story, all_stories, plays_all
 
-_MOST = 5  # labs at once: each needs a subnet, and one scenario takes three
 _NODES = 6  # for each core, in make test-all
 _SLOWEST = pytest.StashKey[list[tuple[float, str]]]()
 
@@ -33,11 +32,10 @@ def pool(request: pytest.FixtureRequest) -> Iterator[Pool]:
     if request.session.testsfailed:
         pytest.exit("tests before the lab scenarios have failed: no lab was started", returncode=1)
     # Most of a scenario is waiting, but every node takes processor time even then: more of them finish fewer scenarios.
-    cores, wanted = os.cpu_count() or 1, int(os.environ.get("KUBEREVIVE_LABS") or 0)
-    if plays_all() and not wanted:
-        made = Pool(selected(request.session.items), _MOST, _NODES * cores)
+    if plays_all() and not os.environ.get("KUBEREVIVE_LABS"):
+        made = Pool(selected(request.session.items), MOST_LABS, _NODES * (os.cpu_count() or 1))
     else:
-        made = Pool(selected(request.session.items), wanted or max(1, min(_MOST, cores // 2)))
+        made = Pool(selected(request.session.items), labs_at_once())
     yield made
     made.stop()
     request.config.stash[_SLOWEST] = made.slowest[:10]

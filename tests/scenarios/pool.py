@@ -21,8 +21,9 @@ from kr_lab.state import Lab
 from scenarios.memory import passed, remember
 from scenarios.story import INHERITED, ROOT, Story, plays_all
 
-__all__ = ["Pool", "Result", "say"]
+__all__ = ["MOST_LABS", "Pool", "Result", "labs_at_once", "say"]
 
+MOST_LABS = 5  # at once: each needs a subnet, and one scenario takes three
 # Of Ansible: a failed task; of pytest: the heading above its failures.
 _FAILED = re.compile(r"^(fatal|failed): |^=+ (FAILURES|ERRORS) =+$")
 _LIMIT = 5400  # seconds for one scenario; the first one of a profile on a fresh machine also builds its binaries
@@ -126,6 +127,11 @@ class Pool:
         return [story for story in self._waiting if _size(story) <= room or not self._nodes]
 
 
+def labs_at_once() -> int:
+    """KUBEREVIVE_LABS, or one for each core."""
+    return int(os.environ.get("KUBEREVIVE_LABS") or 0) or min(MOST_LABS, os.cpu_count() or 1)
+
+
 def _size(story: Story) -> int:
     return len(story.nodes) * len(story.labs)
 
@@ -173,7 +179,8 @@ def _molecule(story: Story, lab: str) -> Result:
     result = Result(done.returncode, time.monotonic() - began, log)
     if result.rc == 0:
         remember(story, result.seconds)
-    say(f"scenario {story.name}: {'ok' if (result.rc == 0) != story.must_fail else 'FAILED'} in {result.seconds:.0f} s")
+    failed = "failed (it must; its test checks why)" if story.must_fail else "FAILED"
+    say(f"scenario {story.name}: {failed if result.rc else 'passed'} in {result.seconds:.0f} s")
     return result
 
 
