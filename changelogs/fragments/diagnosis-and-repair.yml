@@ -9,6 +9,7 @@ bugfixes:
   - An image is not reported as missing if the manifest names another version by now.
   - Check mode predicts that a node becomes Ready when its CNI configuration is repaired.
   - An etcd member is not replaced while its peer certificate is expired, damaged or signed by another CA.
+  - etcd is not restored on a member with such a server certificate. A cluster with a quorum is not restored if a member could not join again.
   - Roles whose autoupdate is enabled are backed up, and ``rollback`` restores them on request.
   - On request, ``rollback`` restores the server in the ConfigMap of kube-proxy, and deletes an add-on that the run has created.
   - The canaries failed if the certificate of another API server was not for the address that it advertised.

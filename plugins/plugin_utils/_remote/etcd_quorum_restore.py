@@ -37,6 +37,8 @@ _LIMIT = 1800  # seconds: the data is copied
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
+    if why := step.args.get("certificates"):
+        raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
     etcd = EtcdClient(work, step.args)
     own = [str(step.args["peer_endpoint"])]
     revision = "0"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any
+from typing import Any, Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import COMPARABLE
@@ -29,7 +29,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
-__all__ = ["api_args", "member_of", "own_args", "peer_args", "plan_hold", "quorum_peer", "with_new_data"]
+__all__ = [
+    "api_args",
+    "member_of",
+    "own_args",
+    "peer_args",
+    "plan_hold",
+    "quorum_peer",
+    "unusable_certificate",
+    "with_new_data",
+]
 
 _SNAPSHOTS = "/var/lib/kuberevive"
 _ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
@@ -164,7 +173,8 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     args = {**own_args(node), **_why(node, cluster), **peer_args(peer), "lost": [node.name, *others_lost]}
     listed = view.entry_of(member_of(node).peer_urls, member_of(peer).members)
     args["entry"] = listed.id if listed else ""
-    args["cannot_join"] = _cannot_join(node, cluster)  # not refused here, because an earlier phase usually repairs it
+    # Not refused here, because an earlier phase usually repairs it.
+    args["cannot_join"] = unusable_certificate(node, cluster, "etcd-peer")
     if view.condition(node, cluster).state in view.LOST:
         args["readd"] = (
             ""  # if it has lost its data again since it was re-added, it is re-added once more, with a new ID
@@ -179,14 +189,11 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     return Planned(title, args)
 
 
-def _cannot_join(node: Node, cluster: Cluster) -> str:
-    """Why a new member could not connect to the others with the peer certificate of this node; empty: no reason is known."""
-    cert = next((c for c in managed(node) if c.name == "etcd-peer"), None) if node.pki is not None else None
-    if (
-        cert is None
-        or cert.state == "in_image"
-        or not all(url.startswith("https:") for url in member_of(node).peer_urls)
-    ):
+def unusable_certificate(node: Node, cluster: Cluster, name: Literal["etcd-peer", "etcd-server"]) -> str:
+    """Why a member that starts with this certificate would be rejected by its peers or clients; empty: no reason is known."""
+    cert = next((c for c in managed(node) if c.name == name), None) if node.pki is not None else None
+    urls = member_of(node).peer_urls if name == "etcd-peer" else member_of(node).client_urls
+    if cert is None or cert.state == "in_image" or not all(url.startswith("https:") for url in urls):
         return ""
     if is_foreign(cert, node):
         return f"{cert.path} was not signed by the CA of etcd"

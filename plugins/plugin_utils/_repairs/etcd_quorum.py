@@ -7,6 +7,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd i
     api_args,
     peer_args,
     plan_hold,
+    unusable_certificate,
     with_new_data,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -106,10 +107,23 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "bump": _bump(best, cluster),
         "unfenced": not all(each.reachable for each in cluster.masters),
     }
+    # Not refused here, because an earlier phase usually repairs them.
+    args["certificates"] = _unusable(node, others if args["has_quorum"] else [], cluster)
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
     if args["has_quorum"]:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
     return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
+
+
+def _unusable(source: Node, must_join: list[Node], cluster: Cluster) -> str:
+    """The certificates with which the restored member would serve no client, or stay alone. Connections outlive certificates.
+
+    must_join: none without a quorum, where a single member is better than none.
+    """
+    peers = [source, *must_join] if must_join else []
+    found = [(source, unusable_certificate(source, cluster, "etcd-server"))]
+    found += [(each, unusable_certificate(each, cluster, "etcd-peer")) for each in peers]
+    return "; ".join(f"on {each.name}, {why}" for each, why in found if why)
 
 
 def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
@@ -215,6 +229,9 @@ to another control plane node if not.
 If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database file or a
 snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the highest revision, or
 from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not offered again.
+
+Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if the
+peer certificate of any member is.
 
 The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for it.
 
