@@ -93,6 +93,7 @@ def _run(recipe: Recipe, argv: Sequence[str], cwd: Path, env: Mapping[str, str] 
 
 # Nothing of the person's own Go settings may change what is built.
 _GO_ENV = {"CGO_ENABLED": "0", "GOFLAGS": "", "GOWORK": "off", "GOOS": "linux", "GOARCH": "amd64"}
+_GO_ENV |= {"GOGC": "400", "GOMEMLIMIT": "3GiB"}  # by default, the compiler collects garbage for a quarter of its time
 
 
 def _kubernetes_stamp(version: str) -> list[str]:
