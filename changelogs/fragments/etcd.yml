@@ -70,3 +70,5 @@ minor_changes:
     With both alarms, CORRUPT is disarmed before etcd is compacted for NOSPACE.
   - >-
     Without a quorum, no API server is restarted to recreate roles.
+  - >-
+    If etcd runs as a user of its own, that user gets restored data, and the data directory of a replaced member.

@@ -8,12 +8,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import same_history
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_members import EtcdMembers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
-
-_SCRIPTS = "unit_hold.sh etcd_hold.sh etcd_member.sh"  # they run on the member's own node; KR_ARG_DO selects the action
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
@@ -23,7 +22,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     etcd = EtcdMembers(work, step.args)
 
     def own(do: str, **more: str) -> Part:
-        return work.outcome(work.pipe(_SCRIPTS, {**step.args, "do": do, **more}), step.title)
+        return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "do": do, **more}), step.title)
 
     if not etcd.is_promoted():  # one of two voters would not pass the gate, and nothing is to be removed any more
         etcd.gate()

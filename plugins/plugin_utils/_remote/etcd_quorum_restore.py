@@ -21,13 +21,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_so
     stored_members,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["RESTART_CLIENTS", "apply"]
 
-_HOLD = "unit_hold.sh etcd_hold.sh etcd_member.sh"
-_RESTORE = "unit_hold.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_restore.sh"
+_RESTORE = "unit_hold.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_restore.sh"
 RESTART_CLIENTS = (
     "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
     "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"
@@ -63,7 +63,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             if not args["why"]:
                 held.append(host)
             hold = {**args, "why": args["why"] or note}
-            yield work.outcome(work.pipe(_HOLD, hold, at=host), f"keep etcd on {host} from starting")
+            yield work.outcome(work.pipe(MEMBER_SCRIPTS, hold, at=host), f"keep etcd on {host} from starting")
         if running := etcd.answering(sorted(others)) or _heard_elsewhere(work, step, sorted(others)):
             raise StepRefused("alive", f"another etcd member still answers at {', '.join(running)}")
         for host, args in step.args["others"].items():
@@ -78,7 +78,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     gone = {"do": "removed", "why": f"removed the quorum of etcd was restored from the member on {etcd.peer}"}
     for host, args in step.args["others"].items():
         yield work.outcome(
-            work.pipe(_HOLD, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
+            work.pipe(MEMBER_SCRIPTS, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
         )
     yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
 
@@ -125,4 +125,4 @@ def _released(work: StepBase, step: Step) -> Iterator[list[str]]:
     finally:
         for host in held if step.args["has_quorum"] else ():
             with suppress(AnsibleError):  # the next run releases it
-                work.pipe(_HOLD, {**step.args["others"][host], "do": "release"}, at=host)
+                work.pipe(MEMBER_SCRIPTS, {**step.args["others"][host], "do": "release"}, at=host)

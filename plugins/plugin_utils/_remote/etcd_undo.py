@@ -11,7 +11,11 @@ from ansible.errors import AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quorum_restore import RESTART_CLIENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import api_args, own_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import (
+    MEMBER_SCRIPTS,
+    api_args,
+    own_args,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import exclusion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
@@ -19,7 +23,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["apply", "find", "restored_by", "would_lose"]
 
 _UNDO = "unit_hold.sh etcd_hold.sh etcd_undo.sh"
-_HOLD = "unit_hold.sh etcd_hold.sh etcd_member.sh"
 _OWN = 2  # changes: the value that proves the new member, and its removal
 
 
@@ -80,19 +83,19 @@ def apply(work: StepBase, run: str, cluster: Cluster) -> Iterator[Part]:
             if (facts := cluster.node(name).etcd) is not None and not facts.manifest_held:
                 held.append(name)
             hold = {**args[name], "do": "hold", "why": "" if name == first else note}
-            yield work.outcome(work.pipe(_HOLD, hold, at=name), f"keep etcd on {name} from starting")
+            yield work.outcome(work.pipe(MEMBER_SCRIPTS, hold, at=name), f"keep etcd on {name} from starting")
         held.clear()
     finally:  # a failed part ends the step at its yield
         for name in held:
             with suppress(AnsibleError):  # the next run releases it
-                work.pipe(_HOLD, {**args[name], "do": "release"}, at=name)
+                work.pipe(MEMBER_SCRIPTS, {**args[name], "do": "release"}, at=name)
     for name in judged:
         answer = work.pipe(_UNDO, {**args[name], "do": "return"}, at=name)
         yield work.outcome(answer, f"put the earlier etcd data of {name} back")
     lost = [name for name, state in judged.items() if state and not state.startswith("restoring ")]
     for name in judged:
         if name not in lost:
-            answer = work.pipe(_HOLD, {**args[name], "do": "release"}, at=name)
+            answer = work.pipe(MEMBER_SCRIPTS, {**args[name], "do": "release"}, at=name)
             yield work.outcome(answer, f"let etcd on {name} start again")
     yield did(False, RESTART_CLIENTS)
     if lost:

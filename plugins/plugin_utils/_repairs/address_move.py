@@ -14,7 +14,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.certif
     own_name_problem,
     rows_with_address,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import own_args, peer_args, quorum_peer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import quorum_peer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import own_args, peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.pki import signing_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (

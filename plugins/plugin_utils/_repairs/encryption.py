@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     EncryptionProof,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import keep_keys, restart_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,

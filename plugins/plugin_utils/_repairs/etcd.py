@@ -6,9 +6,14 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Literal
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import COMPARABLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import HOLD
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import (
+    MEMBER_SCRIPTS,
+    member_of,
+    own_args,
+    peer_args,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
     Case,
@@ -23,17 +28,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import broken, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more, inconsistent_consent
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import lost
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_short_of_room
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__ = [
-    "api_args",
-    "member_of",
-    "own_args",
-    "peer_args",
     "plan_hold",
     "quorum_peer",
     "unusable_certificate",
@@ -44,66 +44,10 @@ _SNAPSHOTS = "/var/lib/kuberevive"
 _ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
 
 
-def member_of(node: Node) -> EtcdFacts:
-    """Its etcd member; an absent one if the node could not be inspected."""
-    return node.etcd if node.etcd is not None else EtcdFacts(present=False)
-
-
 def _why(node: Node, cluster: Cluster) -> dict[str, Any]:
     """The evidence that a hold saves next to the manifest, because the log and the member's answers are lost with the process."""
     seen = view.condition(node, cluster)
     return {"why": f"{seen.state} {' '.join(seen.evidence).strip()[:500]}"} if seen.state in view.LOST else {"why": ""}
-
-
-def own_args(node: Node) -> dict[str, Any]:
-    """The arguments of the scripts on the member's own node. An API server that can use other members is left running."""
-    facts = member_of(node)
-    left_alone = asks_others_too(node) and not facts.apiserver_held
-    manifest = facts.manifest.path if facts.manifest else ""
-    return {
-        "name": facts.name,
-        "data_dir": facts.data_dir,
-        "peer_urls": list(facts.peer_urls),
-        "client_urls": list(facts.client_urls),
-        "manifest": _home(manifest, facts),
-        "apiserver_manifest": "" if left_alone else _home(facts.apiserver_manifest, facts),
-        "held_dir": facts.held_dir,
-        "endpoint": facts.endpoint,
-        "ca": facts.ca_file,
-        "cert": facts.cert_file,
-        "key": facts.key_file,
-        "wal_files": facts.wal_files,
-        "readd": facts.readd,
-        "unit": facts.unit,
-        "join_file": facts.join_files[0] if facts.join_files else "",
-        "apiserver_unit": "" if left_alone else facts.apiserver_unit,
-        # One that waits for etcd has no requests to finish, and ignores TERM.
-        "apiserver_grace": 15 if node.apiserver is None or node.apiserver.serves else 2,
-    }
-
-
-def api_args(node: Node) -> dict[str, str]:
-    """The same for its API server, even if it can use other members: after a restored quorum it would wait for lost changes."""
-    facts = member_of(node)
-    return {"apiserver_manifest": _home(facts.apiserver_manifest, facts), "apiserver_unit": facts.apiserver_unit}
-
-
-def _home(path: str, facts: EtcdFacts) -> str:
-    """The path of a manifest in the manifests directory, even if it was moved away."""
-    return f"{facts.manifests_dir}/{path.rpartition('/')[2]}" if path else ""
-
-
-def peer_args(peer: Node) -> dict[str, Any]:
-    """How a step queries etcd through the member on that master."""
-    facts = member_of(peer)
-    return {
-        "peer": peer.name,
-        "peer_endpoint": facts.endpoint,
-        "peer_ca": facts.ca_file,
-        "peer_cert": facts.cert_file,
-        "peer_key": facts.key_file,
-        "peer_data_dir": facts.data_dir,
-    }
 
 
 def _peer(node: Node, cluster: Cluster) -> Node | None:
@@ -316,7 +260,6 @@ def _good_after_all(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return view.condition(node, cluster).state == "good" and not member_of(node).readd
 
 
-_MEMBER = "unit_hold.sh etcd_hold.sh etcd_member.sh"  # args["do"] selects the action
 # Two components are stopped; systemd or the kubelet may be slow to start them.
 register(
     StepKind(
@@ -326,7 +269,7 @@ register(
         plan_hold,
         _held,
         answers=("etcd.start_unsafe", "etcd.data_inconsistent"),
-        scripts=_MEMBER,
+        scripts=MEMBER_SCRIPTS,
         limit=900,
         holds=True,
         undo=Undoing("needless"),
@@ -351,7 +294,7 @@ register(
         _plan_release,
         _released,
         answers=(Case("etcd.replacement_unfinished", when=_good_after_all),),
-        scripts=_MEMBER,
+        scripts=MEMBER_SCRIPTS,
         limit=900,
         undo=Undoing("needless"),
         doc="""Let an etcd member start again that was kept from starting.

@@ -6,7 +6,11 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of, own_args, peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import (
+    member_of,
+    own_args,
+    peer_args,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,

@@ -48,7 +48,7 @@ register(
         _plan,
         _effect,
         answers=("etcd.data_owner_wrong",),
-        scripts="kubelet_lib.sh etcd_data_owner.sh",
+        scripts="kubelet_lib.sh etcd_user.sh etcd_data_owner.sh",
         limit=300,
         undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the backup directory"),
         doc="""Give the data of an etcd member to the user that etcd runs as.

@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import (
-    api_args,
-    peer_args,
     plan_hold,
     unusable_certificate,
     with_new_data,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import api_args, peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
     Planned,

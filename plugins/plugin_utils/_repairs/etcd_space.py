@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_corrupt import plan_disarm
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,

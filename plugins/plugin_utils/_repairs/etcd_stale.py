@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import own_args, peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import own_args, peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,

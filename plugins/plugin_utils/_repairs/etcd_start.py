@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of, plan_hold
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import plan_hold
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import member_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue

@@ -9,7 +9,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of, peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import member_of, peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld, unheld_of_etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (

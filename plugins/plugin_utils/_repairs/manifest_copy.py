@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
     keep_keys,
     urging_args,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import member_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import member_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,

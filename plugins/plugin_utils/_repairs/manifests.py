@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
     Case,

@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.certif
     new_names,
     rows_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld_of_etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Gives an etcd member's data to the user that etcd runs as. KR_ARG_DATA_DIR, KR_ARG_WAL_DIR; KR_ARG_USER: name or
 # number; KR_ARG_UNIT: if etcd is no static pod. KR_ARG_RESTART: of the kubelet, which says at KR_ARG_HEALTHZ that it
-# is healthy.
+# is healthy. Needs etcd_user.sh.
 
 # kr_all COMMAND…: on the data directory, and on all that is in its parts which are etcd's alone. No link is followed
 # but those parts themselves.
@@ -17,14 +17,8 @@ kr_all() {
 kr_alone control_plane 300
 { [ -d "$KR_ARG_DATA_DIR/member" ] && [ -d "$KR_ARG_WAL_DIR" ]; } ||
   kr_refuse no_data "$KR_ARG_DATA_DIR has no etcd data"
-for kr_f in "$KR_ARG_DATA_DIR"/*; do
-  case ${kr_f##*/} in
-    member | lost+found | kuberevive* | member.kuberevive*) ;;
-    *)
-      [ "$kr_f" = "$KR_ARG_WAL_DIR" ] ||
-        kr_refuse shared "$KR_ARG_DATA_DIR also contains ${kr_f##*/}: give the data of etcd to $KR_ARG_USER manually" ;;
-  esac
-done
+! kr_other=$(kr_not_of_etcd) ||
+  kr_refuse shared "$KR_ARG_DATA_DIR also contains $kr_other: give the data of etcd to $KR_ARG_USER manually"
 KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
 kr_all -exec stat -c '%u:%g %a %n' {} + >"$KR_BACKUP/etcd-owners" ||
   kr_fail "the owners of $KR_ARG_DATA_DIR could not be read"

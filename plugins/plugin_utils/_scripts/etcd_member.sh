@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Replaces an etcd member, on its own node (needs etcd_hold.sh). KR_ARG_DO: hold | removed (the
+# Replaces an etcd member, on its own node (needs etcd_hold.sh, etcd_user.sh). KR_ARG_DO: hold | removed (the
 # cluster goes on without it; also holds it) | release | room | start | finish.
 # start: KR_ARG_MEMBER_ID, KR_ARG_INITIAL_CLUSTER, KR_ARG_WAL_FILES (as judged); of a unit KR_ARG_JOIN_FILE, the file
 # that says how it joins.
@@ -81,6 +81,7 @@ kr_mount_manifest() {
 
 kr_start() {
   kr_clear
+  if kr_uid=$(kr_etcd_uid); then kr_give_data_dir "$kr_uid"; fi
   if [ -n "$KR_UNIT" ]; then kr_start_unit; return; fi
   kr_mount_manifest
   kr_kubelet_start

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Makes this node's etcd member the only one of its cluster (needs etcd_hold.sh, etcd_keep.sh) while all others are
+# Makes this node's etcd member the only one of its cluster (needs etcd_{hold,keep,user}.sh) while all others are
 # held. The new data is made beside the old, which it replaces only when it is proven; the old is kept, and after any
 # failure all is as it was, unless the data turns out to be damaged.
 # KR_ARG_SOURCE: member, which runs: etcd itself does it with a copy (--force-new-cluster), and the copy must answer a
@@ -221,7 +221,9 @@ kr_trial_swap() {
     kr_fail "could not write to $KR_TRIAL"
   # Clients that run for longer may wait for changes after revisions that are lost.
   if [ -n "$KR_BUMPED" ]; then kr_value bumped yes; else date +%s >>"$KR_TRIAL/member/restored-from"; fi
-  chown -R "$(stat -c %u:%g "$kr_like")" "$KR_TRIAL/member" || kr_fail "chown $KR_TRIAL/member failed"
+  kr_owner=$(stat -L -c %u:%g "$kr_like")
+  if kr_uid=$(kr_etcd_uid); then kr_owner=$kr_uid:${kr_owner#*:}; kr_give_data_dir "$kr_uid"; fi
+  chown -R "$kr_owner" "$KR_TRIAL/member" || kr_fail "chown $KR_TRIAL/member failed"
   sync
   kr_left
   kr_journal "restored etcd at revision ${kr_revision:-0}"

@@ -306,3 +306,17 @@ def test_the_snapshot_of_an_etcd_for_events_is_not_restored(node: Node, shell: l
     saved.write_bytes(b"x" * (512 * 9 + 32))
     done = node.run(shell, "", **{**RESTORE, "SOURCE": "snapshot", "DATABASE": str(saved), "NAME": "m2"})
     assert ("it has no namespace kube-system" in done.stdout, node.read("etcd/member/snap/db")) == (True, "old")
+
+
+@pytest.mark.parametrize("gone", ["", "etcd/member", "etcd"])
+def test_restored_data_belongs_to_the_user_of_etcd(node: Node, shell: list[str], gone: str) -> None:
+    """Seed 103: it had the owner of the old data, or of a new disk, and etcd did not start."""
+    survivor(node, "")
+    program(node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7))
+    shutil.copy(node.home / "etcd/member/snap/db", node.home / "db")
+    if gone:
+        shutil.rmtree(node.home / gone)
+    database = {"SOURCE": "database", "DATABASE": f"{node.home}/db", "NAME": "m2", "USER": "1500"}
+    answer = node.run(shell, "", **{**RESTORE, **database})
+    assert answer.returncode == 0, answer.stdout + answer.stderr
+    assert {path.stat().st_uid for path in (node.home / "etcd", *(node.home / "etcd").rglob("*"))} == {1500}

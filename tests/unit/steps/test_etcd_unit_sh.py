@@ -34,6 +34,7 @@ case "$*" in
     pid=$(cat {home}/$unit.pid 2>/dev/null)
     kill -0 "$pid" 2>/dev/null || pid=0
     echo "MainPID=$pid" ;;
+  "show --no-pager -p User "*) echo "User=$(cat {home}/user 2>/dev/null)" ;;
   daemon-reload) ls {home}/units/*.d/90-kuberevive-hold.conf >{home}/forbidden 2>/dev/null ;;
   "start --no-block "*)
     grep -q "/$unit.service.d/" {home}/forbidden && exit 0
@@ -66,7 +67,7 @@ class Node:
             **more,
         }
         head = ["KR_RUN=try", "KR_STEP=etcd_hold@m2", *(f"KR_ARG_{k}={shlex.quote(v)}" for k, v in values.items())]
-        names = ("lib.sh", "process.sh", "unit_hold.sh", "etcd_hold.sh", "etcd_member.sh")
+        names = ("lib.sh", "process.sh", "unit_hold.sh", "etcd_hold.sh", "etcd_user.sh", "etcd_member.sh")
         parts = [sh_file(name).read_text(encoding="utf-8") for name in names]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
         text = text.replace("/etc/systemd/system", f"{self.home}/units")
@@ -194,3 +195,28 @@ def test_of_a_flag_that_is_given_twice_no_old_value_stays(shell: list[str], tmp_
         "data-dir": "/d",
     }
     assert "m1=b" not in done.stdout
+
+
+@pytest.mark.parametrize(
+    ("user", "prepare", "after"),
+    [
+        ("daemon", "rm -r etcd", "1 700"),
+        ("1500", "rm -r etcd/member; mkdir etcd/lost+found", "1500 700"),
+        ("daemon", "mv etcd disk; ln -s disk etcd", "1 700"),
+        ("daemon", "chown 1 etcd", "1 755"),
+        ("daemon", "chmod 770 etcd", "0 770"),  # it may write as a member of the group
+        ("daemon", "mkdir etcd/postgres", "0 755"),
+        ("dynamic-user", ":", "0 755"),
+        ("root", "chown 1 etcd", "1 755"),
+        ("", ":", "0 755"),
+    ],
+)
+def test_a_new_member_may_write_to_its_directory(
+    node: Node, shell: list[str], user: str, prepare: str, after: str
+) -> None:
+    (node.home / "user").write_text(user, encoding="utf-8")
+    subprocess.run(["sh", "-ec", f"chmod 755 etcd; {prepare}"], cwd=node.home, check=True)
+    done = node.run(shell, "start")
+    assert done.returncode == 0, done.stdout + done.stderr
+    found = (node.home / "etcd").stat()
+    assert f"{found.st_uid} {found.st_mode & 0o777:o}" == after
