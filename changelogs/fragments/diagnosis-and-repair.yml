@@ -223,3 +223,5 @@ minor_changes:
   - >-
     The consent ``backup.remove=RUN`` deletes the backups of a run, with the data that it has moved away. Snapshots of etcd expire after
     90 days, and backups in memory are pruned like the others.
+  - >-
+    The final report lists the repairs that were not attempted. A run fails if it refuses to renew a kubelet certificate that expires soon.

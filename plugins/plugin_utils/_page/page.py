@@ -81,7 +81,7 @@ def page_of(
     """done: what the steps of a run did, at its end; None: before it. The rest: see report_text.as_text."""
     writer = Writer(cluster)
     refused = writer.refused(judgement.refusals, again)
-    plan = writer.plan(judgement.steps, inside) if done is None else None
+    plan = writer.plan(judgement, inside, done)
     repairs = writer.done(done, again) if done is not None else None
     try:
         rows = calendar(cluster, ()).rows
@@ -92,8 +92,8 @@ def page_of(
         made=f"{cluster.now:%Y-%m-%d %H:%M} UTC",
         tone=tone(judgement),
         verdict=verdict(judgement, cluster).removeprefix("Verdict: ").capitalize(),
-        ending=end(judgement, would, done or ())[1].partition(" The report above")[0],
-        to_do=_to_do(judgement, writer, plan, _stopped(refused, repairs), again),
+        ending=end(judgement, would, done or (), repairs=done is not None)[1].partition(" The report above")[0],
+        to_do=_to_do(judgement, writer, plan, _stopped(refused, repairs), again, is_end=done is not None),
         problems=writer.problems(judgement),
         unknown=writer.could_not_tell(judgement),
         plan=plan,
@@ -115,7 +115,13 @@ def _stopped(refused: Section | None, repairs: Section | None) -> list[Entry]:
 
 
 def _to_do(
-    judgement: Judgement, writer: Writer, plan: Section | None, stopped: list[Entry], again: Collection[str]
+    judgement: Judgement,
+    writer: Writer,
+    plan: Section | None,
+    stopped: list[Entry],
+    again: Collection[str],
+    *,
+    is_end: bool,
 ) -> list[tuple[str, str]]:
     """What the reader does next, the first thing first."""
     found: list[tuple[str, str]] = []
@@ -124,7 +130,7 @@ def _to_do(
     for entry in stopped:
         if entry.command:
             found.append((f"Decide whether to allow this repair: {entry.text}", _shell(entry.command)))
-        elif not plan:  # else it may be possible after them
+        elif is_end or not plan:  # else it may be possible after them
             found.append((f"Solve this by hand: {entry.text}", ""))
     refusals = {(code, refusal.host) for refusal in judgement.refusals for code in refusal.codes}
     alone: dict[str, list[str]] = {}

@@ -10,7 +10,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.alike import Alike, NodeMessage, Wording
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import packages
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
+    NOT_ATTEMPTED,
+    not_attempted,
+    packages,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
@@ -125,16 +129,19 @@ class Writer:
         what = " (*: the cluster cannot be called healthy without it)" if judgement.unproven else ""
         return Section(f"Could not tell{what}:", entries) if entries else None
 
-    def plan(self, steps: Collection[Step], inside: Collection[str]) -> Section | None:
-        """One entry for a repair, in the order in which they are made."""
+    def plan(
+        self, judgement: Judgement, inside: Collection[str], done: Collection[StepReport] | None
+    ) -> Section | None:
+        """One entry for a repair, in the order in which they are made. done: at the end of a run, what its steps did."""
         kinds: dict[str, list[NodeMessage[Step]]] = {}
-        for step in steps:
+        for step in judgement.steps if done is None else not_attempted(judgement, done):
             consent = f" [consent given: {step.consent}]" if step.consent else ""
             outside = " (excluded by --limit)" if inside and step.host not in inside else ""
             kinds.setdefault(step.kind, []).append(NodeMessage(step.host, f"{step.title}{consent}{outside}", step))
         alike = [each for said in kinds.values() for each in self.wording.by_text(said)]
         entries = [Entry(f"{self.names.short(each.hosts)}: {each.text}", f"{n:2}") for n, each in enumerate(alike, 1)]
-        return Section("Plan (each node is inspected again first):", entries) if entries else None
+        title = "Plan (each node is inspected again first):" if done is None else NOT_ATTEMPTED
+        return Section(title, entries) if entries else None
 
     def refused(self, refusals: Collection[Refusal], again: Collection[str]) -> Section | None:
         """One entry for a reason, with the command that allows the repair, if anything can."""

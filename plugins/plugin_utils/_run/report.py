@@ -17,14 +17,23 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Outcome, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    Cluster,
+    Judgement,
+    Node,
+    Outcome,
+    Refusal,
+    Step,
+)
 
 __all__ = [
+    "NOT_ATTEMPTED",
     "cannot_settle",
     "end",
     "ending",
     "grouped",
     "nodes",
+    "not_attempted",
     "order",
     "packages",
     "put",
@@ -33,6 +42,7 @@ __all__ = [
     "verdict",
 ]
 
+NOT_ATTEMPTED = "Not attempted, and left for another run:"
 _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # so many are named in one sentence
 
@@ -127,7 +137,7 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
             "repairs failed or were refused, and their problems are",
         )
         return "undone", f"{what} still there: {steps}"
-    unrenewed = [r for r in judgement.refusals if r.kind == "certs_renew" and repairs]
+    unrenewed = [r for r in judgement.refusals if repairs and _is_renewal(r)]
     if unrenewed:  # otherwise a job would stay silent until they expire
         reasons = _some([f"{r.host}: {r.reason}" for r in unrenewed])
         return "undone", f"certificates that expire soon could not be renewed: {reasons}"
@@ -138,6 +148,20 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
             f"{_NOT_PROVEN}: {what} without a result{_briefly(judgement.unproven)}. The report above gives the reasons.",
         )
     return "healthy", ""
+
+
+def _is_renewal(refusal: Refusal) -> bool:
+    return refusal.kind == "certs_renew" or any(code.endswith("_cert_near_expiry") for code in refusal.codes)
+
+
+def not_attempted(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+    """What is still planned at the end of a run: its node was unreachable at its turn, it was found too late, or the playbook lacks it.
+
+    Not on a node where a repair has failed or was refused: that has to be resolved first.
+    """
+    stopped = {step.host for step in done if step.undone}
+    tried = {(step.kind, step.host) for step in done}
+    return [step for step in judgement.steps if step.host not in stopped and (step.kind, step.host) not in tried]
 
 
 def ending(judgement: Judgement, would: int, done: Collection[StepReport] = ()) -> str:
@@ -255,7 +279,7 @@ def verdict(judgement: Judgement, cluster: Cluster) -> str:
 
 def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     critical = len(judgement.critical)
-    warning = sum(f.severity == "warning" for f in judgement.findings)
+    warnings = counted([f for f in judgement.findings if f.severity == "warning"], "warning")
     looked = sum(n.reachable for n in cluster.nodes)
     seen = f"{looked} of {len(cluster.nodes) + len(cluster.unseen)} nodes inspected"
     if down := expected_down(cluster.settings):
@@ -267,8 +291,8 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
         return f"healthy ({seen}{unknown}{_untested(cluster)})."
     if vital and not critical:
-        return f"{warning} warnings, and {_NOT_PROVEN}: {vital} ({seen})."
-    return f"{critical} critical, {warning} warnings ({seen}{unknown})."
+        return f"{warnings}, and {_NOT_PROVEN}: {vital} ({seen})."
+    return f"{critical} critical, {warnings} ({seen}{unknown})."
 
 
 def _untested(cluster: Cluster) -> str:

@@ -7,7 +7,9 @@ from collections.abc import Collection, Iterator
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
+    NOT_ATTEMPTED,
     grouped,
+    not_attempted,
     packages,
     tone,
     verdict,
@@ -25,6 +27,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 
 __all__ = ["in_full"]
 
+_PLAN = "Repairs that a run would make, in this order (each node is inspected again first):"
+
 
 def in_full(
     judgement: Judgement,
@@ -41,7 +45,9 @@ def in_full(
     yield from _unproven(judgement.unproven)
     yield from _unknown_lines(judgement.unknown)
     if done is None:
-        yield from _plan(judgement.steps, inside)
+        yield from _plan(_PLAN, judgement.steps, inside)
+    else:
+        yield from _plan(NOT_ATTEMPTED, not_attempted(judgement, done), inside)
     yield from _refused(judgement.refusals, cluster, again)
     yield from (Line(""), Line(verdict(judgement, cluster), tone(judgement)))
 
@@ -99,12 +105,9 @@ def _unknown_lines(unknown: Collection[Outcome]) -> Iterator[Line]:
         yield Line(f"  {', '.join(on)}  {group}: {why}")
 
 
-def _plan(steps: Collection[Step], inside: Collection[str]) -> Iterator[Line]:
+def _plan(title: str, steps: Collection[Step], inside: Collection[str]) -> Iterator[Line]:
     if steps:
-        yield from (
-            Line(""),
-            Line("Repairs that a run would make, in this order (each node is inspected again first):"),
-        )
+        yield from (Line(""), Line(title))
     for number, step in enumerate(steps, 1):
         consent = f"  [consent given: {step.consent}]" if step.consent else ""
         outside = "  (excluded by --limit)" if inside and step.host not in inside else ""

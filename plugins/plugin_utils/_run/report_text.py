@@ -93,7 +93,7 @@ def _one_screen(
     sections = [
         writer.problems(judgement),
         writer.could_not_tell(judgement),
-        writer.plan(judgement.steps, inside) if done is None else None,
+        writer.plan(judgement, inside, done),
         writer.refused(judgement.refusals, again),
     ]
     if done is not None:

@@ -139,3 +139,11 @@ def test_the_page_works_in_a_browser(chromium: Browser, tmp_path: Path, width: i
     chromium.run('dispatchEvent(new Event("beforeprint"))')
     assert chromium.run(closed) == 0
     assert chromium.errors == []
+
+
+def test_at_the_end_the_page_says_why_the_run_has_failed_and_what_is_left() -> None:
+    cluster = captured("current", "power-loss")
+    refusal = Refusal("certs_renew", "m1", ("pki.cert_near_expiry",), "no key")
+    page = page_of(Judgement((), judged(cluster).steps, (refusal,), ()), cluster, run_id="run1", done=[])
+    assert page.ending == "certificates that expire soon could not be renewed: m1: no key"
+    assert [text.partition(":")[0] for text, __ in page.to_do] == ["Run the planned repairs.", "Solve this by hand"]

@@ -85,11 +85,11 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
         ),
         (
             judged(WARNING, unknown=VITAL),
-            "Verdict: 1 warnings, and not proven healthy: 2 vital checks without a result (2 of 3 nodes inspected).",
+            "Verdict: 1 warning, and not proven healthy: 2 vital checks without a result (2 of 3 nodes inspected).",
         ),
         (
             judged(CRITICAL, WARNING, unknown=VITAL),
-            "Verdict: 1 critical, 1 warnings (2 of 3 nodes inspected, 2 unknown results).",
+            "Verdict: 1 critical, 1 warning (2 of 3 nodes inspected, 2 unknown results).",
         ),
         (judged(CRITICAL), "Verdict: 1 critical, 0 warnings (2 of 3 nodes inspected)."),
     ],
@@ -190,7 +190,7 @@ def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Pat
     assert [entry.name for entry in (tmp_path / "new").iterdir()] == ["report.json"]
     assert (data["schema"], data["run"], data["state"]) == (1, "r1", "not_proven")
     assert data["ending"] == report.ending(judgement, 0)
-    assert data["verdict"].startswith("Verdict: 1 warnings, and not proven healthy")
+    assert data["verdict"].startswith("Verdict: 1 warning, and not proven healthy")
     assert [(o["code"], o["host"], bool(o["vital"]), o["lacks"]) for o in data["could_not_tell"]] == [
         ("apiserver.not_ready", "m1", True, "curl"),
         ("apiserver.not_ready", "m2", True, "curl"),
@@ -215,3 +215,30 @@ def test_a_run_that_could_not_renew_certificates_does_not_end_well() -> None:
     assert report.end(judgement, 0) == ("healthy", "")  # a diagnosis: nothing is critical yet
     why = "certificates that expire soon could not be renewed: m1: there is no /etc/kubernetes/pki/ca.key"
     assert report.end(judgement, 0, repairs=True) == ("undone", why)
+
+
+@pytest.mark.parametrize(
+    ("code", "state"),
+    [
+        ("kubelet.client_cert_near_expiry", "undone"),
+        ("kubelet.serving_cert_near_expiry", "undone"),
+        ("pki.ca_near_expiry", "healthy"),  # reported a year ahead
+    ],
+)
+def test_the_same_holds_for_the_certificates_of_a_kubelet(code: str, state: str) -> None:
+    judgement = judged(WARNING, refusals=(Refusal("any", "w1", (code,), "its clock is wrong"),))
+    assert report.end(judgement, 0, repairs=True)[0] == state
+
+
+@pytest.mark.parametrize("full", [False, True])
+def test_a_repair_that_was_left_out_is_named_at_the_end(full: bool) -> None:
+    """Seed 166: its node was unreachable for 30 seconds."""
+    judgement = judged(WARNING, steps=(Step("swap_off", "host", "m1", "disable swap", ("host.swap_on",)),))
+
+    def left(*done: StepReport) -> str:
+        return as_text(judgement, CLUSTER, show="end", done=done, full=full).partition("Not attempted")[2]
+
+    assert "m1: disable swap" in left()
+    assert "m1: disable swap" in left(replace(FAILED, host="m2"))
+    assert not left(replace(FAILED, state="done"))
+    assert not left(replace(FAILED, kind="disk_space"))
