@@ -72,3 +72,5 @@ minor_changes:
     Without a quorum, no API server is restarted to recreate roles.
   - >-
     If etcd runs as a user of its own, that user gets restored data, and the data directory of a replaced member.
+  - >-
+    The images of a held member are pinned, and copied from another node before a replacement or restore if they are missing.

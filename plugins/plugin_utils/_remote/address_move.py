@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 
 __all__ = ["apply"]
 
-_SCRIPTS = "unit_hold.sh etcd_hold.sh kubelet_lib.sh address_move.sh"
+_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_move.sh"
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import same_history
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_members import EtcdMembers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_held
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -24,6 +25,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     def own(do: str, **more: str) -> Part:
         return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "do": do, **more}), step.title)
 
+    yield from copy_held(work, step)
     if not etcd.is_promoted():  # one of two voters would not pass the gate, and nothing is to be removed any more
         etcd.gate()
         if history := step.args.get("history"):

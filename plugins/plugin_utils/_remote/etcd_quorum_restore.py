@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_re
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import (
     stored_members,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_held
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -27,7 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 
 __all__ = ["RESTART_CLIENTS", "apply"]
 
-_RESTORE = "unit_hold.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_restore.sh"
+_RESTORE = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_restore.sh"
 RESTART_CLIENTS = (
     "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
     "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"
@@ -39,6 +40,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
     if why := step.args.get("certificates"):
         raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
+    yield from copy_held(work, step)
     etcd = EtcdClient(work, step.args)
     own = [str(step.args["peer_endpoint"])]
     revision = "0"

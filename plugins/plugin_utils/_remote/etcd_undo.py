@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__ = ["apply", "find", "restored_by", "would_lose"]
 
-_UNDO = "unit_hold.sh etcd_hold.sh etcd_undo.sh"
+_UNDO = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_undo.sh"
 _OWN = 2  # changes: the value that proves the new member, and its removal
 
 

@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["apply", "copy_needed"]
+__all__ = ["apply", "copy_held", "copy_needed"]
 
 _SCRIPT = "image.sh"
 _NOT_NOW = "not_now"  # a peer is unreachable or has no room. An export may fail for good: discard_unpacked_layers
@@ -68,6 +68,22 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
         yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
 
 
+def copy_held(work: StepBase, step: Step) -> Iterator[Part]:
+    """The images of an etcd member and its API server that are about to start. While they are held, no log says that one is missing.
+
+    A failure is only noted: the kubelet may still pull it.
+    """
+    if not (step.args.get("peers") and step.args["runtime"]):
+        return
+    lacking = work.pipe(f"image_pin.sh {_SCRIPT}", {**step.args, "do": "lacking"}, 120)
+    for image in lacking.values.get("images", "").split():
+        try:
+            part = _copy(work, step, image, is_only=True)
+        except (StepRefused, AnsibleError) as error:
+            part = Part(lines=(f"{error}",))
+        yield Part(lines=(part.failed,)) if part.failed else part
+
+
 def _of_kube_system(work: StepBase, step: Step) -> tuple[list[str], bool]:
     """Its images on the first peer that has more than the pause image, and whether no peer could know more."""
     system, is_certain = list[str](), True
@@ -106,10 +122,10 @@ def _listed(work: StepBase, step: Step, which: str, host: str = "") -> list[str]
     return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
 
 
-def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False) -> Part:
+def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
     """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already.
 
-    A damaged one is only removed when its replacement is on the node.
+    A damaged one is only removed when its replacement is on the node. is_only: those of kube-system do not follow.
     """
     args = {**_store(step), "image": image}
     own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
@@ -125,7 +141,7 @@ def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False) -> P
         source = agreed(work, file, [host])
         work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
         transfer(work, source, file)
-        how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host}
+        how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host, "only": is_only}
         loaded = work.pipe("kubelet_lib.sh image.sh", {**args, **how})
     finally:
         for where in (host, ""):

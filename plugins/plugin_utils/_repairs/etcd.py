@@ -30,6 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_cor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more, inconsistent_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import lost
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_short_of_room
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -117,6 +118,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     args = {**own_args(node), **_why(node, cluster), **peer_args(peer), "lost": [node.name, *others_lost]}
     listed = view.entry_of(member_of(node).peer_urls, member_of(peer).members)
     args["entry"] = listed.id if listed else ""
+    args["peers"] = image_donors(node, cluster)
     # Not refused here, because an earlier phase usually repairs it.
     args["cannot_join"] = unusable_certificate(node, cluster, "etcd-peer")
     if view.condition(node, cluster).state in view.LOST:

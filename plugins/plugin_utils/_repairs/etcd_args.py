@@ -10,7 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 
 __all__ = ["MEMBER_SCRIPTS", "api_args", "member_of", "own_args", "peer_args"]
 
-MEMBER_SCRIPTS = "unit_hold.sh etcd_hold.sh etcd_user.sh etcd_member.sh"  # args["do"] selects the action
+MEMBER_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_user.sh etcd_member.sh"  # args["do"] selects the action
 
 
 def member_of(node: Node) -> EtcdFacts:
@@ -23,7 +23,10 @@ def own_args(node: Node) -> dict[str, Any]:
     facts = member_of(node)
     left_alone = asks_others_too(node) and not facts.apiserver_held
     manifest = facts.manifest.path if facts.manifest else ""
+    runtime = node.runtime if node.runtime is not None and node.runtime.answers else None
     return {
+        "runtime": runtime.kind if runtime else "",
+        "socket": runtime.socket if runtime else "",
         "name": facts.name,
         "data_dir": facts.data_dir,
         "user": facts.blocked.user,

@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sou
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import gone_hosts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -106,6 +107,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "bump": _bump(best, cluster),
         "unfenced": not all(each.reachable for each in cluster.masters),
     }
+    args["peers"] = image_donors(node, cluster)
     # Not refused here, because an earlier phase usually repairs them.
     args["certificates"] = _unusable(node, others if args["has_quorum"] else [], cluster)
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"

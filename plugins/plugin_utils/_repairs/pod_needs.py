@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -22,6 +22,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
     damaged_units,
+    donors,
+    image_donors,
     is_local_unit,
     missing_files,
     missing_images,
@@ -34,7 +36,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 _COPY_SECRET = "kubelet.copy_secret_file"  # a consent
-_ASKED = 5  # nodes that are asked for a file
 # They may hold a password, a token or a key.
 _SECRET = frozenset(
     (
@@ -46,12 +47,6 @@ _SECRET = frozenset(
         "admission kubeConfigFile",
     )
 )
-
-
-def _others(node: Node, nodes: Iterable[Node]) -> list[str]:
-    """Nodes to copy from, those of the node's own group first; none that --limit excludes."""
-    found = [n for n in nodes if n.reachable and n.name != node.name and n.kubelet is not None and not n.outside]
-    return [n.name for n in sorted(found, key=lambda n: n.is_master != node.is_master)][:_ASKED]
 
 
 def _without(node: Node, **needs: Any) -> Node:
@@ -73,8 +68,7 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     images = list(missing_images(node))
     damaged = list(damaged_images(node))
     names = briefly([*damaged, *images]) or "the images of kube-system"
-    same = [n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == runtime.kind and n.runtime.answers]
-    peers = _others(node, same)
+    peers = image_donors(node, cluster)
     if not peers:
         raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
     store = {"images": images, "peers": peers, "runtime": runtime.kind, "socket": runtime.socket}
@@ -145,7 +139,7 @@ def _copyable(node: Node) -> list[str]:
 
 def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     names, place = _copyable(node), facts_of(node, KubeletFacts).needs.programs[0][0]
-    args = {"paths": [f"{place}/{name}" for name in names], "peers": _others(node, cluster.nodes)}
+    args = {"paths": [f"{place}/{name}" for name in names], "peers": donors(node, cluster.nodes)}
     return Planned(f"copy {briefly(names)} to {place} from another node", args)
 
 
@@ -225,7 +219,7 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     restart = bool(kubelet.needs.errors) and kubelet.healthy
     if restart:
         plan_own_start(node, cluster, ())
-    args = {"paths": paths, "peers": _others(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
+    args = {"paths": paths, "peers": donors(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
     args |= {"unheld": unheld(node, cluster), "secret": [each.file.path for each in secret]}
     args["cut"] = [each.file.path for each in lost if each.file.state == "torn"]
     return Planned(f"copy {briefly(paths)} from the other control plane nodes", args)
@@ -268,7 +262,7 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     args = {
         "paths": paths,
         "cut": [file.path for file in files if file.state == "torn"],
-        "peers": _others(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master)),
+        "peers": donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master)),
         "useless": facts_of(node, KubeletFacts).standalone == "now",
     }
     # systemd restarts a service that keeps failing, and a kubelet then starts etcd.

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Keeps an etcd member and its API server from starting, and lets them start again. Works on the member's own node,
-# needs unit_hold.sh. KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
+# needs unit_hold.sh and image_pin.sh.
+# KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
 # KR_ARG_APISERVER_MANIFEST (where they belong), KR_ARG_HELD_DIR; instead of a manifest KR_ARG_UNIT and
 # KR_ARG_APISERVER_UNIT. KR_ARG_APISERVER_GRACE: seconds in which that may finish its requests.
 # Writes only: etcd's own manifest and data.
@@ -76,6 +77,7 @@ kr_kubelet_start() {
 kr_move_manifest() {
   [ -n "$1" ] && [ -e "$1" ] || return 0
   kr_backup "$1"
+  kr_pin "$1"
   [ -e "$2" ] && kr_move_away "$2"
   mv "$1" "$2" || kr_fail "could not move $1 to $KR_ARG_HELD_DIR"
   kr_journal "held $1 $2"
@@ -85,10 +87,11 @@ kr_move_manifest() {
 # kr_back_manifest HELD HOME: by rename, so that kubelet never sees half a file.
 kr_back_manifest() {
   [ -n "$1" ] && [ -e "$1" ] || return 0
-  if [ -e "$2" ]; then kr_move_away "$1"; return 0; fi
+  if [ -e "$2" ]; then kr_unpin "$1"; kr_move_away "$1"; return 0; fi
   mv "$1" "$2" || kr_fail "could not move $1 back to $2"
   kr_journal "unheld $2"
   kr_did "restored $2"
+  kr_unpin "$2"
 }
 
 # kr_member_note WHY [SECONDS]: the evidence is lost with the hold (kubelet deletes the log), so it is written down

@@ -96,8 +96,7 @@ kr_trial_prove() {
 
 # kr_take_tools: from the image of etcd, which need not run for that; of a unit those of the node.
 kr_take_tools() {
-  kr_image=$(cat "$KR_ARG_MANIFEST" "$KR_HELD_ETCD" 2>/dev/null |
-    sed -n "s/^ *\(- \)\{0,1\}image: *[\"']\{0,1\}\([^\"' ]*\).*/\2/p" | head -n 1)
+  kr_image=$(kr_images_in "$KR_ARG_MANIFEST" "$KR_HELD_ETCD" | head -n 1)
   mkdir "$KR_IMAGE"
   if [ -n "$KR_UNIT" ] || [ -z "$kr_image" ]; then :
   elif kr_have ctr && kr_limit 60 ctr -n k8s.io images mount "$kr_image" "$KR_IMAGE" >/dev/null 2>&1; then

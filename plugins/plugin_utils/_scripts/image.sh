@@ -2,7 +2,7 @@
 # Images in the store of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO:
 # pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
 #         or if its ID is not KR_ARG_ID
-# load    the images in KR_ARG_FILE into the store
+# load    the images in KR_ARG_FILE into the store; KR_ARG_ONLY: no others have to follow
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
 # finish  notes that all images are copied that can be
@@ -10,6 +10,7 @@
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
 # etcd    says which images of etcd are there
+# lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing (needs image_pin.sh)
 # there   says whether KR_ARG_IMAGE is there, its ID, and the processor
 
 # ctr does not read the configuration of the CRI plugin.
@@ -135,7 +136,7 @@ kr_past_orphans() {
 }
 
 kr_load() {
-  kr_mark_unfinished images
+  [ -n "${KR_ARG_ONLY:-}" ] || kr_mark_unfinished images
   kr_past_orphans kr_import || kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $KR_LAST_WORDS"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
@@ -246,6 +247,14 @@ kr_system() {
 kr_said_there() {
   kr_value machine "$(uname -m)"
   ! kr_there || { kr_value there yes; kr_value id "$(kr_id)"; }
+}
+
+kr_lacking() {
+  kr_found=
+  for KR_ARG_IMAGE in $(kr_images_in "$KR_ARG_MANIFEST" "$KR_ARG_HELD_DIR"/*); do
+    kr_there || kr_found="$kr_found $KR_ARG_IMAGE"
+  done
+  kr_value images "$kr_found"
 }
 
 kr_finish() {

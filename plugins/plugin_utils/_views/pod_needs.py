@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
@@ -15,7 +16,9 @@ __all__ = [
     "REFERENCE_PLUGINS",
     "RESOLVER_UNIT",
     "damaged_units",
+    "donors",
     "has_network_pods",
+    "image_donors",
     "is_local_unit",
     "kubelet_says",
     "missing_files",
@@ -24,6 +27,7 @@ __all__ = [
 ]
 
 RESOLVER_UNIT = "systemd-resolved"
+_ASKED = 5  # nodes that are asked for a file
 _EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # may be so
 # Of github.com/containernetworking/plugins: the same program serves every node of one processor.
 REFERENCE_PLUGINS = frozenset(
@@ -34,6 +38,19 @@ REFERENCE_PLUGINS = frozenset(
 )
 _CONTAINER = re.compile(r'StartContainer\\*" for \\*"([\w-]+)')
 _WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kindnet")  # by the name of the file
+
+
+def donors(node: Node, nodes: Iterable[Node]) -> list[str]:
+    """Nodes to copy from, those of the node's own group first; none that --limit excludes."""
+    found = [n for n in nodes if n.reachable and n.name != node.name and n.kubelet is not None and not n.outside]
+    return [n.name for n in sorted(found, key=lambda n: n.is_master != node.is_master)][:_ASKED]
+
+
+def image_donors(node: Node, cluster: Cluster) -> list[str]:
+    """Those with the same container runtime, if that is containerd or Docker."""
+    kind = node.runtime.kind if node.runtime is not None else ""
+    same = (n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == kind and n.runtime.answers)
+    return donors(node, same) if kind in ("containerd", "docker") else []
 
 
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:

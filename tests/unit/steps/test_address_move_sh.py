@@ -50,7 +50,7 @@ def move(machine: Machine, do: str = "move", flags: str = "--listen-peer-urls --
     root = machine.root
     files = "\n".join(f"{root}/{name}" for name in ("scheduler.conf", "missing.conf", "manifests/kube-apiserver.yaml"))
     args = {"old": OLD, "new": NEW, "files": files, "manifest": root / "manifests/etcd.yaml", "flags": flags, "do": do}
-    return machine.run("unit_hold.sh etcd_hold.sh kubelet_lib.sh address_move.sh", _NO_PROCESSES, **args)
+    return machine.run("unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_move.sh", _NO_PROCESSES, **args)
 
 
 def has(machine: Machine, address: str) -> None:

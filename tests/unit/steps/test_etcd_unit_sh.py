@@ -67,7 +67,15 @@ class Node:
             **more,
         }
         head = ["KR_RUN=try", "KR_STEP=etcd_hold@m2", *(f"KR_ARG_{k}={shlex.quote(v)}" for k, v in values.items())]
-        names = ("lib.sh", "process.sh", "unit_hold.sh", "etcd_hold.sh", "etcd_user.sh", "etcd_member.sh")
+        names = (
+            "lib.sh",
+            "process.sh",
+            "unit_hold.sh",
+            "etcd_hold.sh",
+            "image_pin.sh",
+            "etcd_user.sh",
+            "etcd_member.sh",
+        )
         parts = [sh_file(name).read_text(encoding="utf-8") for name in names]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
         text = text.replace("/etc/systemd/system", f"{self.home}/units")

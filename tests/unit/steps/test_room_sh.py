@@ -136,7 +136,7 @@ def test_two_copies_must_fit_before_the_member_is_taken_out(
 ) -> None:
     member = data(tmp_path, 1)
     args = {**MEMBER, "data_dir": str(member.parent), "db_size": str(size)}
-    done = run(shell, tmp_path, "lib.sh unit_hold.sh etcd_hold.sh etcd_member.sh", other=disk, **args)
+    done = run(shell, tmp_path, "lib.sh unit_hold.sh image_pin.sh etcd_hold.sh etcd_member.sh", other=disk, **args)
     assert ("@done" in done.stdout, "@refused no_room" in done.stdout) == (fits, not fits), done
     assert "@changed" not in done.stdout
 
@@ -152,14 +152,14 @@ def test_data_in_several_pieces_is_refused_before_the_member_is_taken_out(
     args = {**MEMBER, "data_dir": f"{tmp_path}/etcd", "db_size": str(1 << 20)}
     beside = f"proc /proc proc rw 0 0\n/dev/sdb {etcd} ext4 rw 0 0\n/dev/sdc {etcd}/member2 ext4 rw 0 0\n"
     beside = beside.replace("a disk", "a\\040disk")
-    fits = run(shell, tmp_path, "lib.sh unit_hold.sh etcd_hold.sh etcd_member.sh", mounts=beside, **args)
+    fits = run(shell, tmp_path, "lib.sh unit_hold.sh image_pin.sh etcd_hold.sh etcd_member.sh", mounts=beside, **args)
     assert "@done" in fits.stdout, fits.stdout + fits.stderr
     mounts = f"{beside}/dev/sdd {etcd}/{part} ext4 rw 0 0\n".replace("a disk", "a\\040disk")
-    done = run(shell, tmp_path, "lib.sh unit_hold.sh etcd_hold.sh etcd_member.sh", mounts=mounts, **args)
+    done = run(shell, tmp_path, "lib.sh unit_hold.sh image_pin.sh etcd_hold.sh etcd_member.sh", mounts=mounts, **args)
     assert (done.returncode, f"@refused mounted {etcd}/{part} is a mount point" in done.stdout) == (3, True), done
     (etcd / part).rename(tmp_path / "elsewhere")
     (etcd / part).symlink_to(tmp_path / "elsewhere")
-    done = run(shell, tmp_path, "lib.sh unit_hold.sh etcd_hold.sh etcd_member.sh", mounts=beside, **args)
+    done = run(shell, tmp_path, "lib.sh unit_hold.sh image_pin.sh etcd_hold.sh etcd_member.sh", mounts=beside, **args)
     assert (done.returncode, f"@refused linked {tmp_path}/etcd/{part} is a link to" in done.stdout) == (3, True), done
 
 
