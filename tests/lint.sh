@@ -36,6 +36,7 @@ in_three_shells() {
   done
   return "$rc"
 }
+types() { mypy --strict --cache-dir ".mypy_cache/${1##*/}" "$@"; } # they run at once: each needs its own database
 narrow() { # what is wider than 120 columns, with its file and line
   ! LC_ALL=C.UTF-8 grep -nHE '^.{121}' "$plugin_utils"/_look/*.sh "$plugin_utils"/_scripts/*.sh "${scripts[@]}"
 }
@@ -50,9 +51,9 @@ mapfile -t scripts < <(
 
 check "python: format" ruff format --check plugins roles lab tests molecule
 check "python: lint" ruff check plugins roles lab tests molecule
-check "python: types of the collection" mypy --strict "$collection"/plugins/{plugin_utils,action,callback,filter}
-check "python: types of kuberevive-run" mypy --strict roles/scheduled_renewal/files/kuberevive_run
-check "python: types of the lab and the tests" mypy --strict lab/kr_lab tests molecule/shared
+check "python: types of the collection" types "$collection"/plugins/{plugin_utils,action,callback,filter}
+check "python: types of kuberevive-run" types roles/scheduled_renewal/files/kuberevive_run
+check "python: types of the lab and the tests" types lab/kr_lab tests molecule/shared
 check "yaml" yamllint --strict .
 check "changelog fragments" antsibull-changelog lint
 check "ansible" ansible-lint --offline --profile production
