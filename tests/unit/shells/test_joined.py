@@ -10,6 +10,7 @@ import re
 import subprocess
 from collections.abc import Iterator
 from functools import cache
+from importlib import import_module
 from pathlib import Path
 
 import pytest
@@ -40,9 +41,12 @@ def sources() -> Iterator[tuple[str, ast.Module]]:
 
 
 def constants(tree: ast.Module) -> dict[str, list[str]]:
-    """Of a module and its classes: the strings that a name stands for (of a dict its values)."""
+    """Of a module and its classes: the strings that a name stands for (of a dict its values), also an imported one."""
     found: dict[str, list[str]] = {}
     for node in ast.walk(tree):
+        if isinstance(node, ast.ImportFrom) and str(node.module).startswith("ansible_collections."):
+            there = vars(import_module(str(node.module)))
+            found |= {n.asname or n.name: [there[n.name]] for n in node.names if isinstance(there.get(n.name), str)}
         if not isinstance(node, ast.Assign | ast.AnnAssign):
             continue
         targets = node.targets if isinstance(node, ast.Assign) else [node.target]
