@@ -23,3 +23,5 @@ minor_changes:
   - >-
     No API server is stopped only because its etcd could not be queried. No controller is restarted because a file was
     rewritten with the same content.
+  - >-
+    An API server that is down no longer keeps default roles from being recreated, if two others run.

@@ -224,8 +224,13 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
 
 
 def restart_at(cluster: Cluster) -> Node | None:
-    """Whose kube-apiserver is best restarted: one that does not serve anyway, else one on a node without a leader."""
+    """Whose kube-apiserver is best restarted: one that does not serve anyway, else one on a node without a leader.
+
+    One that is down cannot be restarted, so it is passed over if two others run.
+    """
     there = [m for m in cluster.masters if m.reachable and m.apiserver is not None and m.apiserver.present]
+    running = [m for m in there if m.apiserver is not None and m.apiserver.listening]
+    there = running if len(running) > 1 else there
     beats = heartbeats(cluster)
     leaders = set()
     for name in ("kube-controller-manager", "kube-scheduler"):

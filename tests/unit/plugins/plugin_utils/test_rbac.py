@@ -298,3 +298,14 @@ def test_keys_of_etcd_are_names() -> None:
     assert (facts.source, list(facts.objects)) == ("etcd", ["ClusterRole cluster-admin"])
     assert facts.config_maps == ("kube-public/cluster-info",)
     assert "is not listening" in facts.why
+
+
+@pytest.mark.parametrize(("down", "restarted"), [({"m2"}, ["m1"]), ({"m2", "m3"}, [])])
+def test_an_apiserver_that_is_down_does_not_prevent_it_while_two_run(down: set[str], restarted: list[str]) -> None:
+    """Seed 178: it was chosen for the restart, which was then refused."""
+    nodes = cluster(without(rbac_facts(), KCM)).nodes
+    stopped = (replace(n, apiserver=n.apiserver and replace(n.apiserver, listening=n.name not in down)) for n in nodes)
+    broken = Cluster(tuple(stopped), NOW)
+    steps, refusals = plan(broken, tuple(findings(broken).values()))
+    assert [step.host for step in steps] == restarted
+    assert bool(refusals) != bool(restarted)
