@@ -238,8 +238,6 @@ def restart_at(cluster: Cluster) -> Node | None:
         if pulse is not None:
             leaders.add(pulse.lease.holder.rpartition("_")[0])
     # If anonymous health requests are forbidden (403), the kubelet keeps killing it.
-    sick = [
-        m for m in there if m.apiserver is not None and m.apiserver.listening and m.apiserver.readyz not in (200, 401)
-    ]
+    sick = [m for m in running if m.apiserver is not None and m.apiserver.readyz not in (200, 401)]
     calm = [m for m in there if not leaders & set(names_of(m))]
     return next(iter([*sick, *reversed(calm), *there]), None)
