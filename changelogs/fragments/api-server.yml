@@ -25,3 +25,5 @@ minor_changes:
     rewritten with the same content.
   - >-
     An API server that is down no longer keeps default roles from being recreated, if two others run.
+  - >-
+    A missing default role is named as the cause of an API server that is down only if its probes need that role.

@@ -127,7 +127,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "apiserver.encryption_config_invalid",
         "apiserver.encryption_key_differs",
         "network.blocked@any",
-        "rbac.bootstrap_object_missing@any",
+        "rbac.bootstrap_object_missing@probes",
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict:

@@ -1,7 +1,8 @@
 """Names the cause of each finding, by what the checks declare, and puts root causes first.
 
-A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master) or "code@mount" (on the
-same node, if the missing file belongs on the unmounted disk). The first match wins, so the most direct cause comes first.
+A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master), "code@mount" (on the
+same node, if the missing file belongs on the unmounted disk) or "code@probes" (on any node, if the role that lets in the kubelet's
+probes is missing). The first match wins, so the most direct cause comes first.
 """
 
 from __future__ import annotations
@@ -10,11 +11,12 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import places
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import forbids_probes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node
 
 __all__ = ["NO_STATIC_PODS", "PLACES", "link", "without"]
 
-PLACES = ("any", "master", "mount")
+PLACES = ("any", "master", "mount", "probes")
 # What keeps the whole control plane of a node from starting.
 NO_STATIC_PODS = (
     "kubelet.down",
@@ -84,6 +86,8 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
     for each in findings:
         first.setdefault((each.code, "same", each.host), each.id)
         first.setdefault((each.code, "any", ""), each.id)
+        if each.code.startswith("rbac.") and forbids_probes(cluster):
+            first.setdefault((each.code, "probes", ""), each.id)
         if each.host in masters:
             first.setdefault((each.code, "master", ""), each.id)
     return first
@@ -92,7 +96,7 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
 def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
     for each in causes:
         code, __, where = each.partition("@")
-        near = (where, "") if where in ("any", "master") else ("same", finding.host)
+        near = (where, "") if where in ("any", "master", "probes") else ("same", finding.host)
         cause = first.get((code, *near), "")
         if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):
             return cause

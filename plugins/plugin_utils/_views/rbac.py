@@ -31,6 +31,7 @@ __all__ = [
     "SHOWN",
     "RbacView",
     "apiserver_version",
+    "forbids_probes",
     "reporting_master",
     "restart_at",
     "some",
@@ -221,6 +222,13 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
     saved = (each.mtime for m in cluster.masters if m.etcd is not None for each in m.etcd.snapshots)
     had_data = any(oldest.timestamp() < at < seen.facts.oldest.timestamp() for at in saved)
     return (seen.facts.oldest, oldest) if had_data or seen.facts.oldest - oldest > _SET_UP else None
+
+
+def forbids_probes(cluster: Cluster) -> bool:
+    """Whether the role for anonymous health checks, or its binding, is missing: the kubelet then kills kube-apiserver."""
+    seen = view(cluster)
+    gone = () if isinstance(seen, str) else (*seen.missing, *seen.opened)
+    return any(key.endswith(" system:public-info-viewer") for key in gone)
 
 
 def restart_at(cluster: Cluster) -> Node | None:

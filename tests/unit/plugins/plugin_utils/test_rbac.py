@@ -7,6 +7,7 @@ import json
 from dataclasses import replace
 
 import pytest
+from builders.captured import changed
 from builders.judged import judge
 from builders.parsed import parsed_rbac
 from builders.rbac_cluster import ADMINS, KCM, NOW, cluster, findings, rbac_facts, without
@@ -309,3 +310,16 @@ def test_an_apiserver_that_is_down_does_not_prevent_it_while_two_run(down: set[s
     steps, refusals = plan(broken, tuple(findings(broken).values()))
     assert [step.host for step in steps] == restarted
     assert bool(refusals) != bool(restarted)
+
+
+@pytest.mark.parametrize(
+    ("also", "cause"),
+    [
+        (ADMINS, ""),
+        ("ClusterRole system:public-info-viewer", "rbac.bootstrap_object_missing@m1"),
+        ("ClusterRoleBinding system:public-info-viewer", "rbac.bootstrap_object_missing@m1"),
+    ],
+)
+def test_only_the_role_of_the_probes_explains_an_apiserver_that_is_down(also: str, cause: str) -> None:
+    broken = changed(cluster(without(rbac_facts(), KCM, also)), "m2", "apiserver", listening=False)
+    assert [f.cause for f in judge(broken, ["apiserver", "rbac"])[0] if f.code == "apiserver.down"] == [cause]
