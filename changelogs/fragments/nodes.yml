@@ -15,3 +15,5 @@ minor_changes:
     Processes are matched by full name, network namespace and pod.
   - >-
     On a full disk, only files that a log rotation created are removed.
+  - >-
+    After a corrupted database of the container runtime, no image is exported on a node that ``--limit`` excludes.

@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
     config_donors,
     is_masked,
@@ -146,14 +147,13 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     facts, found = facts_of(node, RuntimeFacts), corruption(node)
     if found is None:
         raise ValueError(f"no database of {node.name} is corrupted")
-    others = [n for n in cluster.nodes if n.name != node.name and n.reachable and n.runtime is not None]
-    same = [n for n in others if n.runtime is not None and n.runtime.kind == facts.kind and n.runtime.answers]
-    configs = (facts_of(n, RuntimeFacts).config for n in same if n.is_master == node.is_master)
+    peers = image_donors(node, cluster)
+    configs = (facts_of(n, RuntimeFacts).config for n in map(cluster.node, peers) if n.is_master == node.is_master)
     supplied = any(config is None or not _DISCARDS.search(config.content) for config in configs)
     if not supplied and _DATABASE not in cluster.allow and (facts.kind == "containerd" or "image" in found.part):
         role = "control plane node" if node.is_master else "worker"
         raise Refuse(
-            f"no other {role} can supply the images that this one needs: make sure that it reaches a registry, and allow this repair",
+            f"no other {role} of this run can supply its images: make sure that this node reaches a registry, and allow this repair",
             _DATABASE,
         )
     needs = node.kubelet.needs if node.kubelet is not None else PodNeeds()
@@ -169,7 +169,7 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         "shared": _DATABASE in cluster.allow,
         "supplied": supplied,
         "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
-        "peers": [n.name for n in sorted(same, key=lambda n: n.is_master != node.is_master)][:5],
+        "peers": peers,
     }
     without = f"without {found.what}" if found.part else "with new databases"
     return Planned(f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node", args)

@@ -31,7 +31,7 @@ kr_of_kubernetes_only() {
       ;;
   esac
   for kr_f in "$KR_ARG_DOCKER_ROOT"/containers/*/config.v2.json; do
-    grep -qs '"Labels"' "$kr_f" && ! grep -q '"io.kubernetes.pod.name"' "$kr_f" || continue
+    grep -qs '"Labels"' "$kr_f" && ! grep -Eq '"(io.kubernetes.pod.name|kuberevive.held)"' "$kr_f" || continue
     kr_f=${kr_f%/*}
     kr_refuse_loss other_owner "the container ${kr_f##*/} is not one of Kubernetes, and may need what is moved"
   done

@@ -1,8 +1,7 @@
-"""Corrupted databases of Docker and damaged images: from the words of the real daemons to what is moved or replaced."""
+"""Corrupted databases of Docker: from the words of the real daemons to what is moved."""
 
 from __future__ import annotations
 
-import os
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -15,13 +14,11 @@ from builders.small_steps import Machine
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash, RuntimeFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy, runtime_database
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import runtime_database
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 LEGACY, CURRENT = captured("legacy", "healthy"), captured("current", "healthy")
@@ -147,6 +144,15 @@ def test_a_node_that_discards_layers_cannot_supply_images() -> None:
     assert [r.consent for r in plan(cluster, judge(cluster)[0])[1]] == ["runtime.database_corrupted"]
 
 
+def test_nodes_that_limit_excludes_supply_no_images() -> None:
+    lost = _docker(FAILED + "Couldn't create reference store repository: EOF")
+    lost = replace(lost, nodes=tuple(replace(n, outside=n.name in ("m2", "m3")) for n in lost.nodes))
+    (refusal,) = plan(lost, judge(lost)[0])[1]
+    assert refusal.consent == "runtime.database_corrupted"
+    (step,), _ = plan(replace(lost, allow=frozenset([refusal.consent])), judge(lost)[0])
+    assert step.args["peers"] == ["w1"]
+
+
 def test_a_list_of_images_that_no_other_worker_can_fill_needs_consent() -> None:
     lost = _docker(FAILED + "Couldn't create reference store repository: EOF", "w1")
     assert [r.consent for r in plan(lost, judge(lost)[0])[1]] == ["runtime.database_corrupted"]
@@ -184,6 +190,7 @@ def test_what_others_have_in_docker_needs_consent(
 ) -> None:
     machine, root = Machine(tmp_path, shell), tmp_path / "docker"
     files = dict.fromkeys((NETWORKS, "buildkit/cache.db", "containerd/meta.db", other or "x"), '"Labels":{}')
+    files["containers/pin/config.v2.json"] = '"Labels":{"kuberevive.held":"etcd"}'
     for name, text in (files | {"containers/a/config.v2.json": '"Labels":{"io.kubernetes.pod.name":"a"}'}).items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
@@ -203,84 +210,6 @@ def test_what_others_have_in_docker_needs_consent(
     assert answer.values.get("consent") == ("runtime.database_corrupted" if can_allow else None)
     assert ((root / "kuberevive-run1" / part).exists(), (tmp_path / "asked").exists()) == (not refusal,) * 2
     assert (root / "containers/a/config.v2.json").exists()
-
-
-def _error(words: str) -> str:
-    return f'E1226 05:55:57 1 x.go:1] "Error syncing pod, skipping" err="{words}" pod="kube-system/kube-apiserver-m2"'
-
-
-@pytest.mark.parametrize(
-    ("log", "errors", "image"),
-    [
-        ("exec /usr/local/bin/kube-apiserver: exec format error", (), "kube-apiserver"),
-        ("", ("CreateContainerError: failed to stat parent: stat /6/fs", "CrashLoopBackOff"), "kube-apiserver"),
-        ("", ("Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument",), "kube-apiserver"),
-        ("", ("CreatePodSandbox: blob not found",), PAUSE),
-        ("", ("CreatePodSandbox: fork/exec /usr/sbin/runc: exec format error",), ""),
-        ("", ("blob not found", "CreateContainerConfigError"), ""),  # that was before
-    ],
-)
-def test_a_damaged_image_is_replaced(log: str, errors: tuple[str, ...], image: str) -> None:
-    cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=(log,))
-    cluster = changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors))))
-    damaged = [name for step in plan(cluster, judge(cluster)[0])[0] for name in step.args.get("damaged", ())]
-    assert damaged == [image.replace("kube-apiserver", "registry.k8s.io/kube-apiserver:v1.36.3")] * bool(image)
-
-
-def test_an_empty_pause_program_is_found_on_a_worker() -> None:
-    kubelet = CURRENT.node("w1").kubelet
-    assert kubelet
-    cluster = changed(CURRENT, "w1", "kubelet", needs=replace(kubelet.needs, empty_pause="/1/fs/pause"))
-    assert [step.args["damaged"] for step in plan(cluster, judge(cluster)[0])[0]] == [[PAUSE]]
-
-
-_CTR = """
-shift 4
-echo "$*" >>{root}/asked
-case "$1 $2" in
-  'images ls') printf 'a:1 t sha256:m\\nb:1 t sha256:m\\nsha256:id t sha256:m\\nother:1 t sha256:o\\n' ;;
-  'containers ls') printf 'c1 sha256:id runc\\nc2 other:1 runc\\n' ;;
-  'tasks ls') echo '{running} 7 RUNNING' ;;
-  'images import') exit {code} ;;
-esac"""
-
-
-@pytest.mark.parametrize(("running", "code"), [("c2", 0), ("c2", 1), ("c1", 0)])
-def test_only_the_damaged_image_is_removed_and_the_kubelet_runs_again(
-    shell: list[str], tmp_path: Path, running: str, code: int
-) -> None:
-    machine = Machine(tmp_path, shell)
-    machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=code))
-    machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked')
-    answer = machine.run(
-        "kubelet_lib.sh image.sh", do="replace", runtime="containerd", image="a:1", id="sha256:id", file="f"
-    )
-    asked = [line.split() for line in (tmp_path / "asked").read_text().splitlines() if " ls" not in line]
-    if running == "c1":
-        assert ((answer.refused or ("",))[0], asked) == ("in_use", [])
-        return
-    assert asked[:2] == [["stop", "kubelet.service"], ["snapshots", "rm", "c1"]]
-    assert sorted(asked[2]) == ["--sync", "a:1", "b:1", "images", "rm", "sha256:id"]
-    assert (asked[-1], bool(answer.failure)) == (["start", "kubelet.service"], bool(code))
-    assert (["images", "tag", "a:1", "b:1"] in asked) == (not code)
-
-
-def test_a_peer_with_another_image_of_that_name_is_no_source(shell: list[str], tmp_path: Path) -> None:
-    machine = Machine(tmp_path, shell)
-    machine.program("ctr", _CTR.format(root=tmp_path, running="", code=0))
-    answer = machine.run(
-        "image.sh", do="pack", runtime="containerd", image="a:1", id="sha256:x", machine=os.uname().machine
-    )
-    assert (answer.refused or ("",))[0] == "differs"
-
-
-@pytest.mark.parametrize(("running", "fails"), [("kuberevive-pause", False), ("c2", True)])
-def test_the_pause_image_must_keep_running(shell: list[str], tmp_path: Path, running: str, fails: bool) -> None:
-    machine = Machine(tmp_path, shell)
-    machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=0))
-    machine.program("sleep", ":")
-    assert bool(machine.run("image.sh", do="trial", runtime="containerd", image="a:1").failure) == fails
-    assert (tmp_path / "asked").read_text().endswith("containers rm kuberevive-pause\n")
 
 
 @pytest.mark.parametrize(
@@ -316,27 +245,6 @@ def test_a_crash_that_is_over_does_not_count(
     assert bool(runtime.parse(probe_section(shell, script)).crashes) == is_named
 
 
-def test_only_pause_images_that_do_not_run_are_replaced_as_far_as_a_peer_has_them() -> None:
-    replaced: list[str] = []
-
-    def stores(script: str, args: dict[str, Any], host: str) -> str:
-        replaced.extend([args["image"]] if args.get("do") == "replace" else [])
-        is_whole = args.get("image") in ("r/pause:2", *replaced)
-        replies = {
-            "pause": "@value images r/pause:1 r/pause:2 r/pause:3",
-            "trial": "@value runs yes" if is_whole else "@failed it exits",
-            "there": "@value there yes\n@value id sha256:a",
-            "pack": "" if args.get("image") == "r/pause:1" else "@value file /f",
-            "seen": "@value sha256 ab\n@value meta 9 600 root:root x86_64",
-            "piece": "@value piece aGVsbG8=",
-        }
-        return f"{replies.get(str(args.get('do')), '')}\n@done\n"
-
-    args = {"images": [], "damaged": [PAUSE], "also": [], "peers": ["m1"], "runtime": "containerd", "socket": ""}
-    assert not any(part.failed for part in image_copy.apply(Work(stores, "w1"), planned("image_copy", args, "w1")))
-    assert replaced == ["r/pause:3"]
-
-
 def test_a_second_corrupted_database_of_docker_is_moved_in_the_same_step_but_none_twice() -> None:
     parts: list[str] = []
 
@@ -348,12 +256,6 @@ def test_a_second_corrupted_database_of_docker_is_moved_in_the_same_step_but_non
     done = runtime_database.apply(Work(docker), planned("runtime_database", args))
     assert [bool(next(done).failed), bool(next(done).failed)] == [False, True]
     assert parts == ["/c/", "/d/buildkit"]
-
-
-@pytest.mark.parametrize(("is_new", "since"), [("true", "--since=@1000"), ("false", "--since=-15min")])
-def test_an_image_that_only_an_earlier_kubelet_missed_is_not_missing(shell: list[str], is_new: str, since: str) -> None:
-    pretended = f'kr_since() {{ KR_SINCE=1000; }}; kr_is_new() {{ {is_new}; }}; kr_limit() {{ echo "$*"; }}; kr_pod_errors() {{ cat; }}'
-    assert probe_section(shell, f"{pretended}; kr_out said kr_needs_words").outputs["said"].text.split()[-1] == since
 
 
 def test_the_fatal_error_of_a_kubelet_is_found_before_thousands_of_goroutines(shell: list[str], tmp_path: Path) -> None:
@@ -384,16 +286,3 @@ def test_only_exited_containers_without_a_sandbox_are_removed(shell: list[str], 
     assert machine.run("container_remove.sh").changed
     assert (tmp_path / "removed").read_text() == "c2\n"
     assert [log.read_text() for log in (tmp_path / "vault").rglob("c2.log")] == ["last words"]
-
-
-def test_a_damaged_image_explains_the_backoff_of_its_component() -> None:
-    api = CURRENT.node("m2").apiserver
-    assert api
-    exited = {
-        "log_written": api.now - 60,
-        "kubelet_started": api.now - 600,
-        "restarts": 5,
-        "log_tail": ("exec format error",),
-    }
-    findings, _ = judge(changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited))
-    assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == "runtime.image_damaged@m2"

@@ -1,0 +1,140 @@
+"""Damaged images: from the words of the real daemons to what is replaced."""
+
+from __future__ import annotations
+
+import os
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from builders.captured import captured, changed
+from builders.judged import judge
+from builders.probe_functions import probe_section
+from builders.small_steps import Machine
+from builders.work import Work, planned
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
+
+CURRENT = captured("current", "healthy")
+
+
+def _error(words: str) -> str:
+    return f'E1226 05:55:57 1 x.go:1] "Error syncing pod, skipping" err="{words}" pod="kube-system/kube-apiserver-m2"'
+
+
+@pytest.mark.parametrize(
+    ("log", "errors", "image"),
+    [
+        ("exec /usr/local/bin/kube-apiserver: exec format error", (), "kube-apiserver"),
+        ("", ("CreateContainerError: failed to stat parent: stat /6/fs", "CrashLoopBackOff"), "kube-apiserver"),
+        ("", ("Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument",), "kube-apiserver"),
+        ("", ("CreatePodSandbox: blob not found",), PAUSE),
+        ("", ("CreatePodSandbox: fork/exec /usr/sbin/runc: exec format error",), ""),
+        ("", ("blob not found", "CreateContainerConfigError"), ""),  # that was before
+    ],
+)
+def test_a_damaged_image_is_replaced(log: str, errors: tuple[str, ...], image: str) -> None:
+    cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=(log,))
+    cluster = changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors))))
+    damaged = [name for step in plan(cluster, judge(cluster)[0])[0] for name in step.args.get("damaged", ())]
+    assert damaged == [image.replace("kube-apiserver", "registry.k8s.io/kube-apiserver:v1.36.3")] * bool(image)
+
+
+def test_an_empty_pause_program_is_found_on_a_worker() -> None:
+    kubelet = CURRENT.node("w1").kubelet
+    assert kubelet
+    cluster = changed(CURRENT, "w1", "kubelet", needs=replace(kubelet.needs, empty_pause="/1/fs/pause"))
+    assert [step.args["damaged"] for step in plan(cluster, judge(cluster)[0])[0]] == [[PAUSE]]
+
+
+_CTR = """
+shift 4
+echo "$*" >>{root}/asked
+case "$1 $2" in
+  'images ls') printf 'a:1 t sha256:m\\nb:1 t sha256:m\\nsha256:id t sha256:m\\nother:1 t sha256:o\\n' ;;
+  'containers ls') printf 'c1 sha256:id runc\\nc2 other:1 runc\\n' ;;
+  'tasks ls') echo '{running} 7 RUNNING' ;;
+  'images import') exit {code} ;;
+esac"""
+
+
+@pytest.mark.parametrize(("running", "code"), [("c2", 0), ("c2", 1), ("c1", 0)])
+def test_only_the_damaged_image_is_removed_and_the_kubelet_runs_again(
+    shell: list[str], tmp_path: Path, running: str, code: int
+) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=code))
+    machine.program("systemctl", f'echo "$*" >>{tmp_path}/asked')
+    answer = machine.run(
+        "kubelet_lib.sh image.sh", do="replace", runtime="containerd", image="a:1", id="sha256:id", file="f"
+    )
+    asked = [line.split() for line in (tmp_path / "asked").read_text().splitlines() if " ls" not in line]
+    if running == "c1":
+        assert ((answer.refused or ("",))[0], asked) == ("in_use", [])
+        return
+    assert asked[:2] == [["stop", "kubelet.service"], ["snapshots", "rm", "c1"]]
+    assert sorted(asked[2]) == ["--sync", "a:1", "b:1", "images", "rm", "sha256:id"]
+    assert (asked[-1], bool(answer.failure)) == (["start", "kubelet.service"], bool(code))
+    assert (["images", "tag", "a:1", "b:1"] in asked) == (not code)
+
+
+def test_a_peer_with_another_image_of_that_name_is_no_source(shell: list[str], tmp_path: Path) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.program("ctr", _CTR.format(root=tmp_path, running="", code=0))
+    answer = machine.run(
+        "image.sh", do="pack", runtime="containerd", image="a:1", id="sha256:x", machine=os.uname().machine
+    )
+    assert (answer.refused or ("",))[0] == "differs"
+
+
+@pytest.mark.parametrize(("running", "fails"), [("kuberevive-pause", False), ("c2", True)])
+def test_the_pause_image_must_keep_running(shell: list[str], tmp_path: Path, running: str, fails: bool) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=0))
+    machine.program("sleep", ":")
+    assert bool(machine.run("image.sh", do="trial", runtime="containerd", image="a:1").failure) == fails
+    assert (tmp_path / "asked").read_text().endswith("containers rm kuberevive-pause\n")
+
+
+def test_only_pause_images_that_do_not_run_are_replaced_as_far_as_a_peer_has_them() -> None:
+    replaced: list[str] = []
+
+    def stores(script: str, args: dict[str, Any], host: str) -> str:
+        replaced.extend([args["image"]] if args.get("do") == "replace" else [])
+        is_whole = args.get("image") in ("r/pause:2", *replaced)
+        replies = {
+            "pause": "@value images r/pause:1 r/pause:2 r/pause:3",
+            "trial": "@value runs yes" if is_whole else "@failed it exits",
+            "there": "@value there yes\n@value id sha256:a",
+            "pack": "" if args.get("image") == "r/pause:1" else "@value file /f",
+            "seen": "@value sha256 ab\n@value meta 9 600 root:root x86_64",
+            "piece": "@value piece aGVsbG8=",
+        }
+        return f"{replies.get(str(args.get('do')), '')}\n@done\n"
+
+    args = {"images": [], "damaged": [PAUSE], "also": [], "peers": ["m1"], "runtime": "containerd", "socket": ""}
+    assert not any(part.failed for part in image_copy.apply(Work(stores, "w1"), planned("image_copy", args, "w1")))
+    assert replaced == ["r/pause:3"]
+
+
+@pytest.mark.parametrize(("is_new", "since"), [("true", "--since=@1000"), ("false", "--since=-15min")])
+def test_an_image_that_only_an_earlier_kubelet_missed_is_not_missing(shell: list[str], is_new: str, since: str) -> None:
+    pretended = f'kr_since() {{ KR_SINCE=1000; }}; kr_is_new() {{ {is_new}; }}; kr_limit() {{ echo "$*"; }}; kr_pod_errors() {{ cat; }}'
+    assert probe_section(shell, f"{pretended}; kr_out said kr_needs_words").outputs["said"].text.split()[-1] == since
+
+
+def test_a_damaged_image_explains_the_backoff_of_its_component() -> None:
+    api = CURRENT.node("m2").apiserver
+    assert api
+    exited = {
+        "log_written": api.now - 60,
+        "kubelet_started": api.now - 600,
+        "restarts": 5,
+        "log_tail": ("exec format error",),
+    }
+    findings, _ = judge(changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited))
+    assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == "runtime.image_damaged@m2"
