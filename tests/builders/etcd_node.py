@@ -51,14 +51,20 @@ class Node:
 
     home: Path
 
+    def control_plane(self) -> dict[str, str]:
+        """The arguments that say how etcd and kube-apiserver are started."""
+        return {
+            "MANIFEST": f"{self.home}/manifests/etcd.yaml",
+            "APISERVER_MANIFEST": f"{self.home}/manifests/kube-apiserver.yaml",
+        }
+
     def run(
         self, shell: list[str], do: str, text: str = "", script: str = "etcd_member.sh", **more: str
     ) -> subprocess.CompletedProcess[str]:
         values = {
             "DO": do,
             "DATA_DIR": f"{self.home}/etcd",
-            "MANIFEST": f"{self.home}/manifests/etcd.yaml",
-            "APISERVER_MANIFEST": f"{self.home}/manifests/kube-apiserver.yaml",
+            **self.control_plane(),
             "HELD_DIR": f"{self.home}/kuberevive-held",
             "MEMBER_ID": "42",
             "INITIAL_CLUSTER": FULL,
@@ -78,6 +84,7 @@ class Node:
         parts = [sh_file(name).read_text(encoding="utf-8") for name in names]
         parts[3] = text or parts[3]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
+        text = text.replace("/etc/systemd/system", f"{self.home}/units")
         assert "kr_own_pids kube-apiserver static" in text
         text = text.replace(
             "kr_own_pids kube-apiserver static", ":"

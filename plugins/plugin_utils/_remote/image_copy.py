@@ -75,7 +75,7 @@ def copy_held(work: StepBase, step: Step) -> Iterator[Part]:
     """
     if not (step.args.get("peers") and step.args["runtime"]):
         return
-    lacking = work.pipe("image_pin.sh image.sh", {**step.args, "do": "lacking"}, 120)
+    lacking = work.pipe(_SCRIPT, {**step.args, "do": "lacking"}, 120)
     for image in lacking.values.get("images", "").split():
         try:
             part = _copy(work, step, image, is_only=True)

@@ -7,7 +7,6 @@
 # what is on disk, and not waited for.
 
 kr_cri() { kr_limit 40 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@"; }
-kr_rs_ctr() { kr_limit 40 ctr -a "$KR_ARG_SOCKET" -n k8s.io "$@"; }
 kr_docker() {
   # Kubernetes may talk to Docker through another socket (cri-dockerd); then Docker's own default is right.
   case $KR_ARG_SOCKET in
@@ -40,8 +39,8 @@ kr_known() {
         -f status=running ;;
     crictl) kr_cri ps -q --name "^$1\$" --state Running --label io.kubernetes.pod.namespace=kube-system ;;
     ctr)
-      kr_tasks=$(kr_rs_ctr tasks ls 2>/dev/null | awk '$3 == "RUNNING" { print $1 }')
-      kr_rs_ctr containers ls -q "labels.\"io.kubernetes.container.name\"==\"$1\",labels.$KR_IN_KUBE_SYSTEM" \
+      kr_tasks=$(kr_ctr 40 tasks ls 2>/dev/null | awk '$3 == "RUNNING" { print $1 }')
+      kr_ctr 40 containers ls -q "labels.\"io.kubernetes.container.name\"==\"$1\",labels.$KR_IN_KUBE_SYSTEM" \
         2>/dev/null | while read -r kr_i; do
           case "
 $kr_tasks
@@ -60,8 +59,8 @@ kr_rs_end() {
     docker) kr_docker stop -t 30 "$2" >/dev/null ;;
     crictl) kr_cri stop -t 30 "$2" >/dev/null ;;
     ctr)
-      kr_rs_ctr tasks kill -s TERM "$2" >/dev/null 2>&1
-      kr_wait 30 "$1 to exit after TERM" kr_rs_gone "$1" "$2" || kr_rs_ctr tasks kill -s KILL "$2" >/dev/null 2>&1 ;;
+      kr_ctr 40 tasks kill -s TERM "$2" >/dev/null 2>&1
+      kr_wait 30 "$1 to exit after TERM" kr_rs_gone "$1" "$2" || kr_ctr 40 tasks kill -s KILL "$2" >/dev/null 2>&1 ;;
   esac
   kr_wait 10 "$1 to be gone" kr_rs_gone "$1" "$2" ||
     kr_fail "the container of $1 ($2) does not exit, not even after KILL"

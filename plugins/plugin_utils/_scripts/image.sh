@@ -10,19 +10,13 @@
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
 # etcd    says which images of etcd are there
-# lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing (needs image_pin.sh)
+# lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing
 # there   says whether KR_ARG_IMAGE is there, its ID, and the processor
 
 # ctr does not read the configuration of the CRI plugin.
 CONTAINERD_SNAPSHOTTER=$(sed -n "s/^[[:space:]]*snapshotter *= *[\"']\([a-z][a-z-]*\).*/\1/p" \
   /etc/containerd/config.toml 2>/dev/null | head -n 1)
 export CONTAINERD_SNAPSHOTTER="${CONTAINERD_SNAPSHOTTER:-overlayfs}"
-
-kr_ctr() {
-  kr_most=$1
-  shift
-  kr_limit "$kr_most" ctr -a "$KR_ARG_SOCKET" -n k8s.io "$@" </dev/null
-}
 
 # kr_names: all names that containerd has for the image; that of the CRI plugin is its ID.
 kr_names() {

@@ -385,3 +385,13 @@ kr_reload_units() {
 
 # kr_reload_for PATHS: the same, if one of them is a unit or a drop-in.
 kr_reload_for() { case $1 in */systemd/*) kr_reload_units ;; esac; }
+
+# kr_ctr SECONDS ARGUMENT…: in the namespace of Kubernetes, at KR_ARG_SOCKET.
+kr_ctr() {
+  kr_most=$1
+  shift
+  kr_limit "$kr_most" ctr -a "$KR_ARG_SOCKET" -n k8s.io "$@" </dev/null
+}
+
+# kr_images_in MANIFEST…
+kr_images_in() { sed -n "s/^ *\(-  *\)\{0,1\}image: *[\"']\{0,1\}\([^\"' ]*\).*/\2/p" "$@" 2>/dev/null; }

@@ -7,7 +7,7 @@
 kr_containers() {
   case $KR_ARG_RUNTIME in
     docker) kr_limit 30 docker ps -aq --no-trunc </dev/null ;;
-    *) kr_limit 30 ctr -a "$KR_ARG_SOCKET" -n k8s.io containers ls -q </dev/null ;;
+    *) kr_ctr 30 containers ls -q ;;
   esac
 }
 

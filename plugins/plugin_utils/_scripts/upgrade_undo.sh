@@ -3,7 +3,7 @@
 # Writes only: a manifest whose pod cannot start.
 
 # kr_with_image IMAGE FILE
-kr_with_image() { sed -n 's/^[ -]*image: *//p' "$2" 2>/dev/null | tr -d "\"'" | grep -qxF -e "$1"; }
+kr_with_image() { kr_images_in "$2" | grep -qxF -e "$1"; }
 
 # kr_upgrade_rows COMMAND: for each row that is still as it was seen, with the newest backup in KR_SAVED.
 kr_upgrade_rows() {

@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-import os
-import shlex
 import subprocess
 from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+from builders import etcd_node
 from builders.confined import confined
+from builders.etcd_node import FULL
 from builders.sh_files import sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
 
-FULL = "m1=https://10.77.0.11:2380,m2=https://10.77.0.12:2380,m3=https://10.77.0.13:2380"
 UNIT = """[Service]
 # --initial-cluster=old
 ExecStart=/usr/local/bin/etcd \\
@@ -45,45 +43,12 @@ exit 0
 """
 
 
-@dataclass
-class Node:
-    """A master's directories below one place."""
+class Node(etcd_node.Node):
+    """One without manifests."""
 
-    home: Path
-
-    def run(self, shell: list[str], do: str, **more: str) -> subprocess.CompletedProcess[str]:
-        values = {
-            "DO": do,
-            "DATA_DIR": f"{self.home}/etcd",
-            "MANIFEST": "",
-            "APISERVER_MANIFEST": "",
-            "UNIT": "etcd",
-            "APISERVER_UNIT": "kube-apiserver",
-            "JOIN_FILE": f"{self.home}/units/etcd.service",
-            "HELD_DIR": f"{self.home}/kuberevive-held",
-            "MEMBER_ID": "42",
-            "INITIAL_CLUSTER": FULL,
-            "WAL_FILES": "0",
-            **more,
-        }
-        head = ["KR_RUN=try", "KR_STEP=etcd_hold@m2", *(f"KR_ARG_{k}={shlex.quote(v)}" for k, v in values.items())]
-        names = (
-            "lib.sh",
-            "process.sh",
-            "unit_hold.sh",
-            "etcd_hold.sh",
-            "image_pin.sh",
-            "etcd_user.sh",
-            "etcd_member.sh",
-        )
-        parts = [sh_file(name).read_text(encoding="utf-8") for name in names]
-        text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
-        text = text.replace("/etc/systemd/system", f"{self.home}/units")
-        environment = {**os.environ, "PATH": f"{self.home}/bin:{os.environ['PATH']}"}
-        arguments = [*shell, "-s"]
-        return subprocess.run(
-            arguments, input=text, capture_output=True, text=True, env=environment, timeout=120, check=False
-        )
+    def control_plane(self) -> dict[str, str]:
+        units = {"UNIT": "etcd", "APISERVER_UNIT": "kube-apiserver", "JOIN_FILE": f"{self.home}/units/etcd.service"}
+        return {"MANIFEST": "", "APISERVER_MANIFEST": "", **units}
 
     def holds(self) -> list[str]:
         return sorted(path.parent.name for path in (self.home / "units").glob("*.d/90-kuberevive-hold.conf"))
