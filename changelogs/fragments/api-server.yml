@@ -27,3 +27,5 @@ minor_changes:
     An API server that is down no longer keeps default roles from being recreated, if two others run.
   - >-
     A missing default role is named as the cause of an API server that is down only if its probes need that role.
+  - >-
+    If default roles are missing, the verification waits for an API server that is restarting, which recreates them.

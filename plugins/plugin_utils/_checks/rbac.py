@@ -81,7 +81,13 @@ def bootstrap_object_missing(node: Node, cluster: Cluster) -> Verdict:
         f"{len(seen.missing)} of {len(seen.defaults.bootstrap)} default roles and bindings are missing",
         (*kinds, *_opened(seen), seen.by),
         refs=("B01",),
+        settling=_start_due(cluster),
     )
+
+
+def _start_due(cluster: Cluster) -> bool:
+    """Whether an API server is down, which restores the defaults as soon as it is back."""
+    return any(m.apiserver is not None and m.apiserver.present and not m.apiserver.listening for m in cluster.masters)
 
 
 def _uncertain(seen: RbacView) -> Verdict:
@@ -120,6 +126,7 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
         f"rules or subjects are missing in {counted(seen.reduced, 'default role or binding', 'default roles or bindings')}",
         (*(f"{key} lacks: {some(lacks)}" for key, lacks in list(seen.reduced.items())[:SHOWN]), seen.by),
         refs=("B01",),
+        settling=_start_due(cluster),
     )
 
 

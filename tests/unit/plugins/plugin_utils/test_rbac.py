@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import restart_at, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
@@ -323,3 +324,11 @@ def test_an_apiserver_that_is_down_does_not_prevent_it_while_two_run(down: set[s
 def test_only_the_role_of_the_probes_explains_an_apiserver_that_is_down(also: str, cause: str) -> None:
     broken = changed(cluster(without(rbac_facts(), KCM, also)), "m2", "apiserver", listening=False)
     assert [f.cause for f in judge(broken, ["apiserver", "rbac"])[0] if f.code == "apiserver.down"] == [cause]
+
+
+def test_missing_defaults_are_waited_for_while_an_apiserver_restarts() -> None:
+    """Seed 127: the run failed seconds before they were back."""
+    broken = cluster(without(rbac_facts(), KCM))
+    assert stuck(judge(broken, ["rbac"])[0]) == "rbac.bootstrap_object_missing@m2"
+    (found,), _ = judge(changed(broken, "m2", "apiserver", listening=False), ["rbac"])
+    assert stuck((found,)) == ""
