@@ -86,8 +86,6 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
     for each in findings:
         first.setdefault((each.code, "same", each.host), each.id)
         first.setdefault((each.code, "any", ""), each.id)
-        if each.code.startswith("rbac.") and forbids_probes(cluster):
-            first.setdefault((each.code, "probes", ""), each.id)
         if each.host in masters:
             first.setdefault((each.code, "master", ""), each.id)
     return first
@@ -96,7 +94,11 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
 def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
     for each in causes:
         code, __, where = each.partition("@")
-        near = (where, "") if where in ("any", "master", "probes") else ("same", finding.host)
+        if where == "probes":
+            if not forbids_probes(cluster):
+                continue
+            where = "any"
+        near = (where, "") if where in ("any", "master") else ("same", finding.host)
         cause = first.get((code, *near), "")
         if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):
             return cause
