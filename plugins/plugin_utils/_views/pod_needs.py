@@ -41,16 +41,21 @@ _WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kin
 
 
 def donors(node: Node, nodes: Iterable[Node]) -> list[str]:
-    """Nodes to copy from, those of the node's own group first; none that --limit excludes."""
-    found = [n for n in nodes if n.reachable and n.name != node.name and n.kubelet is not None and not n.outside]
+    """Nodes to copy a file of the kubelet from."""
+    return _nearest(node, (n for n in nodes if n.kubelet is not None))
+
+
+def _nearest(node: Node, nodes: Iterable[Node]) -> list[str]:
+    """Those of the node's own group first; none that --limit excludes."""
+    found = [n for n in nodes if n.reachable and n.name != node.name and not n.outside]
     return [n.name for n in sorted(found, key=lambda n: n.is_master != node.is_master)][:_ASKED]
 
 
 def image_donors(node: Node, cluster: Cluster) -> list[str]:
-    """Those with the same container runtime, if that is containerd or Docker."""
+    """Nodes to copy an image from: those with the same container runtime, if that is containerd or Docker."""
     kind = node.runtime.kind if node.runtime is not None else ""
     same = (n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == kind and n.runtime.answers)
-    return donors(node, same) if kind in ("containerd", "docker") else []
+    return _nearest(node, same) if kind in ("containerd", "docker") else []
 
 
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
