@@ -38,6 +38,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__: list[str] = []
 
+# During these alarms etcd refuses writes, and a leader that cannot renew its lease exits.
+_NO_WRITES = ("etcd.no_space@any", "etcd.data_corrupt@any")
+
 
 @check(
     "controllers.unauthorized",
@@ -164,6 +167,7 @@ def _state(node: Node, name: str) -> str:
         "rbac.bootstrap_object_missing@any",
         "host.service_disabled",
         "network.blocked@any",
+        *_NO_WRITES,
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
@@ -223,6 +227,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
         "apiserver.down",
         "apiserver.not_ready",
         "kubelet.manifest_shadowed",
+        *_NO_WRITES,
     ),
 )
 def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
@@ -268,8 +273,7 @@ def _lease_holder(cluster: Cluster) -> Node | None:
     reported_by=_lease_holder,
     vital="it is unknown whether kube-controller-manager and kube-scheduler have a leader; without one, pods are not scheduled",
     explained_by=(
-        "etcd.no_space@any",
-        "etcd.data_corrupt@any",
+        *_NO_WRITES,
         "controllers.unauthorized@master",
         "pki.kubeconfig_expired@master",
         "controllers.crash_loop_backoff@master",
