@@ -75,3 +75,18 @@ def test_an_etcd_without_space_explains_every_lease_that_ends(profile: str) -> N
     assert [f.id for f in findings if not f.cause] == ["etcd.no_space@m1"]
     assert {f.code for f in findings} == {"etcd.no_space", "controllers.lease_stale", "node.not_ready"}
     assert stuck(findings) == "etcd.no_space@m1"
+
+
+@pytest.mark.parametrize("ago", [1, 90], ids=["just now", "in back-off"])
+def test_an_etcd_without_space_explains_controllers_that_have_exited(ago: int) -> None:
+    healthy = captured("current", "healthy")
+    first, *others = map(_unwritten, healthy.masters)
+    facts = first.controllers
+    assert facts is not None
+    exited = tuple(
+        replace(c, started=0, listening=False, log_written=facts.now - ago, restarts=7) for c in facts.controllers
+    )
+    first = replace(first, controllers=replace(facts, controllers=exited, kubelet_started=facts.now - 3600))
+    findings, _ = judge(replace(healthy, nodes=(first, *others, *healthy.workers)))
+    assert "controllers.down@m1" in {f.id for f in findings}
+    assert [f.id for f in findings if not f.cause] == ["etcd.no_space@m1"]
