@@ -156,6 +156,11 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
     if best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
     if consent not in cluster.allow:
+        if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
+            raise Refuse(
+                f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
+                f" newest: {LATER}"
+            )
         known = "; ".join(line for f in findings for line in f.evidence)
         kind: str = "newer" if best.kind == "database" and view.quorum(cluster).good else best.kind
         kind = (

@@ -185,3 +185,13 @@ def test_a_second_restore_ends_beyond_the_revisions_of_the_first(earlier: dict[s
     torn = facts(1, **TORN, **earlier, snapshots=(Snapshot("/x.db", 10**7, 100, 4000),))
     _, steps, _ = decide(cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db",)))
     assert [step.args["bump"] for step in steps if step.kind == "etcd_quorum_restore"] == [bump]
+
+
+@pytest.mark.parametrize(("revision", "offered"), [(8700, ""), (9000, "etcd.quorum_restore=m1")])
+def test_a_held_member_that_seems_behind_is_started_before_it_is_offered(revision: int, offered: str) -> None:
+    """A restore from m2 has stopped it, and was killed."""
+    held = facts(1, **HELD_BACK, db_revision=revision)
+    torn = facts(2, **SILENT, db_revision=9000, log_tail=('{"msg":"failed to read WAL, cannot be repaired"}',))
+    _, steps, refusals = decide(cluster(held, torn, facts(3, **SILENT, wal_files=0, db_used=0)))
+    assert ("etcd_release", "m1") in {(s.kind, s.host) for s in steps}
+    assert [r.consent for r in refusals if r.kind == "etcd_quorum_restore"] == [offered]
