@@ -1,5 +1,9 @@
 ---
 bugfixes:
+  - >-
+    A run no longer fails if a step ends on one node while another releases the lock, or if two runs start together after a killed one.
+  - >-
+    An etcd alarm explains controllers that have exited. A held etcd member that seems behind is started before it is offered for a restore.
   - With ansible-core 2.16, filters could not read YAML that came from a lookup or from a node.
   - The CNI configuration of a node is backed up before the pod of its network plugin is replaced.
   - >-

@@ -26,9 +26,10 @@ def left_behind() -> list[Line]:
     lines: list[Line] = []
     own = Path(constants.DEFAULT_LOCAL_TMP)
     for directory in sorted(own.parent.glob("ansible-local-*/kuberevive")):
-        if directory.parent != own and _was_killed(directory):
-            lines += _recap(RunStore(directory))
-            with suppress(OSError):
+        with suppress(OSError):
+            if directory.parent != own and _was_killed(directory):
+                (directory / "machine").unlink()  # of several runs that start together, only one gets past this
+                lines += _recap(RunStore(directory))
                 shutil.rmtree(directory.parent)
     return lines
 

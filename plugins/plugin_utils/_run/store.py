@@ -187,7 +187,11 @@ class RunStore:
     def _all(self, folder: str, after: str = "") -> Iterator[dict[str, Any]]:
         for path in sorted((self.directory / folder).iterdir()):
             if not path.name.startswith(".") and path.name > after:
-                yield json.loads(path.read_text(encoding="utf-8"))
+                try:
+                    text = path.read_text(encoding="utf-8")
+                except FileNotFoundError:
+                    continue  # the mark of a step that another worker has just ended
+                yield json.loads(text)
 
     def _write(self, path: Path, content: str | bytes, exclusive: bool = False) -> None:
         temporary = path.with_name(f".{path.name}.{os.getpid()}.{secrets.token_hex(2)}")
