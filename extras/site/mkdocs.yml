@@ -37,4 +37,5 @@ nav:
       - architecture.md
       - adding-a-fault.md
       - lab.md
+      - scenarios.md
       - benchmarks.md

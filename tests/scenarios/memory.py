@@ -8,9 +8,10 @@ import subprocess
 from functools import cache
 from pathlib import Path
 
+from scenarios.results import recorded_as_passed
 from scenarios.story import ROOT, Story
 
-__all__ = ["passed", "remember", "shard"]
+__all__ = ["commit_of", "passed", "remember", "shard"]
 
 # What a scenario is made of; the other scenarios and the unit tests are not.
 _PARTS = (
@@ -34,24 +35,31 @@ def remember(story: Story, seconds: float) -> None:
 
 
 def shard(stories: list[Story], wanted: str) -> list[Story]:
-    """The part that "2/4" means: each goes to one part, however they are called."""
+    """The part that "2/4" means: each goes to one part, however they are called. "missing": see docs/scenarios.md."""
+    if wanted == "missing":
+        done = recorded_as_passed()
+        return [story for story in stories if story.name not in done]
     number, slash, parts = wanted.partition("/")
     if not (slash and number.isdigit() and parts.isdigit() and 1 <= int(number) <= int(parts)):
-        raise ValueError(f"SHARD is a part of the scenarios, such as 2/4, not {wanted!r}")
+        raise ValueError(f"SHARD is a part of the scenarios, such as 2/4 or missing, not {wanted!r}")
     return stories[int(number) - 1 :: int(parts)]
+
+
+def commit_of(story: Story) -> str:
+    """The commit that is checked out; with a + if something that the scenario is made of differs from it."""
+    changes = _git("status", "--porcelain", "--", *_PARTS, f"molecule/{story.name}")
+    return _git("rev-parse", "--short=8", "HEAD").strip() + ("+" if changes else "")
+
+
+def _git(*arguments: str) -> str:
+    return subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True, check=True).stdout
 
 
 @cache
 def _made_of(scenario: str) -> str:
-    listed = subprocess.run(
-        ["git", "ls-files", "-coz", "--exclude-standard", "--", *_PARTS, f"molecule/{scenario}"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=True,
-    )
+    listed = _git("ls-files", "-coz", "--exclude-standard", "--", *_PARTS, f"molecule/{scenario}")
     total = hashlib.sha256()
-    for name in sorted(set(listed.stdout.split("\0")) - {""}):
+    for name in sorted(set(listed.split("\0")) - {""}):
         path = ROOT / name
         total.update(name.encode() + b"\0" + (path.read_bytes() if path.is_file() else b"") + b"\0")
     return total.hexdigest()[:16]

@@ -18,7 +18,8 @@ from threading import Condition, Thread, get_ident
 
 from kr_lab.golden import vacant_indexes
 from kr_lab.state import Lab
-from scenarios.memory import passed, remember
+from scenarios.memory import commit_of, passed, remember
+from scenarios.results import record
 from scenarios.story import INHERITED, ROOT, Story, plays_all
 
 __all__ = ["MOST_LABS", "Pool", "Result", "labs_at_once", "say"]
@@ -157,7 +158,7 @@ def _played_before(story: Story) -> Result | None:
 
 def _molecule(story: Story, lab: str) -> Result:
     """lab: that of an earlier scenario, which has passed; empty: a new one. It stays up."""
-    began = time.monotonic()
+    began, commit = time.monotonic(), commit_of(story)
     log = story.out.with_suffix(".log")
     log.parent.mkdir(parents=True, exist_ok=True)
     say(f"scenario {story.name}: started{f' on the lab of {lab}' if lab else ''}; follow it in {log.relative_to(ROOT)}")
@@ -177,8 +178,10 @@ def _molecule(story: Story, lab: str) -> Result:
             check=False,
         )
     result = Result(done.returncode, time.monotonic() - began, log)
-    if result.rc == 0:
-        remember(story, result.seconds)
+    if plays_all() and not story.must_fail:  # a pass in make test does not count: it leaves out the undo
+        record(story.name, commit, result.seconds, has_passed=result.rc == 0)
+        if result.rc == 0:
+            remember(story, result.seconds)
     failed = "failed (it must; its test checks why)" if story.must_fail else "FAILED"
     say(f"scenario {story.name}: {failed if result.rc else 'passed'} in {result.seconds:.0f} s")
     return result

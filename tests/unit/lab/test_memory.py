@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import subprocess
 from pathlib import Path
 
 import pytest
 
-from scenarios import memory
+from scenarios import memory, pool, results
 from scenarios.story import all_stories
 
 STORIES = all_stories()
@@ -32,3 +33,37 @@ def test_what_passed_is_known_until_it_changes(monkeypatch: pytest.MonkeyPatch, 
     assert (memory.passed(story), memory.passed(other)) == (321, 0)
     monkeypatch.setattr(memory, "_made_of", lambda scenario: "another tree")
     assert memory.passed(story) == 0
+
+
+@pytest.fixture
+def table(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
+    path = tmp_path / "scenarios.md"
+    path.write_text("| scenario | result |\n|---|---|\n", encoding="utf-8")
+    monkeypatch.setattr(results, "_TABLE", path)
+    return path
+
+
+def test_a_scenario_is_missing_unless_its_last_result_is_a_pass(table: Path) -> None:
+    fixed, broken, unplayed = STORIES[:3]
+    for story, has_passed in ((broken, True), (fixed, False), (broken, False), (fixed, True)):
+        results.record(story.name, "0123abcd", 12.3, has_passed=has_passed)
+    assert memory.shard(STORIES[:3], "missing") == [broken, unplayed]
+    assert memory.shard(STORIES, "1/1") == STORIES
+    first_cells = [line.split("|")[1].strip(" `") for line in table.read_text(encoding="utf-8").splitlines()]
+    assert first_cells == ["scenario", "---", fixed.name, broken.name]
+
+
+@pytest.mark.parametrize(("scenarios", "rc", "counts"), [("all", 0, True), ("all", 1, False), ("", 0, False)])
+def test_only_a_pass_with_the_undo_counts(
+    monkeypatch: pytest.MonkeyPatch, table: Path, scenarios: str, rc: int, counts: bool
+) -> None:
+    monkeypatch.setenv("KUBEREVIVE_SCENARIOS", scenarios)
+    for name in ("memory._CACHE", "story.ROOT", "pool.ROOT"):
+        monkeypatch.setattr(f"scenarios.{name}", table.parent)
+    monkeypatch.setattr(memory, "_made_of", lambda scenario: "tree")
+    monkeypatch.setattr(pool, "say", lambda text: None)
+    monkeypatch.setattr(subprocess, "run", lambda argv, **_: subprocess.CompletedProcess(argv, rc, ""))
+    story = STORIES[0]
+    assert pool.Pool([story], 1).result(story.name).rc == rc
+    assert (table.parent / "tree" / story.name).exists() == counts
+    assert (story.name in results.recorded_as_passed()) == counts
