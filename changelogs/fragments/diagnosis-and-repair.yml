@@ -50,6 +50,8 @@ bugfixes:
     A control plane node without ``admin.conf`` no longer makes a run wait six minutes for leases that it cannot read.
   - >-
     A client certificate of a kubelet that expires soon is replaced. Before, that only happened in its last hour.
+  - >-
+    The reason of a crash loop is also found if the container restarts during the inspection, and the kubelet deletes its earlier log.
 minor_changes:
   - >-
     ``diagnose`` reports the problems of a cluster over SSH, root cause first; ``recover-power-loss`` repairs them in

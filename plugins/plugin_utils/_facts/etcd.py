@@ -32,7 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_sna
     snapshots,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import last_log_lines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import last_log_lines, written_at
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     command_line,
@@ -378,4 +378,4 @@ _ASKED = ("status", "members", "linearizable", "objects")  # in this order, see 
 
 
 def _log_time(section: Section, number: int) -> int:
-    return section.file(section.value(f"log_file_{number}")).mtime
+    return written_at(section, section.value(f"log_file_{number}"), f"log_{number}")

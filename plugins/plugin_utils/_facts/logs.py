@@ -10,7 +10,7 @@ from datetime import datetime, timezone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import unit_of
 
-__all__ = ["Line", "LogTail", "last_log_lines", "lines", "moment"]
+__all__ = ["Line", "LogTail", "last_log_lines", "lines", "moment", "written_at"]
 
 _CRI = re.compile(r"^(\d{4}-\d\d-\d\dT\S+) (?:stdout|stderr) [FP] (.*)$")
 _DOCKER = '{"log":'
@@ -44,10 +44,19 @@ def last_log_lines(section: Section, component: str) -> LogTail:
     attempt = _ATTEMPT.search(path)
     found = lines(output.text) if output else ()
     unit = unit_of(section, component)
+    written = written_at(section, path, f"{component}.tail")
     if unit is not None:
-        times = [line.at for line in found if line.at]
-        return LogTail(path, int(max(times).timestamp()) if times else 0, unit.restarts, found)
-    return LogTail(path, section.file(path).mtime, int(attempt.group(1)) if attempt else 0, found)
+        return LogTail(path, written, unit.restarts, found)
+    return LogTail(path, written, int(attempt.group(1)) if attempt else 0, found)
+
+
+def written_at(section: Section, path: str, tail: str) -> int:
+    """When a log was last written, in seconds since the epoch; 0: unknown. tail: the name of the output with its end.
+
+    A journal has no file, and the kubelet may have deleted one since it was read: then it is the time of the newest line.
+    """
+    text = section.outputs[tail].text if tail in section.outputs else ""
+    return section.file(path).mtime or max((int(line.at.timestamp()) for line in lines(text) if line.at), default=0)
 
 
 def lines(text: str) -> tuple[Line, ...]:

@@ -147,14 +147,21 @@ kr_etcd_logs() {
     kr_etcd_log etcd.tail kr_etcd_unit_log
     return
   fi
-  kr_n=0
+  kr_etcd_pod_logs || kr_etcd_pod_logs
+}
+
+# Fails if the kubelet has deleted one of them meanwhile, as it does when the next container has exited.
+kr_etcd_pod_logs() {
+  kr_n=0 kr_deleted=0
   for kr_l in $(kr_pod_logs etcd); do
     [ "$kr_n" -lt 2 ] || break
     kr_val "log_file_$kr_n" "$kr_l"
     kr_stat "$kr_l" data
     kr_etcd_log "log_$kr_n" kr_etcd_tail "$kr_l"
+    [ -e "$kr_l" ] || kr_deleted=1
     kr_n=$((kr_n + 1))
   done
+  return "$kr_deleted"
 }
 
 # kr_etcd_log NAME COMMAND…: bash complains of NUL bytes, which a power cut leaves in a log.

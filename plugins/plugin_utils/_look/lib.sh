@@ -175,11 +175,14 @@ kr_log_tail() {
     kr_out "$1.tail" kr_unit_log "$2" 40
     return
   fi
-  kr_pod_log "$1"
-  [ -n "$KR_LOG" ] || return 0
-  kr_val "$1.log" "$KR_LOG"
-  kr_stat "$KR_LOG" data
-  kr_out "$1.tail" tail -n 40 "$KR_LOG"
+  for _ in 1 2; do # the kubelet deletes a log as soon as the next container has exited
+    kr_pod_log "$1"
+    [ -n "$KR_LOG" ] || return 0
+    kr_val "$1.log" "$KR_LOG"
+    kr_stat "$KR_LOG" data
+    kr_out "$1.tail" tail -n 40 "$KR_LOG"
+    [ ! -e "$KR_LOG" ] || break
+  done
 }
 
 # kr_s_client WORD…: one TLS connection. Nothing is verified by it: what is served is inspected, not used. Without an
