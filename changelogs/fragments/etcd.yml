@@ -74,3 +74,6 @@ minor_changes:
     If etcd runs as a user of its own, that user gets restored data, and the data directory of a replaced member.
   - >-
     The images of a held member are pinned, and copied from another node before a replacement or restore if they are missing.
+bugfixes:
+  - >-
+    A damaged image of a held etcd member or of its API server is replaced. The hold used to hide it, so that each replacement failed.

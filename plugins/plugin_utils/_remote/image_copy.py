@@ -69,16 +69,22 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
 
 
 def copy_held(work: StepBase, step: Step) -> Iterator[Part]:
-    """The images of an etcd member and its API server that are about to start. While they are held, no log says that one is missing.
+    """The images of an etcd member and its API server that are about to start. While they are held, no log shows a fault.
 
-    A failure is only noted: the kubelet may still pull it.
+    A damaged one of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
     """
     if not (step.args.get("peers") and step.args["runtime"]):
         return
-    lacking = work.pipe(_SCRIPT, {**step.args, "do": "lacking"}, 120)
-    for image in lacking.values.get("images", "").split():
+    lacking = work.pipe(_SCRIPT, {**step.args, "do": "lacking"}, 240).values
+    if image := lacking.get("damaged_etcd"):
         try:
-            part = _copy(work, step, image, is_only=True)
+            yield _copy(work, step, image, is_damaged=True, is_only=True)
+        except StepRefused as refusal:
+            raise StepRefused(refusal.code, f"{image} is damaged, and {refusal}") from refusal
+    damaged = lacking.get("damaged_apiserver", "").split()
+    for image in (*damaged, *lacking.get("images", "").split()):
+        try:
+            part = _copy(work, step, image, is_damaged=image in damaged, is_only=True)
         except (StepRefused, AnsibleError) as error:
             part = Part(lines=(f"{error}",))
         yield Part(lines=(part.failed,)) if part.failed else part

@@ -2,15 +2,16 @@
 # Images in the store of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO:
 # pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
 #         or if its ID is not KR_ARG_ID
-# load    the images in KR_ARG_FILE into the store; KR_ARG_ONLY: no others have to follow
-# replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile
+# load    the images in KR_ARG_FILE into the store; KR_ARG_ONLY: of a held manifest; no others have to follow
+# replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile, unless the manifest is held
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
 # finish  notes that all images are copied that can be
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
 # pause   says which pause images are there
 # etcd    says which images of etcd are there
-# lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing
+# lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing, and which
+#         of the latter are damaged
 # there   says whether KR_ARG_IMAGE is there, its ID, and the processor
 
 # ctr does not read the configuration of the CRI plugin.
@@ -145,7 +146,8 @@ kr_load() {
 kr_users() {
   if [ "$KR_ARG_RUNTIME" = docker ]; then
     KR_USERS=$(kr_limit 30 docker ps -aq --filter "ancestor=$KR_ARG_ID" </dev/null) &&
-      kr_own=$(kr_limit 30 docker ps -aq -f "ancestor=$KR_ARG_ID" -f label=io.kubernetes.pod.name </dev/null) &&
+      kr_own=$(kr_limit 30 docker ps -aq -f "ancestor=$KR_ARG_ID" -f label=io.kubernetes.pod.name </dev/null &&
+        kr_limit 30 docker ps -aq -f "ancestor=$KR_ARG_ID" -f label=kuberevive.held </dev/null) &&
       kr_busy=$(kr_limit 30 docker ps -q --filter "ancestor=$KR_ARG_ID" </dev/null)
   else
     kr_all=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) && {
@@ -155,18 +157,21 @@ kr_users() {
       for kr_c in $KR_USERS; do ! printf '%s\n' "$kr_tasks" | grep -q "^$kr_c .*RUNNING" || kr_busy=$kr_c; done
     }
   fi || kr_refuse no_list "the containers of this node could not be listed"
-  [ "$kr_own" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
+  [ "$(echo "$kr_own" | sort)" = "$(echo "$KR_USERS" | sort)" ] ||
+    kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
   [ -z "$kr_busy" ] || kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
 }
 
 # An import alone would take the damaged layers for the right ones, and keep them.
 kr_replace() {
   kr_users
-  kr_mark_unfinished images
-  kr_trap_signals
-  trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT
-  kr_stop_kubelet
-  kr_users
+  if [ -z "${KR_ARG_ONLY:-}" ]; then
+    kr_mark_unfinished images
+    kr_trap_signals
+    trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT
+    kr_stop_kubelet
+    kr_users
+  fi
   kr_journal "image_removed $KR_ARG_IMAGE $KR_ARG_ID"
   kr_did "removed the damaged $KR_ARG_IMAGE"
   # shellcheck disable=SC2086 # IDs and names without blanks
@@ -190,10 +195,12 @@ kr_replace() {
   done
 }
 
+# kr_trial_remove [NAME]
 kr_trial_remove() {
+  set -- "${1:-kuberevive-pause}"
   case $KR_ARG_RUNTIME in
-    docker) kr_limit 30 docker rm -f kuberevive-pause </dev/null ;;
-    *) kr_ctr 30 tasks rm -f kuberevive-pause; kr_ctr 30 containers rm kuberevive-pause ;;
+    docker) kr_limit 30 docker rm -f "$1" </dev/null ;;
+    *) kr_ctr 30 tasks rm -f "$1"; kr_ctr 30 containers rm "$1" ;;
   esac >/dev/null 2>&1 || :
 }
 
@@ -243,12 +250,30 @@ kr_said_there() {
   ! kr_there || { kr_value there yes; kr_value id "$(kr_id)"; }
 }
 
+# kr_is_damaged PROGRAM MANIFEST: if that is held, its image (into KR_ARG_IMAGE) is run without a network or a mount.
+# Other errors prove nothing, not even a missing blob: ctr may use another snapshotter than the kubelet does.
+kr_is_damaged() {
+  KR_ARG_IMAGE=$(kr_images_in "$KR_ARG_HELD_DIR/${2##*/}" | head -n 1)
+  [ -n "$KR_ARG_IMAGE" ] && kr_there || return 1
+  kr_trial_remove kuberevive-version
+  kr_said=$(case $KR_ARG_RUNTIME in
+    docker) kr_limit 30 docker run --rm --network none --name kuberevive-version \
+      --entrypoint "$1" "$KR_ARG_IMAGE" --version ;;
+    *) kr_ctr 30 run --rm "$KR_ARG_IMAGE" kuberevive-version "$1" --version ;;
+  esac 2>&1 </dev/null) && return 1
+  kr_trial_remove kuberevive-version
+  printf '%s\n' "$kr_said" | grep -Eq -e "(/$1|user process caused)[: \"]+exec format error" \
+    -e 'failed to stat parent|layer does not exist|/overlay2/l: invalid argument'
+}
+
 kr_lacking() {
   kr_found=
   for KR_ARG_IMAGE in $(kr_images_in "$KR_ARG_MANIFEST" "$KR_ARG_HELD_DIR"/*); do
     kr_there || kr_found="$kr_found $KR_ARG_IMAGE"
   done
   kr_value images "$kr_found"
+  ! kr_is_damaged etcd "$KR_ARG_MANIFEST" || kr_value damaged_etcd "$KR_ARG_IMAGE"
+  ! kr_is_damaged kube-apiserver "$KR_ARG_APISERVER_MANIFEST" || kr_value damaged_apiserver "$KR_ARG_IMAGE"
 }
 
 kr_finish() {

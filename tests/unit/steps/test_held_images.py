@@ -7,9 +7,11 @@ from typing import Any
 
 import pytest
 from builders.etcd_node import MANIFEST, etcd_node
+from builders.small_steps import Machine
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_held
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 
 PINNED = "io.cri-containerd.pinned=pinned"
 # Both ctr and docker. The file has the labels of the image, or the container that uses it.
@@ -60,3 +62,50 @@ def test_a_missing_one_is_copied_or_left_to_the_kubelet(pack: str, load: str, sa
     (part,) = copy_held(Work(stores, "m2"), step)
     assert not part.failed
     assert said in part.lines[0]
+
+
+@pytest.mark.parametrize("runtime", ["containerd", "docker"])
+@pytest.mark.parametrize(
+    ("error", "is_damaged"),
+    [
+        ("exec /usr/local/bin/etcd: exec format error", True),
+        ('standard_init_linux.go:211: exec user process caused "exec format error"', True),
+        ("failed to stat parent: stat /6/fs", True),
+        ("fork/exec /usr/sbin/runc: exec format error", False),
+        ("content digest sha256:ab: not found", False),
+        ("no space left on device", False),
+    ],
+)
+def test_a_damaged_one_is_found_without_a_log(
+    tmp_path: Path, shell: list[str], runtime: str, error: str, is_damaged: bool
+) -> None:
+    machine = Machine(tmp_path, shell)
+    for name in ("ctr", "docker"):
+        machine.program(name, f"case $* in *etcd*--version) echo '{error}' >&2; exit 1 ;; *) echo there ;; esac")
+    for name in ("etcd", "kube-apiserver"):
+        (tmp_path / f"{name}.yml").write_text(f"    image: r/{name}:3\n", encoding="utf-8")
+    manifests = {"manifest": "/m/etcd.yml", "apiserver_manifest": "/m/kube-apiserver.yml"}
+    answer = machine.run("image.sh", do="lacking", runtime=runtime, held_dir=tmp_path, **manifests)
+    assert [each for each in answer.values.items() if each[1]] == [("damaged_etcd", "r/etcd:3")] * is_damaged
+
+
+@pytest.mark.parametrize(("users", "refused"), [("pin pod", ""), ("pin other pod", "other_owner")])
+def test_it_is_replaced_in_spite_of_its_pin_and_no_kubelet_is_started(
+    tmp_path: Path, shell: list[str], users: str, refused: str
+) -> None:
+    machine = Machine(tmp_path, shell)
+    lists = f"*held) echo pin ;; *pod.name) echo pod ;; 'ps -aq'*) printf '%s\\n' {users} ;;"
+    machine.program("docker", f"case $* in {lists} rmi*) : >{tmp_path}/removed ;; esac")
+    machine.program("systemctl", f": >{tmp_path}/asked")
+    args = {"do": "replace", "runtime": "docker", "image": "a:1", "id": "sha256:id", "file": "f", "only": "1"}
+    answer = machine.run("kubelet_lib.sh image.sh", **args)
+    assert ((answer.refused or ("",))[0], (tmp_path / "removed").exists()) == (refused, not refused)
+    assert not (tmp_path / "asked").exists()
+
+
+def test_no_member_is_replaced_while_its_image_stays_damaged() -> None:
+    replies = {"lacking": "@value damaged_etcd r/etcd:3", "there": "@value there yes\n@value id sha256:a"}
+    work = Work(lambda script, args, host: f"{replies.get(str(args.get('do')), '')}\n@done\n", "m2")
+    step = planned("etcd_member_replace", {"peers": ["m1"], "runtime": "containerd", "socket": ""}, "m2")
+    with pytest.raises(StepRefused, match="r/etcd:3 is damaged, and no other node has"):
+        list(copy_held(work, step))
