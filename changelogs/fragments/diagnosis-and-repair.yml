@@ -52,6 +52,8 @@ bugfixes:
     A client certificate of a kubelet that expires soon is replaced. Before, that only happened in its last hour.
   - >-
     The reason of a crash loop is also found if the container restarts during the inspection, and the kubelet deletes its earlier log.
+  - >-
+    With Docker, a container that the kubelet has just created no longer counts as foreign when a damaged image is replaced.
 minor_changes:
   - >-
     ``diagnose`` reports the problems of a cluster over SSH, root cause first; ``recover-power-loss`` repairs them in

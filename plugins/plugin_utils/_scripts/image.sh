@@ -145,9 +145,11 @@ kr_load() {
 # kr_users: the containers of the image that have exited, into KR_USERS. They keep its layers.
 kr_users() {
   if [ "$KR_ARG_RUNTIME" = docker ]; then
-    KR_USERS=$(kr_limit 30 docker ps -aq --filter "ancestor=$KR_ARG_ID" </dev/null) &&
-      kr_own=$(kr_limit 30 docker ps -aq -f "ancestor=$KR_ARG_ID" -f label=io.kubernetes.pod.name </dev/null &&
-        kr_limit 30 docker ps -aq -f "ancestor=$KR_ARG_ID" -f label=kuberevive.held </dev/null) &&
+    # From one list: the kubelet keeps creating containers that exit at once.
+    kr_all=$(kr_limit 30 docker ps -a --filter "ancestor=$KR_ARG_ID" \
+      --format '{{.ID}} {{.Label "io.kubernetes.pod.name"}}{{.Label "kuberevive.held"}}' </dev/null) &&
+      KR_USERS=$(printf '%s\n' "$kr_all" | awk '{ print $1 }') &&
+      kr_own=$(printf '%s\n' "$kr_all" | awk 'NF > 1 { print $1 }') &&
       kr_busy=$(kr_limit 30 docker ps -q --filter "ancestor=$KR_ARG_ID" </dev/null)
   else
     kr_all=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) && {
@@ -157,8 +159,7 @@ kr_users() {
       for kr_c in $KR_USERS; do ! printf '%s\n' "$kr_tasks" | grep -q "^$kr_c .*RUNNING" || kr_busy=$kr_c; done
     }
   fi || kr_refuse no_list "the containers of this node could not be listed"
-  [ "$(echo "$kr_own" | sort)" = "$(echo "$KR_USERS" | sort)" ] ||
-    kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
+  [ "$kr_own" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
   [ -z "$kr_busy" ] || kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
 }
 

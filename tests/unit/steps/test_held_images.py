@@ -89,12 +89,12 @@ def test_a_damaged_one_is_found_without_a_log(
     assert [each for each in answer.values.items() if each[1]] == [("damaged_etcd", "r/etcd:3")] * is_damaged
 
 
-@pytest.mark.parametrize(("users", "refused"), [("pin pod", ""), ("pin other pod", "other_owner")])
+@pytest.mark.parametrize(("other", "refused"), [("", ""), ("c3", "other_owner")])
 def test_it_is_replaced_in_spite_of_its_pin_and_no_kubelet_is_started(
-    tmp_path: Path, shell: list[str], users: str, refused: str
+    tmp_path: Path, shell: list[str], other: str, refused: str
 ) -> None:
     machine = Machine(tmp_path, shell)
-    lists = f"*held) echo pin ;; *pod.name) echo pod ;; 'ps -aq'*) printf '%s\\n' {users} ;;"
+    lists = f"'ps -a'*) printf '%s\\n' 'pin a:1' $$' pod' {other} ;;"  # another container of the pod each time
     machine.program("docker", f"case $* in {lists} rmi*) : >{tmp_path}/removed ;; esac")
     machine.program("systemctl", f": >{tmp_path}/asked")
     args = {"do": "replace", "runtime": "docker", "image": "a:1", "id": "sha256:id", "file": "f", "only": "1"}
