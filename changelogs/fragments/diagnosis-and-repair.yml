@@ -53,7 +53,7 @@ bugfixes:
   - >-
     The reason of a crash loop is also found if the container restarts during the inspection, and the kubelet deletes its earlier log.
   - >-
-    With Docker, a container that the kubelet has just created no longer counts as foreign when a damaged image is replaced.
+    Sandboxes that the kubelet keeps creating from a damaged pause image no longer prevent its replacement.
 minor_changes:
   - >-
     ``diagnose`` reports the problems of a cluster over SSH, root cause first; ``recover-power-loss`` repairs them in

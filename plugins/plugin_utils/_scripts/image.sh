@@ -142,8 +142,8 @@ kr_load() {
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
 }
 
-# kr_users: the containers of the image that have exited, into KR_USERS. They keep its layers.
-kr_users() {
+# kr_list_users: the containers of the image, which keep its layers, into KR_USERS; those that run into kr_busy.
+kr_list_users() {
   if [ "$KR_ARG_RUNTIME" = docker ]; then
     # From one list: the kubelet keeps creating containers that exit at once.
     kr_all=$(kr_limit 30 docker ps -a --filter "ancestor=$KR_ARG_ID" \
@@ -155,12 +155,34 @@ kr_users() {
     kr_all=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) && {
       KR_USERS=$(printf '%s\n' "$kr_all" | awk -v names=" $(kr_names | tr '\n' ' ')" \
         'index(names, " " $2 " ") { print $1 }')
-      kr_own=$KR_USERS kr_busy=
-      for kr_c in $KR_USERS; do ! printf '%s\n' "$kr_tasks" | grep -q "^$kr_c .*RUNNING" || kr_busy=$kr_c; done
+      kr_own=$KR_USERS
+      kr_busy=$(printf '%s\n' "$kr_tasks" | awk '/RUNNING/ { print $1 }' | grep -Fx -e "$KR_USERS") || :
     }
   fi || kr_refuse no_list "the containers of this node could not be listed"
   [ "$kr_own" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
-  [ -z "$kr_busy" ] || kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
+}
+
+# kr_users: the same, but refuses if one keeps running. One that cannot execute its program runs for a moment, too.
+kr_users() {
+  kr_list_users
+  for _ in 1 2 3 4 5; do
+    [ -n "$kr_busy" ] || return 0
+    kr_was_busy=$kr_busy
+    kr_between_polls
+    kr_list_users
+    kr_busy=$(printf '%s\n' "$kr_busy" | grep -Fx -e "$kr_was_busy") || return 0
+  done
+  kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
+}
+
+# Docker still creates and starts the containers that the kubelet asked for before it was stopped.
+kr_remove_users() {
+  for _ in 1 2 3 4 5; do
+    [ -n "$KR_USERS" ] || return 0
+    # shellcheck disable=SC2086 # IDs without blanks
+    kr_limit 120 docker rm $KR_USERS </dev/null >/dev/null 2>&1 || :
+    kr_users
+  done
 }
 
 # An import alone would take the damaged layers for the right ones, and keep them.
@@ -173,13 +195,13 @@ kr_replace() {
     kr_stop_kubelet
     kr_users
   fi
+  [ "$KR_ARG_RUNTIME" != docker ] || kr_remove_users
   kr_journal "image_removed $KR_ARG_IMAGE $KR_ARG_ID"
   kr_did "removed the damaged $KR_ARG_IMAGE"
   # shellcheck disable=SC2086 # IDs and names without blanks
   if [ "$KR_ARG_RUNTIME" = docker ]; then
     kr_was=$(kr_limit 20 docker images --no-trunc --format '{{.ID}} {{.Repository}}:{{.Tag}}' </dev/null |
       sed -n "/<none>/d; s/^$KR_ARG_ID //p")
-    [ -z "$KR_USERS" ] || kr_limit 120 docker rm $KR_USERS </dev/null
     kr_limit 120 docker rmi -f "$KR_ARG_ID" </dev/null
   else
     kr_was=$(kr_names)

@@ -138,3 +138,28 @@ def test_a_damaged_image_explains_the_backoff_of_its_component() -> None:
     }
     findings, _ = judge(changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited))
     assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == "runtime.image_damaged@m2"
+
+
+_DOCKER = """
+cd {root}
+case $* in
+  'ps -a'*) cat containers ;;
+  'ps -q'*) {running} ;;
+  'rm first') echo 'late pod' >containers ;;
+  'rm late') : >containers ;;
+  rmi*) cp containers keep-the-layers ;;
+esac"""
+
+
+@pytest.mark.parametrize("running", [":", "echo $$"], ids=["none runs", "another one runs each time"])
+def test_sandboxes_that_come_and_go_do_not_keep_the_damaged_layers(
+    shell: list[str], tmp_path: Path, running: str
+) -> None:
+    machine = Machine(tmp_path, shell)
+    (tmp_path / "containers").write_text("first pod\n")
+    machine.program("docker", _DOCKER.format(root=tmp_path, running=running))
+    machine.program("systemctl", ":")
+    machine.program("sleep", ":")
+    answer = machine.run("kubelet_lib.sh image.sh", do="replace", runtime="docker", image="a:1", id="x", file="f")
+    assert not answer.refused
+    assert (tmp_path / "keep-the-layers").read_text() == ""
