@@ -180,7 +180,8 @@ kr_remove_users() {
   for _ in 1 2 3 4 5; do
     [ -n "$KR_USERS" ] || return 0
     # shellcheck disable=SC2086 # IDs without blanks
-    kr_limit 120 docker rm $KR_USERS </dev/null >/dev/null 2>&1 || :
+    [ -z "$(kr_limit 120 docker rm $KR_USERS </dev/null 2>/dev/null)" ] || # it prints those that it has removed
+      kr_did "removed exited containers of the damaged $KR_ARG_IMAGE"
     kr_users
   done
 }

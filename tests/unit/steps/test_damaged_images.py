@@ -145,8 +145,8 @@ cd {root}
 case $* in
   'ps -a'*) cat containers ;;
   'ps -q'*) {running} ;;
-  'rm first') echo 'late pod' >containers ;;
-  'rm late') : >containers ;;
+  'rm first') echo 'late pod' >containers; echo first ;;
+  'rm late') : >containers; echo late ;;
   rmi*) cp containers keep-the-layers ;;
 esac"""
 
@@ -163,3 +163,14 @@ def test_sandboxes_that_come_and_go_do_not_keep_the_damaged_layers(
     answer = machine.run("kubelet_lib.sh image.sh", do="replace", runtime="docker", image="a:1", id="x", file="f")
     assert not answer.refused
     assert (tmp_path / "keep-the-layers").read_text() == ""
+
+
+def test_containers_that_were_removed_before_a_refusal_are_reported(shell: list[str], tmp_path: Path) -> None:
+    machine = Machine(tmp_path, shell)
+    (tmp_path / "containers").write_text("first pod\n")
+    machine.program("docker", _DOCKER.format(root=tmp_path, running="grep -o late containers || :"))
+    machine.program("systemctl", ":")
+    machine.program("sleep", ":")
+    answer = machine.run("kubelet_lib.sh image.sh", do="replace", runtime="docker", image="a:1", id="x", file="f")
+    assert (answer.refused or ("",))[0] == "in_use"
+    assert "removed exited containers of the damaged a:1" in answer.lines
