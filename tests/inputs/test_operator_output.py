@@ -25,7 +25,10 @@ REPAIR = r"""case $sent in
     *"KR_STEP=service_start@"*) printf '@backup /var/lib/kuberevive/1\n@failed no such unit\n' ;;
     *) printf '@changed\n@did did it\n@done\n' ;;
   esac"""
-HANGS = "case $sent in *KR_STEP=disk_space@*) touch {}/begun; sleep 10 ;; esac; echo @done"
+# Until the test removes the file: Ansible's worker survives a killed run, and would record the step as done.
+HANGS = """case $sent in *KR_STEP=disk_space@*)
+    touch {0}/begun; timeout --foreground 300 sh -c 'while [ -e {0}/begun ]; do sleep 0.2; done' ;;
+  esac; echo @done"""
 # What ansible-core 2.16 and 2.22 say about their own code.
 OF_ANSIBLE = re.compile(
     r"\[DEPRECATION WARNING\]: Using a mapping for `action`.*?ansible\.cfg\.\n|\S+/_ssh_agent\.py:\d+: Cryptography[^\n]*\n[^\n]*\n",
@@ -119,6 +122,7 @@ def test_the_logs_of_the_night_are_kept_before_the_first_repair(tmp_path: Path) 
 def test_an_interrupted_run_says_what_was_half_done_and_how_to_go_on(tmp_path: Path) -> None:
     repair = HANGS.format(tmp_path)
     rc, lines = play(tmp_path, "free-disk-space", "--limit", "m2", repair=repair, stop_at="begun")
+    (tmp_path / "begun").unlink()
     assert rc not in (0, 2)
     assert lines[-3:] == [
         "Interrupted during a repair of m2 (Run step disk_space).",
@@ -135,6 +139,7 @@ def test_what_a_killed_run_left_is_told_once_by_the_next(tmp_path: Path, monkeyp
     repair = HANGS.format(first)
     play(first, "free-disk-space", "--limit", "m2", repair=repair, stop_at="begun", by=signal.SIGKILL)
     _, lines = play(second, "diagnose")
+    (first / "begun").unlink()
     assert re.fullmatch(r"An earlier run \(\w+-\w+\) was killed. What it did:", lines[0])
     assert lines[1].startswith("  m2: interrupted: free about 2.0 GiB on /")
     assert play(third, "diagnose")[1][0] == "inspect      inspecting the nodes"
