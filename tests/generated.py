@@ -40,7 +40,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: {kind}
 short_description: {title}
-version_added: 0.1.0
+version_added: 1.0.0
 description:
 {description}
 options:

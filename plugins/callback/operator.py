@@ -7,7 +7,7 @@ DOCUMENTATION = r"""
 name: operator
 type: stdout
 short_description: One line for each repair and node, and the report as the last thing on the screen
-version_added: 0.1.0
+version_added: 1.0.0
 author: The Kuberevive engineers (@kuberevive)
 description:
   - Prints what was done on which node as soon as it is done, and what failed, in one sentence each.

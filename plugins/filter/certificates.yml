@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: certificates
   author: The Kuberevive engineers (@kuberevive)
   short_description: List the certificates in a PEM text or a kubeconfig
-  version_added: 0.1.0
+  version_added: 1.0.0
   description:
     - Returns the subject, the issuer and the validity of each certificate.
     - From a kubeconfig, it returns the embedded certificates of the cluster CAs and the users.

@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: findings
   author: The Kuberevive engineers (@kuberevive)
   short_description: Select findings from a report
-  version_added: 0.1.0
+  version_added: 1.0.0
   description:
     - Returns the findings of C(diagnose.yml) or of any other playbook of this collection that match all options.
     - Keeps the order of the report, root causes first.

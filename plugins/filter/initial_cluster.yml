@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: initial_cluster
   author: The Kuberevive engineers (@kuberevive)
   short_description: List the members that etcd was started with
-  version_added: 0.1.0
+  version_added: 1.0.0
   description:
     - Reads the value of etcd's flag C(--initial-cluster).
     - The flag lists the members that were known when this member first started. The current members are only known to etcd.

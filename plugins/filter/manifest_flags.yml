@@ -3,7 +3,7 @@ DOCUMENTATION:
   name: manifest_flags
   author: The Kuberevive engineers (@kuberevive)
   short_description: Read the flags in a static pod's manifest
-  version_added: 0.1.0
+  version_added: 1.0.0
   description:
     - Parses the command line like the program in the container, with values after C(=) or as separate arguments.
     - If a flag is given more than once, Kubernetes components use the last value. For flags that take a list, such as

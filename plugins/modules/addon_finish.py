@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: addon_finish
 short_description: Finish an interrupted repair of CoreDNS or kube-proxy
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods of
     kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed up again,

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: addon_restore
 short_description: Create a deleted CoreDNS or kube-proxy again
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap,
     Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without

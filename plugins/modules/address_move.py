@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: address_move
 short_description: Move the control plane of a node to its new IP address
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - For a node that cannot get its old address back. Needs the consent C(host.address_move=HOST:ADDRESS), and a quorum of the
     other etcd members. The member keeps its ID and its data.

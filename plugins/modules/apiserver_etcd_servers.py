@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: apiserver_etcd_servers
 short_description: Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time. If the
     new one is not ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.

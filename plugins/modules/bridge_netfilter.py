@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: bridge_netfilter
 short_description: Pass the traffic of a bridge between pods to iptables
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
     (C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)).

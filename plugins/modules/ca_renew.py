@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ca_renew
 short_description: Renew the certificate of a CA that expires soon, with the same key and subject
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the old one
     expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all nodes.

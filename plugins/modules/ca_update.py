@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ca_update
 short_description: Put the current certificate of a CA into the files and kubeconfigs of a node
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Replaces the CA of another cluster, and, with the consent C(pki.ca_renew_same_key), a certificate that expires soon although
     the CA was renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a certificate from

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: certs_renew
 short_description: Renew and verify the certificates of a control plane node
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file (other
     directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new certificate with the CA key.

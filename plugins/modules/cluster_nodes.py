@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: cluster_nodes
 short_description: Find the nodes of a cluster, and write an inventory of them
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Evaluates what M(kuberevive.cluster.node_info) has read in this run. The nodes are those that an API server lists, or the records of
     etcd if no API server responds, and the members of etcd.

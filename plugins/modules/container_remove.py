@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: container_remove
 short_description: Remove exited containers whose sandbox is lost
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - An old kubelet exits if Docker has such a container. Only containers of Kubernetes that have exited are removed, as the
     garbage collection of the kubelet would do. Their logs are moved to the backup directory.

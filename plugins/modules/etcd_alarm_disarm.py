@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_alarm_disarm
 short_description: Disarm the CORRUPT alarm of etcd
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are replaced.
   - If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with the consent

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_data_owner
 short_description: Give the data of an etcd member to the user that etcd runs as
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode 0700. The
     earlier owners and modes are written to C(etcd-owners) in the backup directory. The content is not changed.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_defragment
 short_description: Compact and defragment etcd after its NOSPACE alarm
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one member at a
     time, the leader last, and disarms the alarm.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_learner_promote
 short_description: Promote an etcd learner to a voting member
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Waits until it is in sync with the leader. A learner does not count for the quorum.
 options:

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_quorum_restore
 short_description: Restore a lost etcd quorum from one surviving member
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - "Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
     itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a linearizable

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_restart
 short_description: Restart an etcd member whose CA was replaced
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which
     linearizable reads confirm immediately before. Waits until it serves again.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_stale_remove
 short_description: Remove entries without a host from the etcd member list
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - "Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back."
   - Only if nothing answers at their URLs and the other members have a quorum without them. Saves a verified snapshot first.

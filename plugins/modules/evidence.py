@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: evidence
 short_description: Collect logs and facts of the nodes, without secrets
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Copies the logs of the last day (kubelet, container runtime, control plane, kernel), disks and processes of a node to the controller,
     and what M(kuberevive.cluster.node_info) has found on it.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: firewall_open
 short_description: Open the ports of Kubernetes on a node for the nodes of the cluster
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Adds rules that accept connections from the nodes and their load balancer to the ports of etcd, kube-apiserver and the
     kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.

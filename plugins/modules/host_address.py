@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: host_address
 short_description: Give a node its old IP address back until the next boot
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Adds the address that etcd, kube-apiserver or the kubelet are configured with to the interface that has another address of the
     same network. The new address stays. Needs the consent C(host.address_changed).

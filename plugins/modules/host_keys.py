@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: host_keys
 short_description: Accept the SSH host key that a node currently presents
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Writes the host keys of the node to a file of their own, and returns the options with which SSH uses it.
   - A node that the operator's C(~/.ssh/known_hosts) already has keeps its key from there. If the node then presents a different key,

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: host_name
 short_description: Restore the host name under which a node joined the cluster
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Uses the name in the kubelet's client certificate, now and after a reboot. Refused if another host may have this name.
   - Stops the kubelet first, and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: hosts_entry
 short_description: Add the API server's name to /etc/hosts
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ.
   - If cloud-init writes C(/etc/hosts) again at every boot, the result says so.

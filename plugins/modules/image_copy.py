@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: image_copy
 short_description: Copy missing or damaged images of the control plane from another node
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - "Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the
     same name. The other images of the static pods and of kube-system follow if missing: the kubelet only names them once it has

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ip_forward
 short_description: Turn on IPv4 forwarding, also after a reboot
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files there.
     Files that set it to 0 are listed and not changed.

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: judge
 short_description: Evaluate the inspection results and plan the repairs
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and touches no node.
   - In check mode, it evaluates the state predicted after the steps recorded so far.

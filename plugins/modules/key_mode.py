@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: key_mode
 short_description: Take private keys from users who do not need them
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - "Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them: those of its
     CAs, of service accounts' tokens, of kube-apiserver and etcd as servers, and the kubeconfigs of kube-controller-manager and

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: keys_restore
 short_description: Restore the CAs and service account keys of the cluster on a control plane node
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only
     written if it has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.

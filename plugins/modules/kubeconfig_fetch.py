@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubeconfig_fetch
 short_description: Copy an administrator's kubeconfig to the controller
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Reads C(admin.conf) of the first control plane node that has one. It is encrypted on the node, and never part of a result.
   - As the server, it uses the first API server that responds to the controller with a valid certificate, the one in C(admin.conf) first.

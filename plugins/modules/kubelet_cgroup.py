@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_cgroup
 short_description: Let the kubelet run with the cgroups of the machine
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - On a machine with cgroup v1, sets C(failCgroupV1) to C(false) in its configuration file. Needs the consent
     C(kubelet.cgroup_outdated), because a future version will not support cgroup v1 at all.

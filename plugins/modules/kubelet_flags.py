@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_flags
 short_description: Remove flags that a kubelet does not have any more
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - After an upgrade, a kubelet does not start with a flag that was removed. Those that had no effect any more, for example
     C(--network-plugin) or C(--pod-infra-container-image), are removed from the environment files of its unit. Others are only

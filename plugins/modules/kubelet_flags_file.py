@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_flags_file
 short_description: Recreate the kubelet's kubeadm-flags.env from those of other nodes
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Only if these have the same version and container runtime, only have flags that kubeadm writes, and differ in nothing but
     their names and addresses. A flag that only this node had is lost. If its certificate has another name than the machine,

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_relist
 short_description: Restart a kubelet that has seen later revisions than a restored etcd had
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - It would wait for changes after these revisions, and not see new pods until then. Containers keep running.
   - Not needed if C(etcdutl) could raise the revision of the restored data (C(--bump-revision)).

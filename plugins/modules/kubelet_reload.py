@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_reload
 short_description: Restart a kubelet whose CA was replaced
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - The kubelet reads the CA in its kubeconfig only at its start. Containers keep running.
 options:

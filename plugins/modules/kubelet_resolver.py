@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_resolver
 short_description: Let the kubelet give the name servers of /etc/resolv.conf to pods
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the kubelet.
   - If systemd-resolved is only stopped, it is started instead (M(kuberevive.cluster.service_start)).

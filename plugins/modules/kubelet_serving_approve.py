@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_serving_approve
 short_description: Approve a kubelet's CSR for a serving certificate
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS handshake that
     the kubelet serves the new certificate.

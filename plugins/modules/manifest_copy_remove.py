@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: manifest_copy_remove
 short_description: Move copies of the manifests of the control plane out of the manifests directory
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs the
     last one in alphabetical order, which is usually the backup.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: manifest_restore
 short_description: Recreate static pod manifests of the control plane
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name
     of this one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for etcd if its

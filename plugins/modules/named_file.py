@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: named_file
 short_description: Copy a missing or damaged configuration file from the other control plane nodes
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same file. A
     file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.

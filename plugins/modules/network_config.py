@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: network_config
 short_description: Reconstruct the configuration of the network plugin from other nodes
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - "Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range.
     The node keeps its own range: the one with the address that host-local last gave to a pod there."

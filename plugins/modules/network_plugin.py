@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: network_plugin
 short_description: Copy missing programs of the network plugin from another node
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the
     same version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).

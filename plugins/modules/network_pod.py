@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: network_pod
 short_description: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits
     for each new pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.

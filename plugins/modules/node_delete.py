@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_delete
 short_description: Delete the Node object of a node that will not come back
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Its pods are then started on other nodes, and its volumes are detached after a few minutes. The object is kept as a file in
     the backup directory. The C(ClusterStatus) of kubeadm (up to 1.21) also loses the node, because C(kubeadm join) would query

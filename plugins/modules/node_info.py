@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_info
 short_description: Inspect a Kubernetes node over SSH without changing it
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Pipes one POSIX sh probe over the connection and parses its answer on the controller.
   - Needs no Python, no temporary file and no free disk space on the node.

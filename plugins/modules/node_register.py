@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_register
 short_description: Register a node again whose Node object was deleted
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and
     taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pod_addresses
 short_description: Free IP addresses of pods that no longer exist
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods stay.
     Files whose container is unknown to the container runtime are moved to the backup directory, if they are older than ten

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pod_canary
 short_description: Verify that a new pod starts on a node, and reaches a Service and DNS
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Creates a pod in C(kube-system) with the pause image that the node already has, waits up to 150 seconds until it runs, and deletes it.
   - From the network namespace of the pod, connects to the Service C(kubernetes) and, if there is one for DNS, resolves its name.

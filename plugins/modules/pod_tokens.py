@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: pod_tokens
 short_description: Renew the tokens of pods that a wrong service account key has signed
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running. Clients
     built on client-go read the new token within a minute; others may need a restart.

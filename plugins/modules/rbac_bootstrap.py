@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rbac_bootstrap
 short_description: Restart one kube-apiserver, which recreates the bootstrap roles and bindings
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects. It removes
     nothing.

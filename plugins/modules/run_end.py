@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: run_end
 short_description: Release the cluster lock and remove old backups
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - The first repair of a run locks the cluster on all control plane nodes that can be reached, so that no other run changes it at the
     same time. This module releases the lock. Without it, the lock expires within minutes, and a run on the same machine ignores it as soon

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: run_info
 short_description: List the runs that changed a node
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Reads the journals and the size of the backups that earlier runs left on the node.
 options: {}

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: run_undo
 short_description: Undo on a node what an earlier run changed there
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Restores the files that the run overwrote, from its backups, with owner, mode and time; removes files that it created; disables
     services that it enabled. The kubelet is restarted if it reads any of these files only at startup.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: runtime_database
 short_description: Start containerd or Docker without a corrupted database
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - "Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
     networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from

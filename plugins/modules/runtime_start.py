@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: runtime_start
 short_description: Start the container runtime
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Starts containerd, Docker or CRI-O and waits until it answers on its socket.
   - Starts cri-dockerd if the kubelet uses Docker through it.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: step
 short_description: Run one step of the plan
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Runs a step of any kind that is a single shell script, as M(kuberevive.cluster.judge) planned it.
   - Each kind is documented in the module of the same name, for example M(kuberevive.cluster.swap_off), which

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: unit_restore
 short_description: Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, and needs
     the consent C(kubelet.copy_secret_file).

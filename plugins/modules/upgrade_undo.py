@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: upgrade_undo
 short_description: Restore the manifests from before an interrupted upgrade
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Only for components whose new image is not on the node, so that the new version has never run there. The manifests come from
     the newest C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: webhook_ignore
 short_description: Ignore admission webhooks that do not answer
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration gets an
     annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.

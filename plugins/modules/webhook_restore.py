@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: webhook_restore
 short_description: Stop ignoring admission webhooks that answer again
-version_added: 0.1.0
+version_added: 1.0.0
 description:
   - Sets C(failurePolicy) to C(Fail) again for webhooks that M(kuberevive.cluster.webhook_ignore) had changed.
 options:
