@@ -16,6 +16,7 @@ from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import image_copy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 
@@ -151,26 +152,25 @@ case $* in
 esac"""
 
 
-@pytest.mark.parametrize("running", [":", "echo $$"], ids=["none runs", "another one runs each time"])
-def test_sandboxes_that_come_and_go_do_not_keep_the_damaged_layers(
-    shell: list[str], tmp_path: Path, running: str
-) -> None:
+def _replace_in_docker(shell: list[str], tmp_path: Path, running: str) -> Answer:
     machine = Machine(tmp_path, shell)
     (tmp_path / "containers").write_text("first pod\n")
     machine.program("docker", _DOCKER.format(root=tmp_path, running=running))
     machine.program("systemctl", ":")
     machine.program("sleep", ":")
-    answer = machine.run("kubelet_lib.sh image.sh", do="replace", runtime="docker", image="a:1", id="x", file="f")
+    return machine.run("kubelet_lib.sh image.sh", do="replace", runtime="docker", image="a:1", id="x", file="f")
+
+
+@pytest.mark.parametrize("running", [":", "echo $$"], ids=["none runs", "another one runs each time"])
+def test_sandboxes_that_come_and_go_do_not_keep_the_damaged_layers(
+    shell: list[str], tmp_path: Path, running: str
+) -> None:
+    answer = _replace_in_docker(shell, tmp_path, running)
     assert not answer.refused
     assert (tmp_path / "keep-the-layers").read_text() == ""
 
 
 def test_containers_that_were_removed_before_a_refusal_are_reported(shell: list[str], tmp_path: Path) -> None:
-    machine = Machine(tmp_path, shell)
-    (tmp_path / "containers").write_text("first pod\n")
-    machine.program("docker", _DOCKER.format(root=tmp_path, running="grep -o late containers || :"))
-    machine.program("systemctl", ":")
-    machine.program("sleep", ":")
-    answer = machine.run("kubelet_lib.sh image.sh", do="replace", runtime="docker", image="a:1", id="x", file="f")
+    answer = _replace_in_docker(shell, tmp_path, running="grep -o late containers || :")
     assert (answer.refused or ("",))[0] == "in_use"
     assert "removed exited containers of the damaged a:1" in answer.lines
