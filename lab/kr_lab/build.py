@@ -1,4 +1,4 @@
-"""Binaries and images of a profile, built once from Go modules and Debian packages into a cache."""
+"""Binaries and images of a profile, built once from Go modules and packages of Debian and conda-forge into a cache."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from kr_lab.conda import unpack
 from kr_lab.host import LabError, remove_tree, say
 from kr_lab.images import write_image
 from kr_lab.recipes import Plan, Recipe, load_plan, profile_names
@@ -195,7 +196,21 @@ def _build_c(recipe: Recipe, place: Path) -> None:
         _run(recipe, argv, place)
 
 
-_BUILDERS: dict[str, Callable[[Recipe, Path], None]] = {"go": _build_go, "debian": _build_debian, "c": _build_c}
+def _build_conda(recipe: Recipe, place: Path) -> None:
+    say(f"fetching {recipe.title} from conda-forge …")
+    for name, sha256 in recipe.conda.items():
+        unpack(name, sha256, place / "package")
+        for program in (place / "package/bin").iterdir():
+            program.rename(place / "bin" / program.name)
+        remove_tree(place / "package")
+
+
+_BUILDERS: dict[str, Callable[[Recipe, Path], None]] = {
+    "go": _build_go,
+    "debian": _build_debian,
+    "c": _build_c,
+    "conda": _build_conda,
+}
 
 
 def _ensure_component(recipe: Recipe) -> _Built:

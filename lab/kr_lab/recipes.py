@@ -19,7 +19,7 @@ RECIPES = LAB_DIR / "recipes"
 # Raised when the same recipe would be built in another way.
 _BUILD = "1"
 _RECIPE = "recipe.yml"
-_KINDS = ("go", "debian", "c")
+_KINDS = ("go", "debian", "c", "conda")
 
 
 @dataclass(frozen=True)
@@ -39,6 +39,8 @@ class Recipe:
     mends: tuple[str, ...]
     debian: tuple[str, ...]
     """Debian: the packages whose files make the tree."""
+    conda: Mapping[str, str]
+    """conda-forge: file name of a package -> its SHA-256."""
     binaries: Mapping[str, str]
     """Debian: binary -> its path in the tree."""
     links: Mapping[str, str]
@@ -116,6 +118,7 @@ def load_recipe(folder: Path) -> Recipe:
         stamp=str(data.get("stamp", "")),
         mends=_names(data.get("mends")),
         debian=_names(data.get("debian")),
+        conda=_pairs(data.get("conda")),
         binaries=_pairs(data.get("binaries")),
         links=_pairs(data.get("links")),
         images={str(image): _names(names) for image, names in (data.get("images") or {}).items()},

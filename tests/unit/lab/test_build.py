@@ -19,6 +19,9 @@ from kr_lab.host import LabError
 from kr_lab.images import write_image
 from kr_lab.recipes import RECIPES, load_plan, load_recipe, profile_names
 
+# What the profiles take from conda-forge's packages.
+PREBUILT = {"kubernetes-client": ("kubectl",), "kubernetes-node": ("kubeadm", "kubelet"), "kubernetes-server": ()}
+
 
 @pytest.fixture
 def cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
@@ -46,6 +49,7 @@ def layer_names(archive: Path) -> dict[str, tarfile.TarInfo]:
 def test_profile_is_complete(name: str) -> None:
     plan = load_plan(name)
     made = {binary for recipe in plan.components for binary in (*recipe.packages, *recipe.binaries)}
+    made |= {binary for recipe in plan.components for file in recipe.conda for binary in PREBUILT[file.split("-1.")[0]]}
     filled = {image for recipe in plan.components for image in (*recipe.images, *recipe.tree_in)}
     assert set(plan.node) <= made
     control_plane = {"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"}
@@ -58,6 +62,10 @@ def test_profile_is_complete(name: str) -> None:
 def test_kubernetes_folder_pins_its_own_version(folder: Path) -> None:
     """A few modules of some patches were never published: they have the nearest one of the same minor version."""
     recipe = load_recipe(folder)
+    if recipe.kind == "conda":
+        assert {name.rsplit("-", 1)[0] for name in recipe.conda} == {f"{each}-{recipe.version}" for each in PREBUILT}
+        assert all(len(bytes.fromhex(sha256)) == 32 for sha256 in recipe.conda.values())
+        return
     minor = recipe.version.removeprefix("1.")
     lines = [line.split() for line in (folder / "go.mod").read_text(encoding="utf-8").splitlines()]
     required = [line[1:3] if line[0] == "require" else line[:2] for line in lines if line]
