@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Sequence
 
 from kr_lab import faults
+from kr_lab.ballast_etcd import fill_database
 from kr_lab.base import import_images
 from kr_lab.build import ensure_profile
 from kr_lab.control import control
@@ -143,6 +144,12 @@ def _import_images(options: _Options) -> int:
     return 0
 
 
+def _ballast(options: _Options) -> int:
+    if options.database:
+        fill_database(load(options.name), options.database)
+    return 0
+
+
 def _default_objects(options: _Options) -> int:
     print(render(default_objects(load(options.name))), end="")
     return 0
@@ -211,6 +218,8 @@ def parser() -> argparse.ArgumentParser:
         _default_objects,
         "roles and bindings of a fresh cluster, as JSON (see docs/lab.md)",
     )
+    one = _add(commands, "ballast", _ballast, "make the cluster as large as one in production")
+    one.add_argument("--database", type=int, default=0, metavar="MIB", help="fill etcd up to that size")
     one = _add(commands, "down", _down, "take a lab away")
     one.add_argument("--all", action="store_true", help="all labs, and what a crash left")
     return top
