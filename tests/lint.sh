@@ -23,7 +23,7 @@ as_one() {
   (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck --norc -e "$excluded" -s sh -x -a -P . -)
 }
 probe() { as_one _look lib.sh discover.sh "${sections[@]}" main.sh; }
-step() { as_one _scripts lib.sh "$1"; }
+step() { as_one _scripts lib.sh waiting.sh "$1"; }
 steps() {
   local script rc=0
   for script in "$plugin_utils"/_scripts/*.sh; do step "${script##*/}" || rc=1; done

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 __all__ = ["FIRST", "FULL", "MANIFEST", "Node", "etcd_node"]
 
@@ -81,7 +81,7 @@ class Node:
             "etcd_user.sh",
             *script.split(),
         )
-        parts = [sh_file(name).read_text(encoding="utf-8") for name in names]
+        parts = [sh_text(name) for name in names]
         parts[3] = text or parts[3]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
         text = text.replace("/etc/systemd/system", f"{self.home}/units")

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 __all__ = ["SANS", "Host", "openssl"]
 
@@ -71,14 +71,14 @@ class Host:
         self.command(name, f'case "$*" in */.kuberevive.*) exit 1 ;; esac\nexec {shutil.which(name)} "$@"')
 
     def run(self, kind: str, **args: Any) -> subprocess.CompletedProcess[str]:
-        return self.run_text(sh_file(f"{kind}.sh").read_text(), kind, **args)
+        return self.run_text(sh_text(f"{kind}.sh"), kind, **args)
 
     def run_text(self, text: str, kind: str = "try", **args: Any) -> subprocess.CompletedProcess[str]:
         lines = ["KR_RUN=run", f"KR_STEP={kind}@m1"]
         for name, value in args.items():
             flat = "\n".join(value) if isinstance(value, list) else str(value)
             lines.append(f"KR_ARG_{name.upper()}={shlex.quote(flat)}")
-        texts = [sh_file(name).read_text() for name in ("lib.sh", "kubeconfig.sh", "x509.sh")]
+        texts = [sh_text(name) for name in ("lib.sh", "kubeconfig.sh", "x509.sh")]
         script = confined("\n".join([*lines, *texts, text, "echo @done"]), self.root)
         command = [*self.shell, "-s"]
         env = {**os.environ, "PATH": f"{self.root}/bin:{os.environ['PATH']}"}
@@ -98,7 +98,7 @@ class Host:
         asked = {"address": "10.0.0.1", "port": 6443, "ca": self.ca, "cert": "c", "key": "k", "shown": []}
         others = {"peers": ["https://10.0.0.2:6443"], "voters": ["https://10.0.0.1:2379", "https://10.0.0.2:2379"]}
         voter = {"voter_ca": self.ca, "voter_cert": "c", "voter_key": "k"}
-        text = "\n".join([at_once, *(sh_file(name).read_text() for name in names)])
+        text = "\n".join([at_once, *(sh_text(name) for name in names)])
         return self.run_text(
             text, "certs_renew", rows=list(rows), **{**self.defaults("yes"), **asked, **others, **voter, **args}
         )

@@ -59,12 +59,7 @@ kr_listens_at() {
 }
 
 # kr_unit_log UNIT LINES: the end of its journal since this node's start, each line with its time.
-kr_unit_log() {
-  kr_have journalctl || return 0
-  kr_limit 4 journalctl -u "$1.service" --since "@$(kr_newest 1; echo "$KR_SINCE")" -n "$2" -o short-iso --no-pager \
-    2>/dev/null |
-    sed '/^-- /d' | cut -c1-2000
-}
+kr_unit_log() { kr_log_end 4 "$1.service" "$2" "$(kr_newest 1; echo "$KR_SINCE")" | cut -c1-2000; }
 
 # kr_unit_state UNIT
 kr_unit_state() {
@@ -163,8 +158,8 @@ kr_get() {
 kr_curl() {
   kr_secs_each=$1
   shift
-  kr_limit $((kr_secs_each * 3)) curl -sSg --noproxy '*' --connect-timeout 2 --max-time "$kr_secs_each" \
-    -w '\n@code=%{http_code}\n' "$@" 2>&1
+  kr_limit $((kr_secs_each * 3)) curl -sSg --noproxy '*' --connect-timeout $((2 * KR_FACTOR)) \
+    --max-time $((kr_secs_each * KR_FACTOR)) -w '\n@code=%{http_code}\n' "$@" 2>&1
 }
 
 # kr_unverified ANSWER: curl says there that what was shown does not verify; 35: a CA of the same name has another key.

@@ -47,7 +47,7 @@ kr_resolved() {
 kr_unreached() {
   ! kr_talks "$1" "$2" || return 0
   if ! kr_have curl; then kr_val unreached "$1 $2 untried"; return; fi
-  kr_tried=$(kr_limit 3 curl -sv -m 1 --noproxy '*' -o /dev/null "http://$(kr_host "$1"):$2/" 2>&1)
+  kr_tried=$(kr_limit 3 curl -sv -m "$KR_FACTOR" --noproxy '*' -o /dev/null "http://$(kr_host "$1"):$2/" 2>&1)
   case $kr_tried in
     *"onnected to "* | *"stablished connection to "*) ;;
     *efused*) kr_val unreached "$1 $2 refused" ;;
@@ -68,7 +68,7 @@ kr_kubelets() {
     case $kr_at in *:*) kr_at="[$kr_at]" ;; esac
     set -- "$@" -o /dev/null "https://$kr_at:10250/healthz"
   done
-  kr_met=$(kr_limit 3 curl -gsk -m 1 --noproxy '*' -w '%{url_effective} %{time_connect}\n' "$@" 2>/dev/null)
+  kr_met=$(kr_limit 3 curl -gsk -m "$KR_FACTOR" --noproxy '*' -w '%{url_effective} %{time_connect}\n' "$@" 2>/dev/null)
   (
     for kr_at in $kr_near; do
       case $kr_met in

@@ -8,7 +8,7 @@
 kr_etcd_ask() {
   kr_etcd_read='{"key":"L2t1YmVyZXZpdmUvY2FuYXJ5"}'
   kr_etcd_count='{"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true,"serializable":true}'
-  set -- -sS -m 3 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
+  set -- -sS -m $((3 * KR_FACTOR)) --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
     -w '\n@http=%{http_code}\n'
   kr_etcd_metrics=
   if [ -n "${KR_SET_FSYNCS:-}" ]; then kr_said=$(kr_etcd_questions "$@")
@@ -82,8 +82,8 @@ kr_etcd_answers() {
   kr_text answers "$kr_said"
   case $kr_said in
     *@http=404*)
-      kr_out health kr_limit 4 curl -sS -m 3 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
-        --key "$kr_etcd_key" -w '\n@http=%{http_code}' "$kr_etcd_url/health"
+      kr_out health kr_limit 4 curl -sS -m $((3 * KR_FACTOR)) --noproxy '*' --cacert "$kr_etcd_ca" \
+        --cert "$kr_etcd_cert" --key "$kr_etcd_key" -w '\n@http=%{http_code}' "$kr_etcd_url/health"
       return 0 ;;
     *@http=[1-5]*) ;;
     *) kr_etcd_listens; return 0 ;;

@@ -11,7 +11,7 @@ kr_etcd_leads() {
 kr_etcd_curl() {
   kr_within=$1 kr_body=$2
   shift 2
-  kr_limit $((kr_within + 1)) curl -sS -m "$kr_within" --noproxy '*' \
+  kr_limit $((kr_within + 1)) curl -sS -m $((kr_within * KR_FACTOR)) --noproxy '*' \
     --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
     -w '\n@http=%{http_code}\n' -d "$kr_body" "$@" 2>&1
 }
@@ -57,7 +57,7 @@ kr_etcd_hash_at() {
 kr_etcd_compare() {
   kr_l=$KR_ETCD_SAID kr_mark="\"$1\":[\"" kr_at=$2 kr_n=0
   shift 2
-  set -- --connect-timeout 1 "$@"
+  set -- --connect-timeout "$KR_FACTOR" "$@"
   while [ "$kr_n" -lt 9 ]; do
     case $kr_l in *"$kr_mark"*) ;; *) break ;; esac
     kr_l=${kr_l#*"$kr_mark"} kr_n=$((kr_n + 1))
@@ -86,7 +86,8 @@ kr_etcd_largest() {
   while [ "$(date +%s)" -lt "$kr_l" ]; do
     kr_body="{\"key\":\"$kr_next\",\"range_end\":\"AA==\",\"limit\":\"10\",\"serializable\":true}"
     # shellcheck disable=SC2046 # three words, or two behind the last object
-    set -- $(kr_etcd_curl 5 "$kr_body" --connect-timeout 1 "$kr_etcd_url/v3/kv/range" | tr ',' '\n' | awk -F '"' '
+    set -- $(kr_etcd_curl 5 "$kr_body" --connect-timeout "$KR_FACTOR" "$kr_etcd_url/v3/kv/range" |
+      tr ',' '\n' | awk -F '"' '
       NF > 3 && $(NF - 3) == "key" && !n++ { first = $(NF - 1) }
       $2 == "value" { sizes = sizes (sizes == "" ? "" : ",") int(length($4) * 3 / 4) }
       $2 == "count" { count = $4 }

@@ -19,8 +19,8 @@ kr_credential() {
 # root's environment is not asked.
 kr_kubelet_healthz() {
   kr_url=http://$(kr_host "$1"):$2/healthz
-  if kr_have curl; then curl -s -m 3 --noproxy '*' "$kr_url" 2>/dev/null
-  elif kr_have wget; then http_proxy='' no_proxy=$1 wget -q -T 3 -O - "$kr_url" 2>/dev/null
+  if kr_have curl; then curl -s -m $((3 * KR_FACTOR)) --noproxy '*' "$kr_url" 2>/dev/null
+  elif kr_have wget; then http_proxy='' no_proxy=$1 wget -q -T $((3 * KR_FACTOR)) -O - "$kr_url" 2>/dev/null
   elif kr_listens "$2"; then echo listens; fi
 }
 

@@ -22,9 +22,19 @@ kr_val() {
   esac
 }
 
-# kr_limit SECONDS COMMAND…: if timeout(1) is missing the section's own limit still holds.
+# kr_limit SECONDS COMMAND…: if timeout(1) is missing the section's own limit still holds. KR_FACTOR scales all limits.
+: "${KR_FACTOR:=1}"
 kr_limit() {
-  if kr_have timeout; then timeout "$@"; else shift; "$@"; fi
+  KR_WITHIN=$(($1 * KR_FACTOR))
+  shift
+  if kr_have timeout; then timeout "$KR_WITHIN" "$@"; else "$@"; fi
+}
+
+# kr_progress: the time limit of the section starts anew, and so does that of the controller (see main.sh).
+kr_progress() {
+  [ -n "${KR_WORKER:-}" ] || return 0
+  kill -WINCH "$KR_WORKER" 2>/dev/null
+  echo @progress >&8
 }
 
 # kr_out NAME COMMAND…: its output, and how it ended. Runs in this shell: a function keeps what it sets.

@@ -53,7 +53,9 @@ kr_for_several() {
 # and wait ends for a stuck child only by a trapped signal: hence /proc/self and the ticker.
 kr_work() {
   trap : USR1
+  trap 'KR_TICK=-1' WINCH # from kr_progress; kr_runs counts every signal
   read -r kr_me _ </proc/self/stat
+  KR_WORKER=$kr_me
   ( trap - USR1; while sleep 1; do kill -USR1 "$kr_me" "$kr_top" || exit 0; done ) >/dev/null & kr_ticker=$!
   kr_discover
   kr_distribution
@@ -94,6 +96,11 @@ kr_main() {
   echo "$KR_EDGE end"
 }
 
-# The relay quits at the end mark, and no child has the channel's stderr, so that a stuck one cannot keep it open (exec,
-# for a redirection of the function alone would leave a copy of it with every child).
-( exec 2>/dev/null </dev/null; kr_main ) | sed "/^$KR_EDGE end\$/q"
+# kr_relay_progress: line by line, so that the controller sees it at once.
+kr_relay_progress() { while read -r kr_l && [ "$kr_l" != @end ]; do echo "$kr_l"; done; }
+
+# The relays quit at the end marks, and no child has the channel's stderr, so that a stuck one cannot keep it open
+# (exec, for a redirection of the function alone would leave a copy of it with every child).
+{
+  ( exec 2>/dev/null </dev/null 8>&1 >&3 3>&-; kr_main; echo @end >&8 ) | { exec >&2 3>&-; kr_relay_progress; }
+} 3>&1 | sed "/^$KR_EDGE end\$/q"

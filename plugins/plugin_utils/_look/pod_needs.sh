@@ -224,9 +224,8 @@ kr_needs_words() {
 
 # kr_kubelet_said MINUTES: not what an earlier kubelet said: it is restarted when the cause has been repaired.
 kr_kubelet_said() {
-  kr_lately=-${1}min
-  if kr_since kubelet && kr_is_new $(($1 * 60)); then kr_lately=@$KR_SINCE; fi
-  kr_limit 4 journalctl -u kubelet.service -o cat --no-pager "--since=$kr_lately"
+  if ! kr_since kubelet || ! kr_is_new $(($1 * 60)); then KR_SINCE=$(($(date +%s) - $1 * 60)); fi
+  kr_log_end 4 kubelet.service 6000 "$KR_SINCE" bare
 }
 
 # kr_pod_errors NODE <LOG: the lines that name an error of them. A user's pod may have the same name in another
@@ -306,9 +305,7 @@ kr_stuck_words() {
     -e "too many open files|no space left on device" | sort -u | head -n 6
 }
 
-kr_kubelet_api_errors() {
-  ! kr_have journalctl || kr_limit 2 journalctl -u kubelet.service -o cat --no-pager --since=-1min | kr_api_words
-}
+kr_kubelet_api_errors() { kr_log_end 2 kubelet.service 1000 $(($(date +%s) - 60)) bare | kr_api_words; }
 
 # kr_api_words <LOG: why it last failed to report. Only these words leave the node: a URL may have a password.
 # guard:            kr_api_words <FILE

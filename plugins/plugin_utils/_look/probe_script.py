@@ -29,19 +29,20 @@ DISCOVERY = 15
 _MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}  # sections that are longer than one file
 
 
-def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None) -> str:
+def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None, factor: int = 1) -> str:
     """The sh text for these sections.
 
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
     FSYNCS: set where this run knows how long etcd's disk takes; HASHES: where this node has compared all etcd members;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
+    factor: scales all time limits.
     """
     names = [s for s in LIMITS if s in set(sections)]
     head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]
-    head.append(f"KR_DISCOVERY={DISCOVERY}")
+    head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor}")
     head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see _facts/records.py
-    head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{LIMITS[name]}" for name in names)))
-    shared = [read_script(_HERE / f"{name}.sh") for name in ("process", "kubeconfig", "api", "ladder")]
+    head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{LIMITS[name] * factor}" for name in names)))
+    shared = [read_script(_HERE / f"{name}.sh") for name in ("process", "kubeconfig", "unit_log", "api", "ladder")]
     discovery = [
         read_script(_HERE / f"{name}.sh")
         for name in (

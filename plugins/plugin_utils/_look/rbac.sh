@@ -88,7 +88,7 @@ kr_rbac_keys() {
     rolebindings/kube-public configmaps/kube-system configmaps/kube-public; do
     kr_from=$(printf %s "$kr_prefix/$kr_kind/" | base64 | tr -d '\n')
     kr_to=$(printf %s "$kr_prefix/${kr_kind}0" | base64 | tr -d '\n') # 0 comes right after the slash
-    kr_said=$(kr_limit 4 curl -sS -m 3 --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
+    kr_said=$(kr_limit 4 curl -sS -m $((3 * KR_FACTOR)) --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
       --key "$kr_etcd_key" -w '\n@code=%{http_code}\n' "$kr_etcd_url/v3/kv/range" \
       -d "{\"key\":\"$kr_from\",\"range_end\":\"$kr_to\",\"keys_only\":true,\"serializable\":true}" 2>&1)
     printf '%s\n' "$kr_said"

@@ -105,14 +105,14 @@ kr_runtime_processes() {
 # goroutines, which are all that the journal ends with.
 kr_runtime_panics() {
   [ -n "$KR_RUNTIME_UNIT" ] && kr_have journalctl || return 0
-  kr_lately=-b
+  kr_lately=$(kr_newest 1; echo "$KR_SINCE")
   if [ "$kr_state_of" = active ]; then
     # systemd starts it repeatedly; whoever starts it by hand begins a new count.
     case $NL$KR_SAID$NL in *"${NL}NRestarts=0$NL"*) return 0 ;; *"${NL}NRestarts="*) ;; *) return 0 ;; esac
     kr_since "$KR_RUNTIME_UNIT" || return 0
     # The snapshotter's database is only opened to unpack an image or to make a container.
     kr_is_new 120 || ! grep -qx containerd-shim /proc/[0-9]*/comm || return 0
-    kr_lately=--since=@$((KR_SINCE - 180))
+    kr_lately=$((KR_SINCE - 180))
   fi
   kr_last=$(kr_runtime_last "$KR_RUNTIME_UNIT")
   kr_runtime_crash "$KR_RUNTIME_UNIT" "$kr_text" "$kr_cfg" "$kr_last"
@@ -124,7 +124,7 @@ kr_runtime_panics() {
   kr_runtime_crash containerd "$kr_text" "$KR_PICK" "$(kr_runtime_last containerd)"
 }
 
-kr_runtime_last() { kr_limit 3 journalctl -u "$1.service" "$kr_lately" -n 5000 -o cat --no-pager | kr_crash_words; }
+kr_runtime_last() { kr_log_end 3 "$1.service" 5000 "$kr_lately" bare | kr_crash_words; }
 
 # kr_runtime_crash UNIT FLAGS CONFIGURATION WORDS
 kr_runtime_crash() {

@@ -32,7 +32,7 @@ __all__ = ["Answer", "StepBase", "StepRefused", "ask", "joined"]
 
 _SCRIPTS = Path(__file__).parents[1] / "_scripts"
 _PROBE = Path(__file__).parents[1] / "_look"  # some of its functions are shared
-_SHARED = ("lib.sh", "process.sh", "kubeconfig.sh")
+_SHARED = ("lib.sh", "waiting.sh", "process.sh", "kubeconfig.sh", "unit_log.sh")
 _HUNG = 180  # seconds for which a process may wait for a disk
 _GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
 _LOCK = "run_lock.sh"

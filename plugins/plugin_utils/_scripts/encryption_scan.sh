@@ -8,7 +8,7 @@ KR_BYTES=4000000 # of base64 that one page should have
 
 # kr_page FROM LIMIT: curl's message follows the answer, and {@cut if it did not come whole.
 kr_page() {
-  kr_limit 40 curl -sS -m 30 --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
+  kr_limit 40 curl -sS -m $((30 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
     --key "$KR_ARG_PEER_KEY" -X POST \
     -d "{\"key\":\"$1\",\"range_end\":\"$KR_ARG_END\",\"limit\":\"$2\",\"revision\":\"$KR_ARG_REVISION\"}" \
     "$KR_ARG_PEER_ENDPOINT/v3/kv/range" 2>&1 </dev/null || printf '{@cut'

@@ -9,7 +9,7 @@ case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work
 esac
 kr_n=0
 for kr_u in $KR_ARG_URLS; do
-  kr_value "reply_$kr_n" "$({ kr_limit $((KR_ARG_LIMIT + 2)) curl -sS -m "$KR_ARG_LIMIT" --noproxy '*' \
+  kr_value "reply_$kr_n" "$({ kr_limit $((KR_ARG_LIMIT + 2)) curl -sS -m $((KR_ARG_LIMIT * KR_FACTOR)) --noproxy '*' \
     --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" \
     -w '\n@http=%{http_code}' "$@" -d "$KR_ARG_BODY" "$kr_u$KR_ARG_PATH" 2>&1; } </dev/null | base64 | tr -d '\n')"
   kr_n=$((kr_n + 1))

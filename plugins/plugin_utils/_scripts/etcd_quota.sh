@@ -17,7 +17,7 @@ kr_with_quota() {
 
 # kr_quota_serves SECOND: a process that began later answers. One that ends at once has been a process, too.
 kr_quota_serves() {
-  kr_newer etcd "$1" && [ "$(kr_limit 6 curl -s -m 5 --noproxy '*' --cacert "$KR_ARG_PEER_CA" \
+  kr_newer etcd "$1" && [ "$(kr_limit 6 curl -s -m $((5 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" \
     --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" -o /dev/null -w '%{http_code}' -d '{}' \
     "$KR_ARG_PEER_ENDPOINT/v3/maintenance/status" </dev/null)" = 200 ]
 }

@@ -56,7 +56,8 @@ kr_try() {
 
 # kr_ask_trial SECONDS count|keys
 kr_ask_trial() {
-  kr_limit $(($1 + 2)) curl -sf -m "$1" --noproxy '*' --cacert "$KR_ARG_CA" --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY" \
+  kr_limit $(($1 + 2)) curl -sf -m $(($1 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_CA" \
+    --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY" \
     -d "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"$2_only\":true}" "$KR_ARG_ENDPOINT/v3/kv/range"
 }
 # kr_number NAME: of the last answer.

@@ -13,7 +13,7 @@ kr_proven() {
 }
 
 kr_stream() {
-  kr_limit 310 curl -sS -m 300 --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
+  kr_limit 310 curl -sS -m $((300 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
     --key "$KR_ARG_PEER_KEY" -X POST -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/snapshot" </dev/null |
     sed -n 's/.*"blob": *"\([A-Za-z0-9+/=]*\)".*/\1/p'
 }

@@ -25,7 +25,8 @@ KR_BLANK='
 kr_evidence_piece() {
   kr_name=$1
   shift
-  kr_value "$kr_name" "$({ kr_limit 20 "$@" 2>&1 </dev/null; } | tail -c "$KR_ARG_BYTES" | sed -E "$KR_BLANK" |
+  [ "$1" = kr_log_end ] || set -- kr_limit 20 "$@"
+  kr_value "$kr_name" "$({ "$@" 2>&1 </dev/null; } | tail -c "$KR_ARG_BYTES" | sed -E "$KR_BLANK" |
     gzip -c | base64 | tr -d '\n')"
 }
 
@@ -36,7 +37,7 @@ if kr_have systemctl; then kr_evidence_piece units systemctl list-units --failed
 if kr_have journalctl; then
   kr_evidence_piece kernel journalctl -k -b --no-pager -o short-iso -n 5000
   for kr_u in $KR_ARG_UNITS; do
-    kr_evidence_piece "$kr_u" journalctl -u "$kr_u" --since -24h --no-pager -o short-iso -n 20000
+    kr_evidence_piece "$kr_u" kr_log_end 20 "$kr_u" 20000 $(($(date +%s) - 86400))
   done
 elif kr_have dmesg; then kr_evidence_piece kernel dmesg; fi
 # Of each container of a static pod the last two logs: a crash loop's reason often appears in the older one.

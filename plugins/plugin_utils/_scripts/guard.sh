@@ -1,18 +1,8 @@
 # shellcheck shell=sh
-# Follows a repair (kr_step) and runs it within KR_LIMIT seconds: a process that hangs on a dead disk fails
-# this step, not the run. KR_HUNG: seconds after which a process that only waits for a disk counts as hanging.
+# Follows a repair (kr_step) and ends it KR_LIMIT seconds after its start or its last kr_progress: a process that hangs
+# on a dead disk fails this step, not the run.
+# KR_HUNG: seconds after which a process that only waits for a disk counts as hanging.
 # Process tree: sh -s > the two relays, kr_guard > kr_step and the timer.
-
-# kr_below PID: its descendants. Processes end while they are listed: cat goes on then, awk on the files would not.
-kr_below() {
-  cat /proc/[0-9]*/stat 2>/dev/null | awk -v top="$1" '
-    { pid = $1; sub(/^.*\) /, ""); parent[pid] = $2 }
-    function under(p) { while (p in parent && p > 1) { p = parent[p]; if (p == top) return 1 } return 0 }
-    END { for (p in parent) if (under(p)) print p }'
-}
-
-# kr_is_running PID: it has not ended (a zombie has).
-kr_is_running() { case $(sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null) in '' | Z*) return 1 ;; esac; }
 
 # kr_left_of PID…: those that have not ended.
 kr_left_of() { for kr_g in "$@"; do kr_is_running "$kr_g" && echo "$kr_g"; done; }
@@ -40,7 +30,8 @@ kr_clock() {
   while [ "$kr_at" -lt "$KR_LIMIT" ]; do
     kr_next=$((KR_LIMIT - kr_at < kr_pause ? KR_LIMIT - kr_at : kr_pause))
     kr_busy=''
-    sleep "$kr_next" & wait "$!"
+    sleep "$kr_next" &
+    until wait "$!"; [ -z "$kr_anew" ]; do kr_anew='' kr_at=$((-kr_next)); done # the signal ends the waiting
     kr_busy=1
     kr_at=$((kr_at + kr_next))
     kr_now=$(kr_blocked | tr '\n' ' ') kr_same=''
@@ -86,10 +77,12 @@ kr_guard() {
   # Before the step, so that $! is still unset. The signal is sent repeatedly: one that comes between a look at
   # kr_late and the waiting would be lost. On TERM a sleep that is just being started would lose any signal but KILL.
   ( trap '[ -n "$kr_busy" ] || kill -KILL "$!" 2>/dev/null; exit 0' TERM
-    kr_sig=USR1
+    kr_sig=USR1 kr_anew=''
+    trap 'kr_anew=1' WINCH # unlike most signals, it does no harm before this line
     kr_clock || kr_sig=USR2
     kr_busy=''
     while kill "-$kr_sig" "$kr_me"; do sleep 1 & wait "$!"; done ) >/dev/null 2>&1 & kr_timer=$!
+  KR_TIMER=$kr_timer
   kr_step & kr_pid=$!
   while :; do
     wait "$kr_pid"
@@ -105,6 +98,15 @@ kr_guard() {
   printf '\n@end\n' >&2
 }
 
+# kr_relay_errors: line by line, so that the controller sees progress at once.
+kr_relay_errors() {
+  while IFS= read -r kr_l; do
+    printf '%s\n' "$kr_l"
+    [ "$kr_l" != @end ] || break
+  done
+}
+
 # Both relays quit at the end mark, and no child has the channel's own stdout or stderr, so that a stuck one cannot keep
-# it open (exec, for a redirection of the function alone would leave a copy of it with every child).
-{ ( exec </dev/null 2>&1 >&3 3>&-; kr_guard ) | sed '/^@end$/q' >&2 3>&-; } 3>&1 | sed '/^@end$/q'
+# it open (exec, for a redirection of the function alone would leave a copy of it with every child). Descriptor 5 has
+# the data that follows the script; 8 takes progress, wherever a step has redirected its errors.
+{ ( exec 5<&0 </dev/null 2>&1 8>&1 >&3 3>&-; kr_guard ) | { exec >&2 3>&-; kr_relay_errors; }; } 3>&1 | sed '/^@end$/q'

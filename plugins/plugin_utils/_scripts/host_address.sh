@@ -5,7 +5,7 @@
 
 # kr_answers PORT: a machine accepts a connection there, or refuses it.
 kr_answers() {
-  case $(kr_limit 3 curl -sv -m 1 --noproxy '*' -o /dev/null "http://$KR_ARG_ADDRESS:$1/" 2>&1) in
+  case $(kr_limit 3 curl -sv -m "$KR_FACTOR" --noproxy '*' -o /dev/null "http://$KR_ARG_ADDRESS:$1/" 2>&1) in
     *"onnected to "* | *"stablished connection to "* | *efused*) return 0 ;;
   esac
   return 1

@@ -29,9 +29,9 @@ kr_kubelet_healthy() {
   kr_own_process kubelet >/dev/null || return 1
   [ -n "$1" ] || return 0
   kr_ask=http://$1/healthz
-  if kr_have curl; then [ "$(curl -s -m 3 --noproxy '*' "$kr_ask" </dev/null 2>/dev/null)" = ok ]
+  if kr_have curl; then [ "$(curl -s -m $((3 * KR_FACTOR)) --noproxy '*' "$kr_ask" </dev/null 2>/dev/null)" = ok ]
   elif kr_have wget; then
-    [ "$(http_proxy='' no_proxy=${1%:*} wget -q -T 3 -O - "$kr_ask" </dev/null 2>/dev/null)" = ok ]
+    [ "$(http_proxy='' no_proxy=${1%:*} wget -q -T $((3 * KR_FACTOR)) -O - "$kr_ask" </dev/null 2>/dev/null)" = ok ]
   else grep -qiE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "${1##*:}") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; fi
 }
 

@@ -31,11 +31,6 @@ kr_fail() {
   exit 4
 }
 
-# kr_limit SECONDS COMMAND…
-kr_limit() {
-  if kr_have timeout; then timeout "$@"; else shift; "$@"; fi
-}
-
 # kr_x509 WORD…: openssl x509. Without an empty list of CAs it reads all of the system's first, which takes nine tenths
 # of its time.
 kr_x509() { SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null openssl x509 "$@"; }
@@ -65,12 +60,6 @@ kr_alone() {
   kr_wait "$2" "the other run" flock -n 9 || kr_refuse busy \
     "another run is making the same repair on this node and did not finish within $2 s: wait until it has ended"
   { read -r kr_self _ </proc/self/stat && echo "$kr_self" >"/run/kuberevive/$1.lock"; } 2>/dev/null || : # for the probe
-}
-
-# kr_tick: monotonic seconds, unaffected by clock changes, into KR_TICK.
-kr_tick() {
-  { read -r KR_TICK _ </proc/uptime; } 2>/dev/null || KR_TICK=$(date +%s)
-  KR_TICK=${KR_TICK%.*}
 }
 
 # kr_trap_signals: beside a trap on EXIT. A dash that a signal ends (SSH was lost) would not run that one.
@@ -344,23 +333,6 @@ kr_unstage() {
     kr_fail "could not replace $KR_STAGED_FOR"
   fi
   kr_wrote "$KR_STAGED_FOR"
-}
-
-# kr_between_polls: POSIX has no half seconds, but every sleep of a node does.
-kr_between_polls() { sleep 0.5 2>/dev/null || sleep 1; }
-
-# kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; reports a timeout.
-kr_wait() {
-  kr_secs=$1
-  kr_what=$2
-  shift 2
-  kr_tick
-  kr_until=$((KR_TICK + kr_secs))
-  until "$@" >/dev/null 2>&1; do
-    kr_tick
-    if [ "$KR_TICK" -ge "$kr_until" ]; then kr_note "waited $kr_secs s for: $kr_what"; return 1; fi
-    kr_between_polls
-  done
 }
 
 # kr_urge_kubelet SECONDS PURPOSE NAME COMMAND…: restarts the kubelet if by then the command has not seen a new process

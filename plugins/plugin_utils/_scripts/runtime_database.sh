@@ -87,7 +87,6 @@ kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-io.containerd.*} to $kr_old_data: dele
 kr_free_addresses
 kr_began=$(date +%s)
 (kr_runtime_up start) </dev/null || {
-  kr_value crash "$(kr_limit 5 journalctl -u "$KR_ARG_UNIT.service" "--since=@$kr_began" -o cat --no-pager </dev/null |
-    kr_crash_words | tr '\n' ' ')"
+  kr_value crash "$(kr_log_end 5 "$KR_ARG_UNIT.service" 5000 "$kr_began" bare | kr_crash_words | tr '\n' ' ')"
   exit 4
 }

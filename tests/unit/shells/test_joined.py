@@ -94,6 +94,7 @@ def text_of(name: str) -> str:
 def test_every_script_is_sent_by_someone() -> None:
     named = {script for scripts in combinations() for script in scripts.split()} | {
         "lib.sh",
+        "waiting.sh",
         "process.sh",
         "kubeconfig.sh",
         "guard.sh",
@@ -257,11 +258,11 @@ def test_no_function_changes_a_variable_that_its_caller_still_needs(name: str) -
 
 def test_nothing_that_is_waited_for_changes_what_the_wait_goes_by() -> None:
     """kr_wait runs what it is given, which the test above cannot follow."""
-    text = plain(sh_file("lib.sh").read_text(encoding="utf-8"))
-    body = text[text.index("kr_wait() {") :].partition("\n}")[0]
+    text = plain(sh_file("waiting.sh").read_text(encoding="utf-8"))
+    body = text[text.index("kr_wait_on() {") :].partition("\n}")[0]
     own = "|".join(sorted(set(re.findall(r"\b(kr_\w+)=", body))))
-    assert own.count("|") == 2
-    others = [path for path in SH_FOLDER.glob("*.sh") if path.name != "lib.sh"]
+    assert own.count("|") == 4
+    others = [path for path in SH_FOLDER.glob("*.sh") if path.name != "waiting.sh"]
     found = [p.name for p in others if re.search(rf"\b({own})=", plain(p.read_text(encoding="utf-8")))]
     assert found == []
 
@@ -327,6 +328,15 @@ def test_what_can_hang_has_a_limit(name: str) -> None:
 )
 def test_which_calls_would_be_found(line: str, limited: bool) -> None:
     assert (without_a_limit(line) == []) is limited
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_the_factor_scales_the_limits_of_programs(name: str) -> None:
+    calls = [
+        line for line in text_of(name).replace("\\\n", " ").splitlines() if re.search(r"curl|wget|--noproxy", line)
+    ]
+    limits = re.findall(r" (?:-m|-T|--max-time|--connect-timeout) +(\$\(\(.*?\)\)|\S+)", "\n".join(calls))
+    assert [limit for limit in limits if "KR_FACTOR" not in limit] == []
 
 
 def test_a_ca_is_believed_also_where_it_is_an_intermediate_one() -> None:

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 _ROOTS = "/var/lib/kuberevive\n/run/kuberevive\n/dev/shm/kuberevive"
-_LIB = sh_file("lib.sh").read_text(encoding="utf-8")
+_LIB = sh_text("lib.sh")
 
 
 def run(shell: list[str], vault: Path | str, script: str) -> subprocess.CompletedProcess[str]:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import SH_FOLDER, sh_file
+from builders.sh_files import SH_FOLDER, sh_text
 
 # certs_renew.sh has a test of its own, with what a killed run left at work.
 SCRIPTS = {
@@ -41,7 +41,7 @@ def test_while_another_run_is_at_a_control_plane_nothing_of_it_is_changed(
     (tmp_path / "x").write_text("as it was")
     (tmp_path / "run").mkdir()
     lock = ["flock", "-o", f"{tmp_path}/run/control_plane.lock", "sh", "-c", f"touch {tmp_path}/taken; exec sleep 30"]
-    parts = [sh_file(name).read_text(encoding="utf-8") for name in ("lib.sh", script)]
+    parts = [sh_text(name) for name in ("lib.sh", script)]
     head = f"KR_RUN=r KR_STEP=s {SCRIPTS.get(script, '').replace('@', str(tmp_path))}"
     text = confined("\n".join([head, *parts]).replace("control_plane 300", "control_plane 1"), tmp_path)
     with subprocess.Popen(lock, start_new_session=True) as other:

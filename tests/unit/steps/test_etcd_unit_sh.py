@@ -10,7 +10,7 @@ import pytest
 from builders import etcd_node
 from builders.confined import confined
 from builders.etcd_node import FULL
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
 
@@ -157,7 +157,7 @@ def test_of_a_flag_that_is_given_twice_no_old_value_stays(shell: list[str], tmp_
     """etcd takes the last one."""
     unit = tmp_path / "etcd.service"
     unit.write_text("ExecStart=/bin/etcd --initial-cluster=m1=a --name=m1 --initial-cluster m1=b --data-dir=/d\n")
-    text = confined("\n".join(sh_file(name).read_text() for name in ("lib.sh", "unit_hold.sh")), tmp_path)
+    text = confined("\n".join(sh_text(name) for name in ("lib.sh", "unit_hold.sh")), tmp_path)
     text += f"\nkr_unit_rejoin {unit} m1=a,m2=b\n"
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
     flags = flag_values(flags_of(done.stdout.split()[1:]))

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 DAYS = 60
 # What only a real node has: the kubelet, how it is asked, and time.
@@ -56,8 +56,8 @@ class Machine:
         args = {"cert_dir": self.pki, "at": "127.0.0.1:10250", "healthz": "x", "lives": DAYS * 86400, **other}
         arguments = ["KR_RUN=r1", "KR_STEP=test", f"KR_TEST={shlex.quote(str(self.dir))}"]
         arguments += [f"KR_ARG_{name.upper()}={shlex.quote(str(value))}" for name, value in args.items()]
-        lib = sh_file("lib.sh").read_text()
-        scripts = [sh_file(name).read_text() for name in ("kubelet_lib.sh", script)]
+        lib = sh_text("lib.sh")
+        scripts = [sh_text(name) for name in ("kubelet_lib.sh", script)]
         text = confined("\n".join([*arguments, lib, scripts[0], STANDINS, more, scripts[1], "echo @done"]), self.dir)
         done = subprocess.run(
             [*self.shell, "-s"], input=text, capture_output=True, text=True, cwd=self.dir, check=False

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 LISTENS = "   0: 0100007F:094B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1 0\n"
 ENDED = "@did stopped kube-apiserver"
@@ -46,7 +46,7 @@ class Master:
         kr_limit() {{ shift; "$@"; }}
         curl() {{ echo ok; }}"""
         first, last = ["lib.sh", "process.sh", "kubeconfig.sh", "api.sh", "kubelet_lib.sh"], ["kubelet_start.sh"]
-        read = [sh_file(name).read_text(encoding="utf-8") for name in (*first, *last)]
+        read = [sh_text(name) for name in (*first, *last)]
         lines = ["KR_RUN=run1", "KR_STEP=try", *(f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items())]
         text = "\n".join([*lines, *read[:3], stand_ins, *read[3:], "echo @done"])
         text = confined(text.replace("/proc/", f"{self.proc}/"), self.place)

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 ROTATED = (
     "vmware-1.log",  # as the scenario disk-full has them
@@ -65,7 +65,7 @@ def ladder(shell: list[str], names: tuple[str, ...], age: int = 0, audit: str = 
         f"{awk}\nkr_ladder_roots() {{ echo /var/log; }}\nkr_limit() {{ echo {shlex.quote(found)}; }}\n"
         f"KR_ARG_AUDIT={audit}\nkr_ladder / 1"
     )
-    text = "\n".join([sh_file("ladder.sh").read_text(encoding="utf-8"), stand_ins])
+    text = "\n".join([sh_text("ladder.sh"), stand_ins])
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
     rows = [line.split("\t") for line in done.stdout.splitlines()]
     return {row[3].removeprefix("/var/log/"): row[0] for row in rows}
@@ -98,7 +98,7 @@ def test_a_search_that_did_not_end_in_time_says_so(
       case $* in *"df -P"*) printf 'Filesystem\nx 1 1 1 1%% /\n' ;; *) echo '2000000 1 /var/log/syslog.1'; return {rc} ;; esac
     }}
     {search}"""
-    ladder_sh = sh_file("ladder.sh").read_text(encoding="utf-8").replace("/var/spool/postfix/maildrop", str(tmp_path))
+    ladder_sh = sh_text("ladder.sh").replace("/var/spool/postfix/maildrop", str(tmp_path))
     text = "\n".join([ladder_sh, stand_ins])
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
     rungs = [line.split("\t")[0] for line in done.stdout.splitlines()]
@@ -116,12 +116,12 @@ def test_what_another_process_has_open_is_left_alone(shell: list[str], tmp_path:
     log, seen = tmp_path / "app.log.1", tmp_path / "seen-in-the-container"
     log.write_text("x" * 1000)
     seen.hardlink_to(log)
-    text = sh_file("disk_space.sh").read_text(encoding="utf-8").replace("kr_disk_space </dev/null", "")
+    text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", "")
     text = text.replace("/var/crash/*", f"{tmp_path}/*").replace(
         "KR_LOGGERS='", "KR_LOGGERS='tail|" if by == "logger" else "KR_LOGGERS='"
     )
     script = f"KR_KEEP= KR_OPEN=$(kr_open_files)\nif kr_take 1000 {how} {log}; then echo $KR_VERB; else echo left; fi"
-    lib = sh_file("lib.sh").read_text(encoding="utf-8")
+    lib = sh_text("lib.sh")
     holder = subprocess.Popen(["tail", "-f", str(seen)], stdout=subprocess.DEVNULL) if by != "nobody" else None
     try:
         time.sleep(0.3)
@@ -159,12 +159,12 @@ def test_a_link_that_was_put_there_since_the_search_leads_to_no_loss(
         swap = f"mv {logs} {tmp_path}/gone; ln -s {victim} {logs}"
     else:
         swap = f"ln -sf {victim}/app.log.1 {logs}/app.log.1"
-    text = sh_file("disk_space.sh").read_text(encoding="utf-8").replace("kr_disk_space </dev/null", "")
+    text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", "")
     text = text.replace("/var/crash/*", f"{tmp_path}/*")
     script = f"""KR_LADDER_ROOTS='/nowhere {tmp_path}/logs' KR_KEEP=
     kr_open_by() {{ {swap or ":"}; return 1; }}
     if kr_take 1000 {how} {logs}/app.log.1; then echo $KR_VERB; else echo left; fi"""
-    lib = sh_file("lib.sh").read_text(encoding="utf-8")
+    lib = sh_text("lib.sh")
     text = confined("\n".join(["KR_RUN=r", "KR_STEP=s", lib, text, script]), tmp_path)
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False)
     assert (victim / "app.log.1").read_text() == "x" * 1000
@@ -188,9 +188,9 @@ def test_nothing_is_removed_where_not_all_open_files_are_known(
     kr_name_rest() {{ :; }}
     kr_ladder() {{ printf '1 rotated\\t1\\tremove\\t{tmp_path}/app.log.1\\n'; }}
     kr_disk_space </dev/null"""
-    text = sh_file("disk_space.sh").read_text(encoding="utf-8").replace("kr_disk_space </dev/null", stand_ins)
+    text = sh_text("disk_space.sh").replace("kr_disk_space </dev/null", stand_ins)
     text = text.replace("/var/crash/*", f"{tmp_path}/*")
-    head = ["KR_RUN=r", "KR_STEP=s", "KR_ARG_WANTS='2 0 /'", sh_file("lib.sh").read_text(encoding="utf-8")]
+    head = ["KR_RUN=r", "KR_STEP=s", "KR_ARG_WANTS='2 0 /'", sh_text("lib.sh")]
     done = subprocess.run(
         [*shell, "-s"],
         input=confined("\n".join([*head, text]), tmp_path),

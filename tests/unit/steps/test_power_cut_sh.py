@@ -10,7 +10,7 @@ import pytest
 from builders.confined import confined
 from builders.etcd_node import MANIFEST, etcd_node
 from builders.probe_functions import probe_section
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 from builders.small_steps import Machine
 
 
@@ -104,7 +104,7 @@ def test_an_api_server_is_noted_right_before_its_keys_are_replaced(
 
 
 def test_a_member_has_its_note_from_before_its_manifest_is_moved(shell: list[str], tmp_path: Path) -> None:
-    hold = sh_file("etcd_hold.sh").read_text(encoding="utf-8")
+    hold = sh_text("etcd_hold.sh")
     with etcd_node(tmp_path, MANIFEST) as node:
         (tmp_path / "kuberevive-held").mkdir()
         (tmp_path / "kuberevive-held/etcd-why").write_text("empty 0 0 1 of the data before its replacement\n")
@@ -115,14 +115,14 @@ def test_a_member_has_its_note_from_before_its_manifest_is_moved(shell: list[str
 def test_a_note_that_cannot_be_rewritten_stays(shell: list[str], tmp_path: Path) -> None:
     with etcd_node(tmp_path, MANIFEST) as node:
         node.run(shell, "hold", WHY="restoring run1 from m1")
-        hold = sh_file("etcd_hold.sh").read_text(encoding="utf-8") + "\nchown() { false; }"
+        hold = sh_text("etcd_hold.sh") + "\nchown() { false; }"
         assert node.run(shell, "removed", text=hold, WHY="removed by a restore").returncode == 4
         assert node.read("kuberevive-held/etcd-why").startswith("restoring ")
 
 
 def test_the_probe_sees_a_script_that_outlives_its_run(shell: list[str], tmp_path: Path) -> None:
-    text = confined(f"{sh_file('lib.sh').read_text()}\n( kr_alone control_plane 1; echo locked; read -r _ )", tmp_path)
-    look = confined(f"{sh_file('host.sh').read_text()}\nkr_host_repairing", tmp_path)
+    text = confined(f"{sh_text('lib.sh')}\n( kr_alone control_plane 1; echo locked; read -r _ )", tmp_path)
+    look = confined(f"{sh_text('host.sh')}\nkr_host_repairing", tmp_path)
     with subprocess.Popen([*shell, "-c", text], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as script:
         assert script.stdout
         assert script.stdout.readline() == b"locked\n"
@@ -135,7 +135,7 @@ def test_the_probe_sees_an_unfinished_repair_among_our_backups(shell: list[str],
     mark = tmp_path / place / "run1" / "unfinished-images"
     mark.parent.mkdir(parents=True)
     mark.touch()
-    look = confined(f"{sh_file('host.sh').read_text()}\nkr_host_unfinished", tmp_path)
+    look = confined(f"{sh_text('host.sh')}\nkr_host_unfinished", tmp_path)
     assert probe_section(shell, look).value("unfinished") == str(mark)
     assert probe_section(shell, f"id() {{ echo 4711; }}\n{look}").value("unfinished") == ""
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 # Two disks by the paths' names: what lies below "other" and is no backup is on another one; sizes in KiB.
 STAT = """#!/bin/sh
@@ -45,7 +45,7 @@ def run(
         (tools / name).write_text(text, encoding="utf-8")
         (tools / name).chmod(0o755)
     head = ["KR_RUN=try", "KR_STEP=try@m1", *(f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items())]
-    text = "\n".join([*head, *(sh_file(s).read_text(encoding="utf-8") for s in scripts.split()), more, "echo @done"])
+    text = "\n".join([*head, *(sh_text(s) for s in scripts.split()), more, "echo @done"])
     (home / "mounts").write_text(mounts, encoding="utf-8")
     text = confined(text, home).replace("/proc/self/mounts", f"{home}/mounts")
     environment = {**os.environ, "PATH": f"{tools}:{os.environ['PATH']}"}
@@ -85,7 +85,7 @@ def test_the_data_behind_a_linked_directory_stays_on_its_own_disk(shell: list[st
     """A9: of a link the file system is that of what it leads to."""
     member = data(tmp_path, 1)
     (tmp_path / "etcd").symlink_to("other/etcd")
-    hold = sh_file("etcd_hold.sh").read_text(encoding="utf-8")
+    hold = sh_text("etcd_hold.sh")
     aside = hold[hold.index("kr_member_move_away() {") : hold.index("# kr_back UNIT")]
     more = f"KR_ARG_DATA_DIR={tmp_path}/etcd\n{aside}\nkr_member_move_away"
     done = run(shell, tmp_path, "lib.sh", more)
@@ -100,7 +100,7 @@ def test_a_manifest_is_made_ready_where_a_rename_can_bring_it_from(
 ) -> None:
     """A directory that is mounted onto itself is on the same device, and nothing can be renamed into it."""
     (tmp_path / "manifests").mkdir()
-    text = sh_file("apiserver_manifest.sh").read_text(encoding="utf-8")
+    text = sh_text("apiserver_manifest.sh")
     swap = text[text.index("kr_swap() {") : text.index("kr_ready() {")]
     df = f"""df() {{ echo head; case $2 in */manifests) echo "dev 9 9 9 9% {mounted}" ;; *) echo "dev 9 9 9 9% /" ;; esac; }}
     kr_limit() {{ shift; "$@"; }}
@@ -181,7 +181,7 @@ def test_a_snapshot_leaves_room_for_the_member_that_the_quorum_needs(
 ) -> None:
     curl = "curl() { echo asked >&2; return 7; }"
     done = run(shell, tmp_path, "lib.sh", curl, **SNAPSHOT)
-    text = sh_file("etcd_snapshot.sh").read_text(encoding="utf-8").replace("kr_limit 310 curl", "curl")
+    text = sh_text("etcd_snapshot.sh").replace("kr_limit 310 curl", "curl")
     done = run(shell, tmp_path, "lib.sh", f"{curl}\n{text}", root=disk, db_size=str(size), **SNAPSHOT)
     assert ("asked" in done.stderr) is (not why), done
     assert why in done.stdout

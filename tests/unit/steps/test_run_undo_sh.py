@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import step
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
@@ -74,7 +74,7 @@ def test_a_file_that_is_a_mount_is_restored_in_its_place(shell: list[str], tmp_p
     file = changed / "new"
     (tmp_path / "vault" / "run1" / "files" / str(file)[1:]).write_text("once\n")
     (tmp_path / "mounts").write_text(f"/dev/sda1 {file} ext4 rw 0 0\n")
-    (tmp_path / "undo.sh").write_text(sh_file("run_undo.sh").read_text().replace("/proc/mounts", f"{tmp_path}/mounts"))
+    (tmp_path / "undo.sh").write_text(sh_text("run_undo.sh").replace("/proc/mounts", f"{tmp_path}/mounts"))
     inode = file.stat().st_ino
     assert step(shell, tmp_path, f"{tmp_path}/undo.sh", **{**NOTHING, "back": str(file)}, do="undo", id="run1").done
     assert (file.read_text(), file.stat().st_ino, sorted(os.listdir(changed))) == ("once\n", inode, ["new", "old name"])
@@ -121,7 +121,7 @@ def test_without_room_for_all_files_none_is_changed(shell: list[str], tmp_path: 
 def test_swap_and_modules_become_as_they_were_unless_they_are(shell: list[str], tmp_path: Path, is_done: bool) -> None:
     (tmp_path / "swaps").write_text("Filename Type\n/my file\n" + ("/my\\040swap   file\n" if is_done else ""))
     (tmp_path / "modules").write_text("br_netfilter2 1\n" + ("" if is_done else "br_netfilter 1\n"))
-    script = sh_file("run_undo.sh").read_text()
+    script = sh_text("run_undo.sh")
     for table in ("swaps", "modules"):
         script = script.replace(f"/proc/{table}", f"{tmp_path}/{table}")
     (tmp_path / "undo.sh").write_text(f'kr_limit() {{ shift; printf "%s|" "$@" >>{tmp_path}/asked; }}\n{script}')

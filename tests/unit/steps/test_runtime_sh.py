@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 from builders.small_steps import Machine
 
 # systemctl of a node whose units stand as files: NAME holds the unit's state; what it is told to do goes to a list.
@@ -39,7 +39,7 @@ docker() { [ -e "@/answers" ]; }
 def run(shell: list[str], place: Path, scripts: str, output: str, **args: str) -> tuple[str, list[str]]:
     """What the scripts said, and what systemctl was asked to do; said stands behind the first of them."""
     lines = ["KR_RUN=run1", "KR_STEP=try", *(f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items())]
-    first, *others = [sh_file(name).read_text(encoding="utf-8") for name in scripts.split()]
+    first, *others = [sh_text(name) for name in scripts.split()]
     text = "\n".join([*lines, first, output.replace("@/", f"{place}/"), *others, "echo @done"])
     text = confined(text, place)
     text = text.replace("/proc/swaps", f"{place}/swaps").replace("/proc/meminfo", f"{place}/meminfo")

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 from builders.pki_host import SANS, Host, openssl
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 from cryptography import x509
 
 
@@ -118,7 +118,7 @@ def test_whatever_a_ca_file_holds_what_its_key_signs_is_proven(host: Host, kind:
     assert ": OK" in openssl("verify", "-partial_chain", "-CAfile", str(ca), str(crt))
     pem = host.pki / "node.pem"
     pem.write_text(signed_for_kubelet(host) + (host.pki / "node.key").read_text())
-    lib = sh_file("kubelet_lib.sh").read_text()
+    lib = sh_text("kubelet_lib.sh")
     assert "@value good" in host.run_text(f"{lib}\nkr_credential_good '{pem}' w1 '{ca}' && kr_value good ''").stdout
 
 
@@ -155,7 +155,7 @@ def test_of_two_cas_an_administrator_is_signed_by_the_keys_own(host: Host, signe
     [ -z "$cert" ] || cat "$cert" >"$SEEN"
     echo '{"allowed":true}'; echo @code=201"""
     host.command("curl", allowed.replace("$SEEN", f"{host.root}/seen.crt"))
-    text = "\n".join(sh_file(name).read_text() for name in ("process.sh", "api.sh", "admin.sh"))
+    text = "\n".join(sh_text(name) for name in ("process.sh", "api.sh", "admin.sh"))
     args: dict[str, Any] = {
         "address": "10.0.0.1",
         "port": 6443,

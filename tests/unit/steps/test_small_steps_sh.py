@@ -11,13 +11,13 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 
 def run(shell: list[str], place: Path, scripts: str, output: str = "", **args: str) -> subprocess.CompletedProcess[str]:
     """The scripts, with said between the first of them and the others; the vault is below place."""
     lines = ["KR_RUN=run1", "KR_STEP=try", *(f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items())]
-    first, *others = [sh_file(name).read_text(encoding="utf-8") for name in scripts.split()]
+    first, *others = [sh_text(name) for name in scripts.split()]
     text = "\n".join([*lines, first, output, *others, "echo @done"])
     text = confined(text, place)
     return subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
@@ -88,7 +88,7 @@ def test_settling_does_not_mind_a_clock_that_is_set(shell: list[str], tmp_path: 
 def test_a_name_is_added_to_the_hosts_file_once(shell: list[str], tmp_path: Path) -> None:
     hosts = tmp_path / "hosts"
     hosts.write_text("127.0.0.1 localhost\n# 10.0.0.9 api.example", encoding="utf-8")  # without an end of the line
-    text = sh_file("hosts_entry.sh").read_text(encoding="utf-8").replace("=/etc/hosts", f"={hosts}")
+    text = sh_text("hosts_entry.sh").replace("=/etc/hosts", f"={hosts}")
     first, again = (run(shell, tmp_path, "lib.sh", text, name="api.example", address="10.0.0.9") for _ in range(2))
     assert hosts.read_text() == "127.0.0.1 localhost\n# 10.0.0.9 api.example\n10.0.0.9 api.example\n"
     assert ("@changed" in first.stdout, "@done" in again.stdout, "@changed" in again.stdout) == (True, True, False)
@@ -96,7 +96,7 @@ def test_a_name_is_added_to_the_hosts_file_once(shell: list[str], tmp_path: Path
 
 def test_a_component_in_back_off_is_started_by_a_new_kubelet(shell: list[str], tmp_path: Path) -> None:
     """After five restarts in ten minutes kubelet waits for longer than a repair does."""
-    text = sh_file("component_restart.sh").read_text(encoding="utf-8")
+    text = sh_text("component_restart.sh")
     text = text[text.index("kr_await() {") : text.index("\nkr_alone ")]
     stand_ins = """kr_wait() { case $2 in "the kubelet to start"*) return 1 ;; esac; }
     kr_serves() { :; }

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_file, sh_text
 
 EC = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256")
 WHO = "CN=system:node:w1,O=system:nodes"
@@ -73,7 +73,7 @@ class Machine:
         """The answer's words: @value keys, and "did", "refused", "failed" where they were said."""
         lines = ["KR_RUN=r1", "KR_STEP=test"]
         lines += [f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in {**self.args, **args}.items()]
-        lines += [sh_file(name).read_text() for name in ("lib.sh", "process.sh", "kubeconfig.sh", *script.split())]
+        lines += [sh_text(name) for name in ("lib.sh", "process.sh", "kubeconfig.sh", *script.split())]
         env = {**os.environ, "PATH": f"{self.dir}/bin:{os.environ['PATH']}", "KR_TEST_DIR": str(self.dir)}
         text = confined("\n".join([*lines, "echo @done"]), self.dir)
         run = subprocess.run([*self.shell, "-s"], input=text, env=env, capture_output=True, text=True, check=False)

@@ -18,7 +18,7 @@ from urllib.parse import parse_qsl
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 from builders.tls_api import nss_curl, tls_server
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -233,10 +233,7 @@ class Api:
             **more,
         }
         head = [f"{key}='{value}'" for key, value in values.items()]
-        parts = [
-            sh_file(name).read_text(encoding="utf-8")
-            for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", script)
-        ]
+        parts = [sh_text(name) for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", script)]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.folder)
         ran = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
         return Answer(ran.returncode, ran.stdout, ran.stderr)
@@ -371,8 +368,8 @@ def test_a_curl_that_takes_no_key_from_a_pipe_settles_with_one_that_lies_in_a_fi
 def test_thousands_of_nodes_are_no_argument_of_a_command(shell: list[str], api: Api) -> None:
     names = [f"ip-10-0-{n // 256}-{n % 256}.eu-central-1.compute.internal.example.com" for n in range(2500)]
     head = [f"KR_ARG_NODES='{chr(10).join(names)}' KR_ARG_LEADERS=yes KR_ARG_ADDRESS="]
-    text = sh_file("settle.sh").read_text(encoding="utf-8").partition("# kr_wanted:")[0]
-    wanted = sh_file("settle.sh").read_text(encoding="utf-8").partition("# kr_wanted:")[2].partition("# kr_read:")[0]
+    text = sh_text("settle.sh").partition("# kr_wanted:")[0]
+    wanted = sh_text("settle.sh").partition("# kr_wanted:")[2].partition("# kr_read:")[0]
     script = "\n".join([*head, text, f"# {wanted}", "kr_wanted | kr_not_fresh"])
     ran = subprocess.run([*shell, "-s"], input=script, capture_output=True, text=True, check=False, timeout=60)
     assert ran.stderr == ""

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import sh_file
+from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
@@ -40,7 +40,7 @@ def settle(shell: list[str], place: Path, looks: str, stuck: str = "", tools: st
     (place / "clock").write_text("100\n")
     args = {"seconds": "60", "healthz": "", "address": "", "port": "", "canary": "", "leaders": "", "stuck": stuck}
     head = [f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items()]
-    lib, script = (sh_file(name).read_text(encoding="utf-8") for name in ("lib.sh", "settle.sh"))
+    lib, script = (sh_text(name) for name in ("lib.sh", "settle.sh"))
     begin = script.rindex("kr_tick\nkr_begun")
     text = "\n".join(
         ["KR_RUN=1", "KR_STEP=s", *head, lib, stand_ins, script[:begin], loop, script[begin:], "echo @done"]

@@ -1,0 +1,50 @@
+"""Logs are read from their end, also with a journalctl that counts -n from --since (systemd 219 to 253)."""
+
+import re
+import time
+
+import pytest
+from builders.probe_functions import probe_output, tool
+from builders.sh_files import PROBE, SH_FOLDER
+
+OLD_JOURNALCTL = """
+since='' lines=1000000
+while [ $# -gt 0 ]; do
+  case $1 in --since*) since=yes ;; -n) lines=$2 ;; esac
+  shift
+done
+echo '-- Logs begin at Thu 2026-01-01 00:00:00 UTC. --'
+if [ -n "$since" ]; then head -n "$lines" "$0.log"; else tail -n "$lines" "$0.log"; fi
+"""
+
+
+def journal(place, *entries, zone="+0000"):
+    tools = tool(place / "bin", "journalctl", OLD_JOURNALCTL)
+    stamp = "%Y-%m-%dT%H:%M:%S"
+    lines = [f"{time.strftime(stamp, time.gmtime(at))}{zone} m1 etcd[7]: {text}\n" for at, text in entries]
+    (tools / "journalctl.log").write_text("".join(lines))
+    return tools
+
+
+def test_the_last_lines_since_the_boot_are_read(shell, tmp_path):
+    tools = journal(tmp_path, *((time.time(), f"line {number}") for number in range(500)))
+    said = probe_output(shell, "kr_unit_log etcd 3", tools)
+    assert re.findall(r"line \d+", said) == ["line 497", "line 498", "line 499"]
+
+
+@pytest.mark.parametrize("zone", ["+0000", "+00:00"])
+def test_older_lines_are_dropped_with_their_further_lines(shell, tmp_path, zone):
+    indent = " " * len(f"1970-01-01T00:00:00{zone} m1 etcd[7]: ")
+    entries = (999, f"old\n{indent}of the old"), (1000, f"panic: new\n{indent}  of the new")
+    tools = journal(tmp_path, *entries, zone=zone)
+    said = probe_output(shell, "kr_log_end 3 etcd 10 1000 bare", tools, TZ="XXX-8")
+    assert said == "panic: new\n  of the new\n"
+
+
+def test_no_script_counts_lines_from_a_time():
+    """--since is for the one reader that wants the first lines of a process."""
+    paths = [*PROBE.glob("*.sh"), *SH_FOLDER.glob("*.sh")]
+    lines = [line for path in paths for line in path.read_text().splitlines() if not line.startswith("#")]
+    (only,) = [line for line in lines if "--since" in line]
+    assert "journalctl" in only
+    assert " -n " not in only
