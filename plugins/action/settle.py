@@ -9,6 +9,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
@@ -30,7 +31,7 @@ class ActionModule(StepBase):
         """Wait on this node. If something is still not healthy, that is a result, not a failure: the final checks decide."""
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
-        seconds = int(self._task.args.get("seconds", 240))
+        seconds = scaled(int(self._task.args.get("seconds", 240)))
         node = self.store.node(self.host)
         if self._task.check_mode or node is None or not node.reachable:
             why = "nothing was changed (check mode)" if self._task.check_mode else "the node is unreachable"

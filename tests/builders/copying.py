@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -21,14 +22,16 @@ class Nodes(Work):
         self.machines = {name: Machine(_made(root / name), shell) for name in ("m1", *hosts)}
         self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]  # only the id is read
 
-    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
+    def pipe(
+        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+    ) -> Answer:
         """The script as it is, with the node's paths in the host's directory."""
         host = at or "m1"
         assert script == "file_copy.sh" or (script, args) == ("kubelet_lib.sh kubelet_stop.sh", {})
         self.asked.append((args.get("do", script), host))
         root = self.machines[host].root
         here = {k: f"{root}{v}" if k in ("path", "staged") else v for k, v in args.items()}
-        return self.machines[host].run(script, **here)
+        return self.machines[host].run(script, feed=feed, **here)
 
 
 def _made(path: Path) -> Path:

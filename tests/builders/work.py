@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from types import SimpleNamespace
 from typing import Any
 
@@ -29,8 +29,14 @@ class Work(StepBase):
         self._vars = {}
         self.asked: list[tuple[str, str]] = []  # (script, host)
 
-    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
+    def pipe(
+        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+    ) -> Answer:
         """One script on one host."""
         name, where = script.rsplit(maxsplit=1)[-1].removesuffix(".sh"), at or self.host
         self.asked.append((name, where))
         return Answer(0, self.answers(name, args, where) or "@done\n", "")
+
+    def streams(self, at: str) -> bool:
+        """No: there is no connection."""
+        return False

@@ -22,6 +22,7 @@ __all__ = [
     "reply",
     "split",
     "status",
+    "unproven",
 ]
 
 _ERROR = re.compile(r"(curl: \(\d+\)[^\r\n]*)\r?\n?")
@@ -185,9 +186,20 @@ def content(answer: Reply) -> str:
 
 
 def difference(answers: list[Reply]) -> str:
-    """Their hashes and errors; empty only if there are answers, and all have the same hash."""
-    found = {content(answer) or answer.error for answer in answers}
-    return "" if len(found) == 1 and all(map(content, answers)) else str(sorted(found))
+    """The hashes of members whose data is proven to differ: they have compacted up to the same revision. Else empty."""
+    found = {content(answer) for answer in answers} - {""}
+    compacted = [each.partition("@")[2] for each in found]
+    return str(sorted(found)) if len(set(compacted)) < len(compacted) else ""
+
+
+def unproven(answers: list[Reply]) -> str:
+    """Why these hashes prove neither that the data is the same nor that it differs; empty: they do."""
+    silent = [answer.error or f"HTTP {answer.http}" for answer in answers if not content(answer)]
+    if difference(answers):
+        return ""
+    if silent or not answers:
+        return f"a member sent no hash: {silent[0] if silent else 'none answers'}"
+    return "they have compacted up to different revisions" if len(set(map(content, answers))) > 1 else ""
 
 
 def count(answer: Reply) -> int | None:

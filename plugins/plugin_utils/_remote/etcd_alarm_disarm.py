@@ -4,26 +4,29 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import difference
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import difference, unproven
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     EtcdClient,
     PartFailed,
     did,
-    wait,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
-_LONG = 120  # seconds: the whole data is read
-
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Through the step's peer."""
     etcd = EtcdClient(work, step.args)
-    if found := difference(etcd.hashes(step.args["urls"], 0, _LONG)):
+    hashes = etcd.hashes(step.args["urls"], 0, etcd.db_size())
+    if why := unproven(hashes):
+        raise StepRefused(
+            "not_compared", f"the data of the etcd members could not be compared, because {why}: run again"
+        )
+    if found := difference(hashes):
         raise StepRefused("differ", f"the data of the etcd members is not the same any more: {found}")
     if running := etcd.answering(step.args["silent"]):
         raise StepRefused("alive", f"another etcd member answers at {', '.join(running)}")

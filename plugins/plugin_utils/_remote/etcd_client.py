@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
-import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
@@ -14,15 +13,17 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Reply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_replacement import silent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import for_size, scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
-__all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot", "wait"]
+__all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot"]
 
 CANARY = "/kuberevive/canary"
 _LOCK = "/kuberevive/members"
-_SNAPSHOT = 900  # seconds: with an old version of base64, it is read twice
+_FRESH = "kuberevive_fresh_snapshot"
 _TTL = 180  # seconds after which the lock of an interrupted run expires
 
 
@@ -43,7 +44,7 @@ class EtcdClient:
         wanted = ("peer_ca", "peer_cert", "peer_key")
         values = {name: self.args[name] for name in wanted}
         values |= {"urls": list(urls), "path": path, "body": body, "limit": str(limit)}
-        answer = self.work.pipe("etcd_call.sh", values, at=self.peer)
+        answer = self.work.pipe("etcd_call.sh", values, 60 + limit * len(urls), at=self.peer)
         if answer.refused:
             raise StepRefused(*answer.refused)
         raw = [answer.values.get(f"reply_{i}", "") for i in range(len(urls))]
@@ -53,16 +54,19 @@ class EtcdClient:
         """One request to the peer's own member."""
         return self.ask([str(self.args["peer_endpoint"])], path, body, limit)[0]
 
-    def hashes(self, urls: Sequence[str], revision: int, limit: int) -> list[Reply]:
-        """Of the data of these members up to that revision; 0: all of it. 404: etcd 3.4, which did not answer at its peer URL either."""
-        body = json.dumps({"revision": revision})
+    def hashes(self, urls: Sequence[str], revision: int, size: int) -> list[Reply]:
+        """Of the data of these members up to that revision; 0: all of it. size: bytes of their databases.
+
+        404: etcd 3.4, which has no hash at its peer URL either.
+        """
+        body, limit = json.dumps({"revision": revision}), for_size(30, size)
         answers = self.ask(urls, "/v3/maintenance/hashkv", body, limit)
         if all(answer.http != 404 for answer in answers):
             return answers
         listed = gateway.members(self.ask_peer("/v3/cluster/member/list"))
         peers = {url: each.peer_urls[0] for each in listed for url in each.client_urls if urls.count(url) == 1}
         again = zip(peers, self.ask(list(peers.values()), "/members/hashkv", body, limit), strict=True)
-        told = {url: answer for url, answer in again if answer.ok}
+        told = {url: answer for url, answer in again if answer.ok or "timed out" in answer.error}
         return [told.get(url, answer) for url, answer in zip(urls, answers, strict=True)]
 
     def answering(self, urls: Sequence[str]) -> list[str]:
@@ -74,6 +78,10 @@ class EtcdClient:
         """Size of the peer's database in bytes; 0: unknown."""
         status = gateway.status(self.ask_peer("/v3/maintenance/status"))
         return status.db_size if status else 0
+
+    def progress(self) -> EtcdProgress:
+        """Of the peer's member, while it starts."""
+        return EtcdProgress(self.work, self.peer, str(self.args.get("peer_data_dir") or ""))
 
     def members(self) -> tuple[Member, ...]:
         """The member list of the peer. Refuses without one."""
@@ -119,10 +127,14 @@ class EtcdClient:
         return {m.id for m in asked} & {gateway.answered_by(answer) for answer in replies if answer.ok}
 
     @contextmanager
-    def list_locked(self, seconds: int = _TTL + 20) -> Iterator[None]:
-        """Locks the member list, for all peers, so that it cannot change between the check and the change."""
+    def list_locked(self, size: int = 0) -> Iterator[None]:
+        """Locks the member list, for all peers, so that it cannot change between the check and the change.
+
+        size: bytes of the database, if the check compares the members.
+        """
         held: list[str] = []
-        why = wait(seconds, lambda: self._lock(held))
+        seconds = for_size(_TTL, size)
+        why = wait(seconds + 20, lambda: self._lock(held, scaled(seconds)))
         if why:
             raise StepRefused("busy", why)
         try:
@@ -130,9 +142,9 @@ class EtcdClient:
         finally:
             self._give_up(held)
 
-    def _lock(self, held: list[str]) -> str:
+    def _lock(self, held: list[str], seconds: int) -> str:
         """One attempt: the reason of a failure, or empty and the ID of the lease in held."""
-        granted = self.ask_peer("/v3/lease/grant", json.dumps({"TTL": str(_TTL)}))
+        granted = self.ask_peer("/v3/lease/grant", json.dumps({"TTL": str(seconds)}))
         lease = str(granted.data.get("ID") or "")
         if not granted.ok or not lease:
             return f"the etcd member list could not be locked, because etcd granted no lease: {granted.error or granted.http}"
@@ -161,16 +173,6 @@ def _holder(answer: Reply) -> str:
     )
 
 
-def wait(seconds: int, attempt: Callable[[], str]) -> str:
-    """Repeats attempt until it returns no problem, or time runs out. Returns the last problem."""
-    until = time.monotonic() + seconds
-    while True:
-        problem = attempt()
-        if not problem or time.monotonic() >= until:
-            return problem
-        time.sleep(0.5)
-
-
 def did(changed: bool, *lines: str) -> Part:
     """The result of a part."""
     return Part(changed, lines)
@@ -180,6 +182,6 @@ def snapshot(work: StepBase, args: dict[str, Any]) -> Part:
     """A verified etcd snapshot on the peer; one of the last ten minutes is reused. args: those of peer_args."""
     wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
     values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}
-    answer = work.pipe("etcd_snapshot.sh", values, _SNAPSHOT, at=str(args["peer"]))
+    answer = work.pipe("etcd_snapshot.sh", {**values, "own": work.variable(_FRESH)}, at=str(args["peer"]))
     saved = work.outcome(answer, f"save an etcd snapshot on {args['peer']}")
     return replace(saved, changed=False)  # a backup is no change

@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+import base64
 import json
 from collections.abc import Iterator
 from functools import partial
+from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import NEARLY_FULL
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     EtcdClient,
     PartFailed,
     did,
-    wait,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quota import ensure_room
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quota import ensure_room, higher_quota
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import for_size, scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -33,20 +36,35 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     if status.has_alarm("CORRUPT"):  # etcd 3.4 stops enforcing both alarms when one is disarmed
         raise StepRefused("corrupt", "the CORRUPT alarm must be disarmed first")
     body = json.dumps({"revision": str(status.revision), "physical": True})
-    work.say("etcd", f"compacting etcd ({status.db_size >> 20} MiB), for at most {_LONG} s")
-    compacted = etcd.ask_peer("/v3/kv/compaction", body, _LONG)
+    limit = for_size(_LONG, status.db_size)
+    work.say("etcd", f"compacting etcd ({status.db_size >> 20} MiB), for at most {scaled(limit)} s")
+    compacted = etcd.ask_peer("/v3/kv/compaction", body, limit)
     if not compacted.ok and "has been compacted" not in compacted.error:
         raise PartFailed(f"etcd could not be compacted: {compacted.error or compacted.http}")
     yield did(compacted.ok, f"compacted etcd up to revision {status.revision}")
     for member in sorted(etcd.members(), key=lambda m: m.id == status.leader):
         name, url = member.name or member.id, list(member.client_urls[:1])
+        if why := wait(10, partial(_useless, etcd, url)):
+            yield did(False, f"etcd member {name} was not defragmented, because {why}")
+            continue
         if member.id in step.args["room"] and (
             why := wait(20, partial(_lacks, etcd, url, step.args["room"][member.id]))
         ):
             raise PartFailed(f"not enough disk space to defragment etcd member {name}: {why}")
-        yield _defragment(etcd, name, url)
+        yield _defragment(etcd, name, url, step.args.get("members", {}).get(member.id))
     yield did(etcd.disarm("NOSPACE"), "disarmed the NOSPACE alarm")
     yield from ensure_room(etcd, step.args)
+
+
+def _useless(etcd: EtcdClient, url: list[str]) -> str:
+    """Why only a higher quota helps that member, which is not worth minutes without its answers; empty: defragment it."""
+    status, quota = _status(etcd, url), etcd.args.get("quota")
+    if status is None or not quota or status.in_use < NEARLY_FULL * max(status.db_size, quota):
+        return ""
+    if status.in_use < quota and not (etcd.args["raise"] and higher_quota(quota, status.in_use)):
+        return ""
+    etcd.disarm("NOSPACE")  # a write, as in _lacks
+    return f"{human(status.in_use)} of its {human(status.db_size)} are in use"
 
 
 def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
@@ -60,18 +78,36 @@ def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
     return f"free {human(missing)} more for the new copy of its database"
 
 
-def _defragment(etcd: EtcdClient, name: str, url: list[str]) -> Part:
-    before = _size(etcd, url)
-    if before is None:
+def _defragment(etcd: EtcdClient, name: str, url: list[str], own: dict[str, Any] | None) -> Part:
+    """own: peer_args of its node; None: it is on none that was inspected."""
+    status = _status(etcd, url)
+    if status is None:
         return did(False, f"etcd member {name} does not answer, and was not defragmented")
-    etcd.work.say("etcd", f"defragmenting etcd member {name} ({before} MiB), for at most {_LONG} s")
-    (answer,) = etcd.ask(url, "/v3/maintenance/defragment", limit=_LONG)
-    if not answer.ok:
-        raise PartFailed(f"etcd member {name} could not be defragmented: {answer.error or answer.http}")
+    before, size, lines = status.db_size >> 20, status.in_use or status.db_size, tuple[str, ...]()
+    etcd.work.say("etcd", f"defragmenting etcd member {name} ({before} MiB)")
+    if own is None:
+        (answer,) = etcd.ask(url, "/v3/maintenance/defragment", limit=for_size(_LONG, size))
+        why = "" if answer.ok else answer.error or str(answer.http)
+    else:
+        said = etcd.work.pipe("etcd_defragment.sh", {**own, "bytes": size}, at=own["peer"])
+        part = etcd.work.outcome(said, f"on {own['peer']}")
+        why, lines = part.failed or _why_not(said.values), part.lines
+    if why:
+        raise PartFailed(f"etcd member {name} could not be defragmented: {why}")
     after = _size(etcd, url)
     if after is None:
         raise PartFailed(f"etcd member {name} does not answer after it was defragmented: the others were left alone")
-    return did(True, f"defragmented etcd member {name}: {before} MiB, now {after} MiB")
+    return did(True, f"defragmented etcd member {name}: {before} MiB, now {after} MiB", *lines)
+
+
+def _why_not(values: dict[str, str]) -> str:
+    """Of the answer of etcd_defragment.sh; empty: it has succeeded."""
+    answer = gateway.reply(base64.b64decode(values.get("reply", "")).decode(errors="replace"))
+    if answer.ok:
+        return ""
+    if values.get("restarted"):
+        return "its process has ended meanwhile: see its log, and whether it has run out of memory or was restarted"
+    return values.get("stalled") or answer.error or str(answer.http)
 
 
 def _size(etcd: EtcdClient, url: list[str]) -> int | None:

@@ -14,9 +14,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     PartFailed,
     did,
     snapshot,
-    wait,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import entry_of, namesake
 
@@ -45,10 +46,10 @@ class EtcdMembers(EtcdClient):
 
     def gate(self) -> None:
         """Wait for a quorum: the cluster may still be starting after its kubelets were started."""
-        why = wait(180, self._closed)
+        why = wait(180, self._closed, self.progress())
         if why:
             raise StepRefused(
-                "quorum", f"etcd was not ready for this change within 180 s, queried on {self.peer}: {why}"
+                "quorum", f"etcd was not ready for this change within {scaled(180)} s, queried on {self.peer}: {why}"
             )
 
     def _closed(self, without: Sequence[str] = ()) -> str:
@@ -74,7 +75,7 @@ class EtcdMembers(EtcdClient):
 
     def readd(self) -> Iterator[Part]:
         """Remove the lost member and add it again as a learner, so that the quorum is never at risk."""
-        with self.list_locked():
+        with self.list_locked(self.db_size()):
             if not self.args.get("readd"):
                 self._agreed()
             change = self._change()
@@ -112,17 +113,24 @@ class EtcdMembers(EtcdClient):
     def _agreed(self) -> None:
         """Refuses where the members that stay have different data: a member with the right data may not start because of them."""
         others = [m for m in self.members() if m.client_urls and not set(m.peer_urls) & set(self.args["peer_urls"])]
+        if len(others) > 1 and (why := wait(30, lambda: self._uncompared(others))):
+            raise StepRefused(
+                "not_compared", f"the data of the other etcd members could not be compared, because {why}: run again"
+            )
+
+    def _uncompared(self, others: Sequence[gateway.Member]) -> str:
+        """Why it is not known whether those of them that serve have the same data; empty: they have."""
         urls = [m.client_urls[0] for m in others]
         states = [gateway.status(answer) for answer in self.ask(urls, "/v3/maintenance/status")]
-        # By the revision up to which each has compacted, which changes every few minutes.
-        found: dict[str, set[str]] = {}
-        for answer in self._hashes(urls, states, 30):
-            if answer.ok and answer.data.get("hash"):
-                found.setdefault(str(answer.data.get("compact_revision")), set()).add(str(answer.data["hash"]))
-        if any(len(each) > 1 for each in found.values()):
+        silent = [m for m, state in zip(others, states, strict=True) if state is None]
+        if silent and self.healthy(silent, ()):
+            return "a member that serves did not tell its revision"
+        hashes = self._hashes(urls, states)
+        if gateway.difference(hashes):
             raise StepRefused(
                 "differ", "the data of the other etcd members differs: an operator must decide which is right"
             )
+        return "" if any(answer.http == 404 for answer in hashes) else gateway.unproven(hashes)
 
     def added(self) -> dict[str, str]:
         """The ID of the added member, and its --initial-cluster."""
@@ -151,7 +159,7 @@ class EtcdMembers(EtcdClient):
 
         why = wait(60, attempt)
         if why:
-            raise PartFailed(f"etcd did not accept the new member within 60 s: {why}; run again to continue")
+            raise PartFailed(f"etcd did not accept the new member within {scaled(60)} s: {why}; run again to continue")
         return f"added etcd member {self.args['name']} as a learner"
 
     def movable(self) -> gateway.Member:
@@ -194,9 +202,10 @@ class EtcdMembers(EtcdClient):
         if not entry.learner:
             return did(False, f"etcd member {entry.name} is already a voting member")
         member = entry.id
-        why = wait(120, lambda: self._promoted(member))
-        if why:
-            return Part(failed=f"the new etcd member {member} was not in sync with the leader within 120 s: {why}")
+        progress = EtcdProgress(self.work, self.work.host, str(self.args.get("data_dir") or ""), self.db_size())
+        if why := wait(120, lambda: self._promoted(member), progress):
+            stalled = f"is not in sync with the leader, and has made no progress for {scaled(120)} s"
+            return Part(failed=f"the new etcd member {member} {stalled}: {why}{progress.restarts}")
         return did(True, f"promoted etcd member {self.args['name']} to a voting member")
 
     def _promoted(self, member: str) -> str:
@@ -218,7 +227,7 @@ class EtcdMembers(EtcdClient):
         """All members have the same list and data, and a value can be written and read through the new member."""
         why = wait(60, self._differs)
         if why:
-            return Part(failed=f"the etcd members did not have the same data within 60 s: {why}")
+            return Part(failed=f"the etcd members were not proven to have the same data within {scaled(60)} s: {why}")
         why = self._canary()
         if why:
             return Part(failed=f"a value could not be written and read through etcd member {self.args['name']}: {why}")
@@ -240,17 +249,19 @@ class EtcdMembers(EtcdClient):
         if len({s.cluster_id for s in answered}) != 1:
             return "their cluster IDs differ"
         lowest = min(s.revision for s in answered)
-        hashes = self._hashes(urls, states, 20)
+        hashes = self._hashes(urls, states)
         if any(answer.http == 404 for answer in hashes):
             return "" if max(s.revision for s in answered) - lowest < 1000 else "their revisions differ by 1000 or more"
-        found = gateway.difference(hashes)
-        return f"their data at revision {lowest} differs: {found}" if found else ""
+        if found := gateway.difference(hashes):
+            return f"their data at revision {lowest} differs: {found}"
+        return gateway.unproven(hashes)
 
-    def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None], limit: int) -> list[gateway.Reply]:
+    def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None]) -> list[gateway.Reply]:
         """Of the data of each member that reported its state, up to the lowest revision among them."""
         answered = [(url, state.revision) for url, state in zip(urls, states, strict=True) if state is not None]
         lowest = min((revision for __, revision in answered), default=0)
-        return self.hashes([url for url, __ in answered], lowest, limit)
+        size = max((state.db_size for state in states if state is not None), default=0)
+        return self.hashes([url for url, __ in answered], lowest, size)
 
     def _canary(self) -> str:
         listed = self.members()

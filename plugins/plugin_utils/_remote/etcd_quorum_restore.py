@@ -12,7 +12,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     EtcdClient,
     PartFailed,
     did,
-    wait,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import later_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import keep
@@ -22,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_so
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_held
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -93,7 +93,9 @@ def _election(step: Step) -> int:
 
 def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
     own = [str(step.args["peer_endpoint"])]
-    why = wait(180, lambda: "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http))
+    why = wait(
+        180, lambda: "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http), etcd.progress()
+    )
     if why:
         raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
     if why := wait(30, etcd.writes):

@@ -12,16 +12,21 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     EtcdClient,
     PartFailed,
     did,
-    wait,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 
-__all__ = ["ensure_room"]
+__all__ = ["ensure_room", "higher_quota"]
 
 _RAISE = "etcd.quota_raise"  # a consent
 _LONG = 120  # seconds: a member that was restarted with a large database
 _QUOTAS = (2 << 30, 4 << 30, 8 << 30)  # bytes: etcd's default, and up to the largest that it recommends
+
+
+def higher_quota(quota: int, size: int) -> int:
+    """The next one that has room for so many bytes; 0: there is none."""
+    return next((each for each in _QUOTAS if each > quota and size < NEARLY_FULL * each), 0)
 
 
 def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
@@ -31,7 +36,7 @@ def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
     size = status.in_use or status.db_size if status is not None else 0
     if not rejected and size < NEARLY_FULL * args["quota"]:
         return
-    quota = next((each for each in _QUOTAS if each > args["quota"] and size < NEARLY_FULL * each), 0)
+    quota = higher_quota(args["quota"], size)
     if quota and args["raise"]:
         yield from _raise(etcd, args["manifests"], quota, status.leader if status is not None else "")
         return
@@ -66,7 +71,7 @@ def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> I
             "api.sh etcd_quota.sh", {**own.args, "manifest": path, "quota": str(quota)}, at=own.peer
         )
         yield etcd.work.outcome(answer, f"raise the quota of etcd on {own.peer}")
-        if why := wait(_LONG, partial(_silent, found)):
+        if why := wait(_LONG, partial(_silent, found), own.progress()):
             raise PartFailed(
                 f"not all etcd members answer after etcd on {own.peer} was restarted with its new quota; the others were left alone: {why}"
             )

@@ -6,8 +6,9 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, PartFailed, wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, PartFailed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -20,8 +21,10 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     quorum = args.pop("quorum")
     is_awaited = keeps_quorum(work, quorum)
     yield work.outcome(work.pipe("api.sh component_restart.sh", args), step.title)
-    if is_awaited and wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer"):
-        raise PartFailed("etcd was restarted, but did not answer a linearizable read within 120 s")
+    progress = EtcdClient(work, dict(quorum["own"])).progress()
+    if is_awaited and wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer", progress):
+        stalled = f"has made no progress for {scaled(120)} s{progress.restarts}"
+        raise PartFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
 
 
 def keeps_quorum(work: StepBase, quorum: Mapping[str, Any]) -> bool:

@@ -14,8 +14,9 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge, observe, unreachable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import assemble
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.channel import ask
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import ask
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import changed_by, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import has_compared_all
@@ -153,12 +154,13 @@ def _ask(
     given["FSYNCS"] = "known" if known and known.etcd and known.etcd.fsyncs else ""
     given["HASHES"] = "known" if known and known.etcd and has_compared_all(known.etcd) else ""
     given["CLUSTER"] = "known" if "rbac" in asked and _leaves_cluster_to_first(host, known, task_vars) else ""
-    script = assemble(asked, given)
+    adopt_factor(action, task_vars)
+    script = assemble(asked, given, scaled(1))
     sent = datetime.now(timezone.utc)
     there = action
     try:
         there = action if host == task_vars.get("inventory_hostname") else reach(action, host, task_vars)
-        answer = ask(there, script, _PATIENCE)
+        answer = ask(there, script, scaled(_PATIENCE))
     except AnsibleError as error:  # connection and sudo failures alike
         return unreachable(host, groups, _reason(there, error, known), datetime.now(timezone.utc)), 0
     finally:

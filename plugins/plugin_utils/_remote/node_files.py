@@ -1,13 +1,14 @@
-"""Copies files from one node to another through the controller, in pieces: neither of the three needs the memory for a whole one."""
+"""Copies files from one node to another through the controller, as a stream: neither of the three needs the memory for a whole one."""
 
 from __future__ import annotations
 
 import base64
 import hashlib
 import secrets
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import chain
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
@@ -20,8 +21,9 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["Source", "agreed", "completed", "copied", "read", "transfer", "written"]
 
 _SCRIPT = "file_copy.sh"
+_MARK = b"@data\n"
 _MIB = 1048576
-_COUNT = 8  # MiB in a piece
+_COUNT = 8  # MiB in a piece, over a connection that cannot stream
 
 
 @dataclass(frozen=True)
@@ -65,18 +67,31 @@ def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: 
 
     secret: it is encrypted on the way, because -vvv prints what a node answers. The password is only in what the nodes are sent.
     """
-    where = {"path": source.path, "count": _COUNT, "password": secrets.token_hex(32) if secret else ""}
+    where = {"path": source.path, "password": secrets.token_hex(32) if secret else ""}
+
+    def take(data: Iterable[bytes], number: int = 0, upto: int = source.size) -> None:
+        args = {**where, "do": "take", "number": number, "staged": staged, "size": source.size, "upto": upto}
+        completed(work, work.pipe(_SCRIPT, args, 120, at=to, feed=data))
+
+    if work.streams(source.host) and work.streams(to):
+        work.pull(_SCRIPT, {**where, "do": "give"}, source.host, lambda output: take(_data(output, source)))
+        return
     for number in range(0, max(1, -(-source.size // _MIB)), _COUNT):
-        piece = work.pipe(_SCRIPT, {**where, "do": "piece", "number": number}, 120, at=source.host).values.get("piece")
-        if not piece:
+        args = {**where, "do": "piece", "number": number, "count": _COUNT}
+        piece = work.pipe(_SCRIPT, args, 120, at=source.host).values.get("piece", "")
+        upto = min(source.size, (number + _COUNT) * _MIB)
+        take([base64.b64decode(piece)], number, upto)
+        work.progress(to, f"copy of {source.path.rpartition('/')[2]}", upto, source.size)
+
+
+def _data(output: Iterator[bytes], source: Source) -> Iterator[bytes]:
+    """What follows the mark: a login script may print something first."""
+    head = b""
+    while _MARK not in head:
+        if (more := next(output, None)) is None:
             raise AnsibleError(f"{source.host}: {source.path} could not be read")
-        taken = work.pipe(
-            _SCRIPT,
-            {**where, "do": "take", "number": number, "staged": staged, "size": source.size, "data": piece},
-            120,
-            at=to,
-        )
-        completed(work, taken)
+        head = head[-len(_MARK) :] + more
+    return chain([head.partition(_MARK)[2]], output)
 
 
 def completed(work: StepBase, answer: Answer) -> Part:
@@ -118,15 +133,8 @@ def _decrypted(data: bytes, password: str) -> bytes:
 def written(work: StepBase, text: str, path: str, peer: str, title: str) -> Part:
     """As copied, for a small file that was made from that of the peer."""
     data, staged = text.encode(), f"{path}.kuberevive"
-    piece = {
-        "do": "take",
-        "path": path,
-        "number": 0,
-        "staged": staged,
-        "size": len(data),
-        "data": base64.b64encode(data).decode(),
-    }
-    completed(work, work.pipe(_SCRIPT, piece, 60))
+    piece = {"do": "take", "path": path, "number": 0, "staged": staged, "size": len(data), "upto": len(data)}
+    completed(work, work.pipe(_SCRIPT, piece, 60, feed=[data]))
     return _placed(
         work, Source(peer, path, hashlib.sha256(data).hexdigest(), len(data), "644", "root:root"), staged, path, title
     )

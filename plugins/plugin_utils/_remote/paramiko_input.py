@@ -6,32 +6,35 @@ arguments in the list of processes.
 
 from __future__ import annotations
 
+import select
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
-from threading import Thread
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-__all__ = ["take_input"]
+__all__ = ["Event", "Exchange", "execute", "is_paramiko"]
 
 _PAUSE = 0.02  # seconds between two looks for the prompt of sudo
 _PATIENCE = 30  # seconds for it
-_Result = tuple[int, bytes, bytes]
+_CHUNK = 1 << 16  # bytes
+
+# output or errors, with their bytes; sent: the node has taken input; idle: nothing has happened for one poll.
+Event = tuple[str, bytes]
+# Sends that input to a script that has started, and tells what happens until it ends. The number: seconds of a poll.
+Exchange = Callable[[Iterator[bytes], float], Iterator[Event]]
 
 
-def take_input(connection: Any) -> None:
-    """If it is a paramiko connection, its exec_command takes in_data afterwards."""
-    if getattr(connection, "transport", "") == "paramiko" and not isinstance(connection.exec_command, partial):
-        connection.exec_command = partial(_execute, connection, connection.exec_command)
+def is_paramiko(connection: Any) -> bool:
+    """Whether it is Ansible's plugin for paramiko."""
+    return getattr(connection, "transport", "") == "paramiko"
 
 
-def _execute(
-    connection: Any, plain: Callable[..., _Result], cmd: str, in_data: bytes | None = None, sudoable: bool = True
-) -> _Result:
-    if not in_data:
-        return plain(cmd, in_data=in_data, sudoable=sudoable)
+def execute(
+    connection: Any, talk: Callable[[Exchange], None], cmd: str, in_data: bytes | None = None, sudoable: bool = True
+) -> tuple[int, bytes, bytes]:
+    """In place of its exec_command. talk has the input, and keeps the output."""
     connection._connect()
     try:
         channel = connection.ssh.get_transport().open_session()
@@ -40,25 +43,37 @@ def _execute(
         raise AnsibleConnectionFailure(f"paramiko could not open a session: {error}") from None
     with channel:
         heard = _become(connection.become, channel) if connection.become else b""
-        errors: list[bytes] = []
-        others = [
-            Thread(target=_send, args=(channel, in_data), daemon=True),
-            Thread(target=lambda: errors.extend(channel.makefile_stderr("rb")), daemon=True),
-        ]
-        for other in others:
-            other.start()
-        output = b"".join(channel.makefile("rb"))
-        for other in others:
-            other.join()
-        return channel.recv_exit_status(), heard + output, b"".join(errors)
+        talk(partial(_exchange, channel))
+        return channel.recv_exit_status(), heard, b""
 
 
-def _send(channel: Any, data: bytes) -> None:
-    try:
-        channel.sendall(data)
-        channel.shutdown_write()
-    except OSError:  # the script has ended before its last line
-        return
+def _exchange(channel: Any, data: Iterator[bytes], poll: float) -> Iterator[Event]:
+    rest: bytes | None = b""  # None: all is sent
+    waited = 0.0
+    while True:
+        has_ended = channel.eof_received or channel.closed
+        if channel.recv_stderr_ready():
+            yield "errors", channel.recv_stderr(_CHUNK)
+        elif channel.recv_ready():
+            yield "output", channel.recv(_CHUNK)
+        elif has_ended:
+            return
+        elif rest is not None and channel.send_ready():
+            rest = rest or next(data, None)
+            try:
+                if rest is None:
+                    channel.shutdown_write()
+                elif rest:
+                    rest = rest[channel.send(rest) :]
+            except OSError:  # the script has ended before its input
+                rest = None
+            yield "sent", b""
+        else:
+            select.select([channel], [], [], _PAUSE)  # it does not tell when more can be sent
+            waited += _PAUSE
+            if waited >= poll:
+                waited = 0
+                yield "idle", b""
 
 
 def _become(become: Any, channel: Any) -> bytes:

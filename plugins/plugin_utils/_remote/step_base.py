@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import shlex
-import signal
-import threading
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from datetime import datetime, timezone
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -18,17 +19,20 @@ from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import printable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import read_script
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.paramiko_input import take_input
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.channel import ask, is_streaming
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.meter import Meter
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event, layer_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport, StepState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["Answer", "StepBase", "StepRefused", "ask", "joined"]
+__all__ = ["Answer", "StepBase", "StepRefused", "joined"]
 
 _SCRIPTS = Path(__file__).parents[1] / "_scripts"
 _PROBE = Path(__file__).parents[1] / "_look"  # some of its functions are shared
@@ -62,65 +66,13 @@ class _OtherLost(AnsibleConnectionFailure):
         self.host, self.why = host, why
 
 
-class Answer:
-    """The output of a repair script."""
-
-    def __init__(self, rc: int, stdout: str, stderr: str) -> None:
-        self.rc = rc
-        self.lines: list[str] = []
-        self.values: dict[str, str] = {}
-        self.changed = False
-        self.done = False
-        self.backup = ""
-        self.diff: list[str] = []
-        self.failure = ""
-        self.late = ""
-        self.refused: tuple[str, str] | None = None
-        self.rest: list[str] = [line for line in stderr.splitlines() if line.strip() and line.rstrip() != "@end"]
-        for line in stdout.splitlines():
-            self._take(line.rstrip("\r"))
-
-    @property
-    def why(self) -> str:
-        """Why the script failed. Without the lines that are records of etcd (encryption_scan.sh)."""
-        if self.refused:
-            return self.refused[1]
-        output = [line for line in self.rest if not line.startswith("r ")]
-        return self.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {self.rc})"
-
-    def _take(self, line: str) -> None:
-        word, __, text = line.partition(" ")
-        if word == "@changed":
-            self.changed = True
-        elif word == "@did":
-            self.lines.append(text)
-        elif word == "@backup":
-            self.backup = text
-        elif word == "@diff":
-            self.diff.append(text)
-        elif word == "@failed":
-            self.failure = text
-        elif word == "@late":
-            self.late = text
-        elif word == "@rc":
-            self.rc = int(text)
-        elif word == "@refused":
-            code, __, reason = text.partition(" ")
-            self.refused = (code, reason)
-        elif word == "@value":
-            key, __, value = text.partition(" ")
-            self.values[key] = value
-        elif word == "@done":
-            self.done = True
-        elif line.strip() and word != "@end":
-            self.rest.append(line)
-
-
 class StepBase(ActionBase):
     """A repair. A subclass sets its KIND and implements apply."""
 
     KIND: str = ""
-    LIMIT: int = 600  # seconds that one script may take on the node
+    LIMIT: int = 600  # seconds that one script may take on the node, since its last progress
+    _busy: tuple[str, ...] = ()  # hosts on which a script is running
+    _meter: Meter | None = None
     _has_lock = False  # of the cluster, for a step that has begun or cannot wait
     _times: tuple[datetime, ...] = ()  # of the step: its node was inspected, and it began
     _is_first = False  # no script of the step has run on its node yet
@@ -223,12 +175,24 @@ class StepBase(ActionBase):
         self.host = host
         self._has_lock = False
         self._vars = task_vars
+        adopt_factor(self, task_vars)
         self._there: dict[str, Any] = {str(task_vars.get("inventory_hostname", "")): self}
+
+    def variable(self, name: str) -> str:
+        """What the operator has set it to, as text; empty: nothing."""
+        return str(self._templar.template(value)) if (value := self._vars.get(name)) else ""
 
     def say(self, layer: str, text: str) -> None:
         """Tell the operator what happens on this host."""
         for line in event(layer, self.host, text):
             Display().display(line.text)
+
+    def progress(self, host: str, work: str, done: int, total: int) -> None:
+        """Tell the operator now and then how many bytes of that work are done. host: empty for that of the task."""
+        self._meter = self._meter or Meter()
+        if text := self._meter.line(work, done, total, time.monotonic()):
+            for line in event(layer_of(self.KIND), host or self.host, text):
+                Display().display(line.text)
 
     def leave(self) -> None:
         """Close the connections to other hosts."""
@@ -241,8 +205,8 @@ class StepBase(ActionBase):
         is_renewal, self._has_lock = self._has_lock, False  # while it is asked for
         if not (masters := self._masters()):
             return
-        broken = str(self._templar.template(self._vars.get("kuberevive_break_lock") or ""))
-        seconds += _GRACE + _MARGIN
+        broken = self.variable("kuberevive_break_lock")
+        seconds = scaled(seconds + _GRACE + _MARGIN)
         if why := run_lock.lock(self.store, masters, seconds, self._ask_lock, broken, is_renewal=is_renewal):
             raise StepRefused("locked", why)
         self._has_lock = True
@@ -267,33 +231,73 @@ class StepBase(ActionBase):
             raise run_lock.NotStored(answer.why)
         return answer.values.get("held", "")
 
-    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
+    def pipe(
+        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+    ) -> Answer:
         """Run _scripts/<script> (several, separated by blanks) on that host, args as KR_ARG_<NAME>, lists with one entry per line.
 
-        at: empty, or another host of the inventory than the task's own.
-        Returns within that many seconds (default: LIMIT), even if the node hangs.
+        at: empty, or another host of the inventory than the task's own. feed: what the script reads from descriptor 5.
+        Returns within that many seconds (default: LIMIT) after its last progress, even if the node hangs.
         """
         seconds = limit or self.LIMIT
-        if self._has_lock:
-            with suppress(StepRefused):  # a step that has begun is finished in any case
-                self.lock(seconds)
+        self._keep_lock(seconds)
         if self._times and at in ("", self.host) and script != _LOCK:
-            seen, began = (int((datetime.now(timezone.utc) - time).total_seconds()) for time in self._times)
+            seen, began = (int((datetime.now(timezone.utc) - then).total_seconds()) for then in self._times)
             args = {**args, "seen_ago": seen, "began_ago": began, "is_first": self._is_first}
             script, self._is_first = f"as_seen.sh {script}", False
-        text = joined(
-            script, [*self._assignments(args), f"KR_LIMIT={seconds}", f"KR_GRACE={_GRACE}", f"KR_HUNG={_HUNG}"]
-        )
-        if at and at not in self._there:
-            self._there[at] = reach(self, at, self._vars)
-        try:
-            answer = ask(self._there[at] if at else self, text, seconds + _GRACE + _MARGIN)
-        except AnsibleConnectionFailure as error:
-            raise (_OtherLost(at, str(error)) if at else error) from None
+        limits = [f"KR_LIMIT={scaled(seconds)}", f"KR_GRACE={scaled(_GRACE)}", f"KR_HUNG={scaled(_HUNG)}"]
+        text = joined(script, [*self._assignments(args), *limits])
+        with self._action(at) as action:
+            hear = partial(self._heard, at, seconds)
+            answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
         said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
         if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
             raise _Stopped(*said.refused)
         return said
+
+    def streams(self, at: str) -> bool:
+        """Whether pull works with that host, and feed needs no memory."""
+        with self._action(at) as action:
+            return is_streaming(action)
+
+    def pull(self, script: str, args: dict[str, Any], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
+        """Run a script that only reads, and hand its output to take while it comes."""
+
+        def named(output: Iterator[bytes]) -> Iterator[bytes]:
+            try:
+                yield from output
+            except AnsibleConnectionFailure as error:  # take may be talking to another host
+                raise _OtherLost(at, str(error)) from None
+
+        text = "\n".join([*self._assignments(args), *map(_read, (*_SHARED, script))])
+        with self._action(at) as action:
+            ask(action, text, scaled(_MARGIN), take=lambda output: take(named(output)))
+
+    @contextmanager
+    def _action(self, at: str) -> Iterator[Any]:
+        """With a connection to that host. One that is in use gets a second: the lock is renewed while a script runs."""
+        host, before = at or self.host, self._busy
+        key = f"{host} {before.count(host)}" if host in before else at
+        if key and key not in self._there:
+            self._there[key] = reach(self, host, self._vars)
+        self._busy = (*before, host)
+        try:
+            yield self._there[key] if key else self
+        except AnsibleConnectionFailure as error:
+            raise (_OtherLost(at, str(error)) if at and not isinstance(error, _OtherLost) else error) from None
+        finally:
+            self._busy = before
+
+    def _keep_lock(self, seconds: int) -> None:
+        if self._has_lock:
+            with suppress(StepRefused):  # a step that has begun is finished in any case
+                self.lock(seconds)
+
+    def _heard(self, at: str, seconds: int, said: str) -> None:
+        """What follows @progress: nothing, or bytes that are done, bytes in all, and the work."""
+        self._keep_lock(seconds)
+        if found := re.fullmatch(r"([0-9]{1,18}) ([0-9]{1,18}) (.+)", printable(said)):
+            self.progress(at, found[3], int(found[1]), int(found[2]))
 
     def outcome(self, answer: Answer, title: str) -> Part:
         """The result of a script; title: of the step or of this part."""
@@ -307,6 +311,7 @@ class StepBase(ActionBase):
 
     def _assignments(self, args: dict[str, Any]) -> list[str]:
         lines = [f"KR_RUN={shlex.quote(self.store.run_id)}", f"KR_STEP={shlex.quote(f'{self.KIND}@{self.host}')}"]
+        lines.append(f"KR_FACTOR={scaled(1)}")
         for key, value in args.items():
             lines.append(f"KR_ARG_{key.upper()}={shlex.quote(_flat(value))}")
         return lines
@@ -316,40 +321,6 @@ def joined(script: str, assignments: list[str]) -> str:
     """The text for the node: the shared functions, and the scripts as one function that guard.sh runs with a time limit."""
     shared, body = ([_read(name) for name in names] for names in (_SHARED, script.split()))
     return "\n".join([*assignments, *shared, "kr_step() {", *body, "echo @done", "}", _read("guard.sh")])
-
-
-def ask(action: ActionBase, text: str, seconds: int) -> dict[str, Any]:
-    """Runs a sh script on the node of that action's task. Raises AnsibleConnectionFailure if it takes longer."""
-    take_input(action._connection)
-    try:
-        with _deadline(seconds):
-            answer: dict[str, Any] = action._low_level_execute_command("/bin/sh -s", in_data=text.encode())
-            return answer
-    except _NoAnswer:
-        raise AnsibleConnectionFailure(f"no answer within {seconds} s") from None
-
-
-class _NoAnswer(BaseException):
-    """A BaseException, so that connection plugins do not retry: the step must not be sent twice."""
-
-
-@contextmanager
-def _deadline(seconds: int) -> Iterator[None]:
-    """Raise _NoAnswer if it takes longer: the connection does not notice that a node hangs."""
-    if threading.current_thread() is not threading.main_thread() or signal.getitimer(signal.ITIMER_REAL)[0]:
-        yield  # no signals here, or the task has a timeout of its own
-        return
-
-    def ring(number: int, frame: object) -> None:
-        raise _NoAnswer
-
-    before = signal.signal(signal.SIGALRM, ring)
-    signal.setitimer(signal.ITIMER_REAL, seconds)
-    try:
-        yield
-    finally:
-        signal.setitimer(signal.ITIMER_REAL, 0)
-        signal.signal(signal.SIGALRM, before)
 
 
 def _flat(value: Any) -> str:

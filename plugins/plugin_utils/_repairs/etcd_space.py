@@ -46,6 +46,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     args = {
         **peer_args(readers[0]),
         "room": room,
+        "members": {facts.status.member_id: peer_args(each) for each, facts in known if facts.status is not None},
         "raise": _RAISE in cluster.allow,
         "quota": min((facts.quota for __, facts in known if facts.status is not None), default=0),
         "manifests": [
@@ -93,7 +94,8 @@ register(
         doc="""Compact and defragment etcd after its NOSPACE alarm.
 
 Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one
-member at a time, the leader last, and disarms the alarm.
+member at a time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20 seconds the
+kubelet of its node is suspended until it has finished. Members are not defragmented if only a higher quota helps.
 
 At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the consent
 C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a time, and only while all

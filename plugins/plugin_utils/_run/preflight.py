@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consen
     removal_consent,
     removals,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR, factor_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     EXPECTED_DOWN,
     briefly,
@@ -37,6 +38,7 @@ OF_THE_RUN = (
     "kuberevive_max_clock_skew",
     "kuberevive_renew_all",
     "kuberevive_renew_within",
+    TIME_FACTOR,
     EXPECTED_DOWN,
     *_INSTEAD,
 )
@@ -54,6 +56,7 @@ def problems(
         *_inventory(groups),
         *_consents(allow, groups),
         *_variables(own or {}),
+        *_factor(next(iter((own or {}).values()), {}).get(TIME_FACTOR, 1)),
         *_down(down, groups, allow),
         *_too_old("ansible-core", core, OLDEST_CORE),
         *_too_old("the Python package cryptography", cryptography.__version__, _OLDEST_CRYPTOGRAPHY),
@@ -88,6 +91,14 @@ def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
         if host in workers:
             found.append(f"host {host} is in both groups, masters and workers: keep it in masters only")
     return found
+
+
+def _factor(value: object) -> list[str]:
+    try:
+        factor_of(value)
+    except ValueError as error:
+        return [str(error)]
+    return []
 
 
 def _down(names: object, groups: Mapping[str, Collection[str]], allow: object) -> list[str]:

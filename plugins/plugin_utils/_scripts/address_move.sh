@@ -81,7 +81,7 @@ kr_move_node() {
     ! grep -qswF "$KR_ARG_OLD" "$kr_file" || kr_note "$kr_file still has $KR_ARG_OLD in other settings: check them"
   done || exit 4
   kr_kubelet_start
-  kr_wait 240 "etcd to start" kr_some kr_etcd_pids || kr_fail "the kubelet did not start etcd within 240 s"
+  kr_wait 240 "etcd to start" kr_some kr_etcd_pids || kr_fail "the kubelet did not start etcd within $KR_WAITED s"
 }
 
 kr_move_try </dev/null

@@ -26,5 +26,6 @@ case $KR_CODE in
   404) kr_uid=none kr_note "it is already deleted" ;;
   *) kr_fail "could not read it: $(kr_answered)" ;;
 esac
-kr_wait 120 "a kube-apiserver to recreate it" kr_recreated || kr_fail "no kube-apiserver has recreated it within 120 s"
+kr_wait 120 "a kube-apiserver to recreate it" kr_recreated ||
+  kr_fail "no kube-apiserver has recreated it within $KR_WAITED s"
 kr_note "kube-apiserver has recreated it"

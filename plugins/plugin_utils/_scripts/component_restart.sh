@@ -81,14 +81,17 @@ kr_accepted() {
   ! kr_said "$1" "$2" | grep -q Unauthorized
 }
 
+# In a large cluster, kube-apiserver is not ready before it has filled its caches.
+kr_api_loaded() { kr_loaded "$(kr_own_process kube-apiserver)"; }
+
 # kr_serves NAME UNIT: waits for what shows that the new container does its work.
 kr_serves() {
   case $1 in
     kube-apiserver)
       kr_have curl || { kr_note "there is no curl on this node to query $1 with"; return 0; }
-      kr_wait 120 "$1 to be ready at $KR_ARG_ADDRESS:$KR_ARG_PORT" \
+      kr_wait_on kr_api_loaded 0 120 "$1 to be ready at $KR_ARG_ADDRESS:$KR_ARG_PORT" \
         kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT" ||
-        kr_fail "$1 was restarted, but was not ready within 120 s" ;;
+        kr_fail "$1 was restarted, but was not ready within $KR_WAITED s" ;;
     etcd) ;; # the controller asks it
     *) kr_wait 90 "$1 to be accepted by the API server" kr_accepted "$1" "$2" ||
         kr_fail "$1 was restarted, but the API server still rejects it" ;;
@@ -157,8 +160,8 @@ kr_await() {
   kr_name=${1%%|*} kr_from=${1%|*} kr_unit=${1##*|}
   [ "$kr_unit" != - ] || kr_urge_kubelet 25 "reset the back-off of" "$kr_name" kr_newer "$kr_name" "${kr_from#*|}"
   if ! kr_wait 120 "a newer $kr_name" kr_newer "$kr_name" "${kr_from#*|}"; then
-    [ "$kr_unit" = - ] && kr_fail "the kubelet has not started a new $kr_name within 120 s"
-    kr_fail "systemd has not started a new $kr_name within 120 s: $(kr_unit_log "$kr_unit" 1 | cut -c1-300)"
+    [ "$kr_unit" = - ] && kr_fail "the kubelet has not started a new $kr_name within $KR_WAITED s"
+    kr_fail "systemd has not started a new $kr_name within $KR_WAITED s: $(kr_unit_log "$kr_unit" 1 | cut -c1-300)"
   fi
   kr_serves "$kr_name" "$kr_unit"
   kr_note "$kr_name is running again"

@@ -3,7 +3,7 @@
 # ConfigMap, each as a word of base64. None if ConfigMaps are encrypted. Reads only.
 kr_authority_certs() {
   # That key is preceded by its length, 14, and followed by the value's length, which may look like a newline.
-  kr_limit 300 tr '\000\016' '\n\n' <"$KR_ARG_DB" | awk '
+  tr '\000\016' '\n\n' <"$KR_ARG_DB" | awk '
     /^client-ca-file\022/ { due = NR + 1 }
     NR <= due && /-BEGIN CERTIFICATE-----$/ { on = 1; cert = ""; next }
     on && /^-----END CERTIFICATE-/ { if (!seen[cert]++ && count++ < 20) printf "%s ", cert; due = NR + 1 }
@@ -11,4 +11,8 @@ kr_authority_certs() {
     { on = 0 }'
 }
 
-[ ! -s "$KR_ARG_DB" ] || kr_value authorities "$(kr_authority_certs)"
+if [ -s "$KR_ARG_DB" ]; then
+  kr_said=$(kr_bulk "search for the CA in the snapshot" "$(stat -L -c %s "$KR_ARG_DB")" kr_authority_certs) ||
+    kr_fail "$KR_ARG_DB could not be read to its end"
+  kr_value authorities "$kr_said"
+fi

@@ -7,10 +7,15 @@ case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work
   set -- -X GET
   ! kr_limit 5 curl --http1.1 --version >/dev/null 2>&1 || set -- "$@" --http1.1 ;;
 esac
-kr_n=0
-for kr_u in $KR_ARG_URLS; do
+kr_call() {
   kr_value "reply_$kr_n" "$({ kr_limit $((KR_ARG_LIMIT + 2)) curl -sS -m $((KR_ARG_LIMIT * KR_FACTOR)) --noproxy '*' \
     --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" \
     -w '\n@http=%{http_code}' "$@" -d "$KR_ARG_BODY" "$kr_u$KR_ARG_PATH" 2>&1; } </dev/null | base64 | tr -d '\n')"
+}
+kr_n=0
+for kr_u in $KR_ARG_URLS; do
+  # Members read all their data for a hash, so they do it at the same time. Only such short lines cannot get mixed.
+  case $KR_ARG_PATH in */hashkv) kr_call "$@" & ;; *) kr_call "$@" ;; esac
   kr_n=$((kr_n + 1))
 done
+wait

@@ -61,7 +61,7 @@ kr_kubelet_stop() {
   KR_WAS=$(kr_kubelet_state)
   case $KR_WAS in
     active | activating | reloading)
-      kr_limit 90 systemctl stop kubelet || kr_fail "the kubelet could not be stopped within 90 s"
+      kr_limit 90 systemctl stop kubelet || kr_fail "the kubelet could not be stopped within $KR_WITHIN s"
       kr_did "stopped the kubelet" ;;
   esac
 }
@@ -171,8 +171,7 @@ kr_member_move_away() {
   kr_old=$KR_ARG_DATA_DIR/member
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for the record of what is moved"
   # For sha256sum -c in its new place. Of a failing disk there may be none, which is no reason to keep using its data.
-  (cd "$kr_old" && kr_limit 120 find . -type f ! -name '*.tmp' -exec sha256sum {} +) \
-    2>/dev/null >"$kr_v/etcd-member.sha256" || kr_note "not all checksums of $kr_old could be saved"
+  kr_sums "$kr_old" >"$kr_v/etcd-member.sha256" || kr_note "not all checksums of $kr_old could be saved"
   if kr_one_disk "$kr_old" "$kr_v"; then
     kr_move_away "$kr_old"
   else

@@ -18,8 +18,9 @@ kr_keep_place() {
 
 # kr_keep_prove SUMS ABOUT: only a whole copy gets its name.
 kr_keep_prove() {
-  if ! (cd "$KR_KEEP_IN.part" && printf '%s\n' "$1" >SHA256SUMS && printf '%s\n' "$2" >README &&
-    sha256sum -c SHA256SUMS) >/dev/null 2>&1 || ! mv "$KR_KEEP_IN.part" "$KR_KEEP_IN"; then
+  if [ "$(kr_sums "$KR_KEEP_IN.part" | sort)" != "$(printf '%s\n' "$1" | sort)" ] ||
+    ! (cd "$KR_KEEP_IN.part" && printf '%s\n' "$1" >SHA256SUMS && printf '%s\n' "$2" >README) 2>/dev/null ||
+    ! mv "$KR_KEEP_IN.part" "$KR_KEEP_IN"; then
     rm -rf "$KR_KEEP_IN.part"
     return 1
   fi
@@ -39,20 +40,23 @@ kr_keep_about() {
   echo "term ${1:-unknown}, commit index ${2:-unknown}, last index ${3:-unknown} (by the end of the WAL)"
 }
 
+kr_keep_files() {
+  printf '%s\n' "$kr_sums" | while read -r _ kr_f; do
+    mkdir -p "$KR_KEEP_IN.part/${kr_f%/*}"
+    cp -p --reflink=auto "$kr_old/$kr_f" "$KR_KEEP_IN.part/$kr_f" || cp -p "$kr_old/$kr_f" "$KR_KEEP_IN.part/$kr_f"
+  done
+}
+
 # kr_keep_member: if there is no room, it lists the files for another node. The data itself is only ever renamed.
 kr_keep_member() {
   kr_old=$KR_ARG_DATA_DIR/member
   [ -d "$kr_old" ] || return 0
-  kr_sums=$(cd "$kr_old" && kr_limit 300 find . -type f ! -name '*.tmp' -exec sha256sum {} + 2>/dev/null) ||
-    kr_note "not all files of $kr_old can be read; its copy lacks them"
+  kr_sums=$(kr_sums "$kr_old") || kr_note "not all files of $kr_old can be read; its copy lacks them"
   [ -n "$kr_sums" ] || return 0
   kr_kib=$(kr_limit 60 du -sk "$kr_old/" 2>/dev/null | cut -f1)
   kr_about=$(kr_keep_about "$kr_old" "${kr_kib:-0}")
   if [ -n "$kr_kib" ] && kr_keep_place "$kr_kib"; then
-    printf '%s\n' "$kr_sums" | while read -r _ kr_f; do
-      mkdir -p "$KR_KEEP_IN.part/${kr_f%/*}"
-      cp -p --reflink=auto "$kr_old/$kr_f" "$KR_KEEP_IN.part/$kr_f" || cp -p "$kr_old/$kr_f" "$KR_KEEP_IN.part/$kr_f"
-    done 2>/dev/null
+    kr_bulk "copy of the etcd data" $((kr_kib * 1024)) kr_keep_files 2>/dev/null
     kr_keep_prove "$kr_sums" "$kr_about" && return 0
   fi
   kr_note "$KR_ARG_HOST has no room for a second copy of its etcd data: $kr_about"

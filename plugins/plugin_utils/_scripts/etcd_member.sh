@@ -87,7 +87,7 @@ kr_start() {
   kr_kubelet_start
   kr_wait 30 "the kubelet to start etcd" kr_some kr_etcd_pids && return 0
   kr_limit 90 systemctl restart kubelet || kr_fail "the kubelet could not be restarted"
-  kr_did "restarted the kubelet, because it had not started etcd within 30 s"
+  kr_did "restarted the kubelet, because it had not started etcd within $((30 * KR_FACTOR)) s"
   kr_wait 90 "the kubelet to start etcd" kr_some kr_etcd_pids ||
     kr_fail "the kubelet does not start etcd: $(kr_reason kubelet)"
 }

@@ -22,6 +22,8 @@ kr_quota_serves() {
     "$KR_ARG_PEER_ENDPOINT/v3/maintenance/status" </dev/null)" = 200 ]
 }
 
+kr_quota_loaded() { ! kr_newer etcd "$kr_before" || kr_loaded "${KR_PIDS##* }"; }
+
 kr_alone control_plane 300
 kr_text=$(kr_with_quota)
 printf '%s\n' "$kr_text" | grep -qF -- "--quota-backend-bytes=$KR_ARG_QUOTA" || kr_refuse manifest \
@@ -39,9 +41,10 @@ else
   kr_backup "$KR_ARG_MANIFEST"
   printf '%s\n' "$kr_text" | kr_put_manifest "$KR_ARG_MANIFEST" "${kr_meta% *}" "${kr_meta#* }" || exit 4
   kr_did "set --quota-backend-bytes=$KR_ARG_QUOTA in $KR_ARG_MANIFEST; the kubelet restarts etcd"
-  if ! kr_wait 240 "a new etcd to answer" kr_quota_serves "$kr_before"; then
-    kr_old=$(kr_kept "$KR_ARG_MANIFEST") || kr_fail "no new etcd answered within 240 s"
+  kr_largest "${KR_ARG_PEER_DATA_DIR:-}/member/snap/db"
+  if ! kr_wait_on kr_quota_loaded "$KR_DONE" 240 "the start of a new etcd" kr_quota_serves "$kr_before"; then
+    kr_old=$(kr_kept "$KR_ARG_MANIFEST") || kr_fail "no new etcd answered within $KR_WAITED s"
     kr_put_manifest "$KR_ARG_MANIFEST" "${kr_meta% *}" "${kr_meta#* }" <"$kr_old"
-    kr_fail "no new etcd answered within 240 s; the old manifest was restored"
+    kr_fail "no new etcd answered within $KR_WAITED s; the old manifest was restored"
   fi
 fi

@@ -35,8 +35,7 @@ kr_take_program() {
 
 kr_copy() {
   cp -a --reflink=auto "$KR_ARG_DATA_DIR/member" "$KR_TRIAL/" 2>/dev/null ||
-    { rm -rf "$KR_TRIAL/member" && cp -a "$KR_ARG_DATA_DIR/member" "$KR_TRIAL/"; } ||
-    kr_fail "the etcd data could not be copied to $KR_TRIAL"
+    { rm -rf "$KR_TRIAL/member" && cp -a "$KR_ARG_DATA_DIR/member" "$KR_TRIAL/"; }
 }
 
 # kr_try: the member's own program and flags on the copy. Of a flag that is given twice the last one counts.
@@ -62,17 +61,19 @@ kr_ask_trial() {
 }
 # kr_number NAME: of the last answer.
 kr_number() { printf '%s\n' "$kr_said" | sed -n "s/.*\"$1\":\"\([0-9]*\)\".*/\1/p"; }
-kr_reads() { kr_said=$(kr_ask_trial 10 count) && [ -n "$(kr_number revision)" ]; }
+kr_reads() { kr_said=$(kr_ask_trial $((10 + KR_BYTES / 104857600)) count) && [ -n "$(kr_number revision)" ]; }
 kr_trial_ended() {
   case $(sed 's/^.*) //' "/proc/$KR_TRIAL_PID/stat" 2>/dev/null) in '' | Z*) return 0 ;; esac
   return 1
 }
 kr_reads_or_ended() { kr_reads || kr_trial_ended; }
+kr_trial_loaded() { kr_loaded "$KR_TRIAL_PID"; }
 
 # kr_trial_whole: a torn page can cut off the old keys, and etcd starts with the rest. Such a member stays stopped, so
 # that the next run offers another source. The words are /namespaces/kube-system in base64, behind any prefix.
 kr_trial_whole() {
-  kr_ask_trial 120 keys >"$KR_TRIAL/keys" || kr_fail "the keys of the copy could not be listed"
+  kr_ask_trial $((120 + KR_BYTES / 10485760)) keys >"$KR_TRIAL/keys" ||
+    kr_fail "the keys of the copy could not be listed"
   ! grep -qE 'L25hbWVzcGFjZXMva3ViZS1zeXN0|bmFtZXNwYWNlcy9rdWJlLXN5c3Rl|YW1lc3BhY2VzL2t1YmUtc3lzdGVt' \
     "$KR_TRIAL/keys" || return 0
   KR_STOPPED='' KR_DAMAGED=$(stat -L -c '%s %Y %n' "$KR_ARG_DATA_DIR/member/snap/db")
@@ -82,7 +83,7 @@ kr_trial_whole() {
 }
 
 kr_trial_prove() {
-  kr_wait 180 "etcd to open the copy of its data" kr_reads_or_ended
+  kr_wait_on kr_trial_loaded "$KR_BYTES" 180 "the start of etcd with the copy of its data" kr_reads_or_ended
   kr_reads ||
     kr_fail "etcd does not start as a cluster of one member: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
   kr_revision=$(kr_number revision) kr_keys=$(kr_number count) # which is left out if it is 0
@@ -125,7 +126,7 @@ kr_take_from() {
 }
 
 # kr_tool WORD…: the one of the two that restores snapshots (etcdctl no longer does since 3.6).
-kr_tool() { kr_limit 900 "$KR_TRIAL/$KR_RESTORES" "$@"; }
+kr_tool() { kr_bulk "restore of the etcd database" "$KR_BYTES" "$KR_TRIAL/$KR_RESTORES" "$@"; }
 
 # kr_choose_tool: into KR_RESTORES, with what it says of itself.
 kr_choose_tool() {
@@ -182,6 +183,8 @@ kr_bump() {
   fi
 }
 
+kr_has_kube_system() { tr '\000' '\n' <"$KR_TRIAL/new/member/snap/db" | grep -qF /namespaces/kube-system; }
+
 kr_from_database() {
   # A snapshot ends with its checksum; a database that was copied has none.
   case $KR_ARG_SOURCE:$(($(stat -L -c %s "$KR_ARG_DATABASE") % 512)) in
@@ -191,10 +194,8 @@ kr_from_database() {
   esac
   kr_restore_file "$KR_ARG_DATABASE" "$@" && kr_restored_status || kr_not_restored "$?"
   # Not the etcd for events, or that of a network plugin. Kubernetes lets nobody delete this namespace.
-  tr '\000' '\n' <"$KR_TRIAL/new/member/snap/db" | grep -qF /namespaces/kube-system || {
-    echo "error: it has no namespace kube-system" >"$KR_TRIAL/log"
-    kr_not_restored 1
-  }
+  echo "error: it has no namespace kube-system" >"$KR_TRIAL/log"
+  kr_bulk "search for the namespace kube-system" "$KR_BYTES" kr_has_kube_system || kr_not_restored "$?"
   mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" || kr_fail "could not move $KR_TRIAL/new/member"
   kr_note "restored $KR_ARG_DATABASE: $kr_keys keys"
 }
@@ -205,6 +206,7 @@ kr_not_restored() {
   kr_words=$(grep -E 'panic|rror' "$KR_TRIAL/log" | head -n 1 | cut -c1-300)
   kr_idle=$(kr_df "$KR_TRIAL" 4) # the log is on the same disk, so it may not say that this is full
   [ "${kr_idle:-0}" -ge 16384 ] || kr_words="no space left in $KR_ARG_DATA_DIR"
+  [ "$1" -ne 124 ] || kr_words=$(kr_stalled "$1")
   case $1:$kr_words in
     12[4-9]:* | 13[0-9]:* | 14[0-9]:* | *'no space left'* | *'annot allocate memory'*) ;;
     *) KR_DAMAGED=$(stat -L -c '%s %Y %n' "$KR_ARG_DATABASE") ;;
@@ -261,6 +263,7 @@ if [ "$KR_ARG_SOURCE" != member ]; then
   [ -d "$KR_ARG_DATA_DIR" ] || { mkdir -p "$KR_ARG_DATA_DIR" && chmod 700 "$KR_ARG_DATA_DIR"; }
 fi
 kr_need=$(kr_limit 60 du -Lsk "$kr_data" | cut -f1)
+KR_BYTES=$((${kr_need:-0} * 1024))
 kr_room "$KR_ARG_DATA_DIR" $((${kr_need:-0} + 131072)) "" "a copy of the etcd data"
 # After a power cut between the two renames, that is the proven data: the look offers it as a source.
 [ -e "$KR_ARG_DATA_DIR/member/snap/db" ] || [ ! -f "$KR_TRIAL/member/restored-from" ] || KR_TRIAL=$KR_TRIAL-$KR_RUN
@@ -281,7 +284,7 @@ if kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST"; then KR_STOPPED=1; fi # one that 
 kr_hold
 kr_keep_member
 if [ "$KR_ARG_SOURCE" = member ]; then
-  kr_copy
+  kr_bulk "copy of the etcd data" "$KR_BYTES" kr_copy || kr_fail "the etcd data could not be copied to $KR_TRIAL"
   kr_try
   kr_trial_prove
   kr_bump

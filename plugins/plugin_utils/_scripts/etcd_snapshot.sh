@@ -1,31 +1,73 @@
 # shellcheck shell=sh
 # A verified snapshot of etcd at a healthy member, not older than ten minutes.
-# KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY; KR_ARG_DB_SIZE: bytes, as the member says
+# KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY; KR_ARG_DB_SIZE: bytes, as the member says.
+# KR_ARG_OWN: the path of one that the operator has made.
 
-# kr_proven FILE: the last 32 bytes are the sha256 of all before them.
+KR_CUT="it ends before its checksum"
+
+kr_sum_before() { head -c "$2" "$1" | kr_sha256; }
+
+# kr_proven FILE: the last 32 bytes are the SHA-256 of all before them. If not, KR_WHY says what is known.
 kr_proven() {
-  [ -f "$1" ] || return 1
-  kr_size=$(stat -c %s "$1") || return 1
+  KR_WHY=$KR_CUT
+  [ -f "$1" ] && kr_size=$(stat -L -c %s "$1") || return 1
   [ "$kr_size" -gt 16384 ] && [ $((kr_size % 512)) -eq 32 ] || return 1
-  kr_want=$(tail -c 32 "$1" | od -An -tx1 | tr -d ' \n')
-  kr_is=$(head -c $((kr_size - 32)) "$1" | sha256sum | cut -d' ' -f1)
-  [ -n "$kr_want" ] && [ "$kr_want" = "$kr_is" ]
+  kr_want=$(tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n')
+  KR_WHY="it could not be read to verify its checksum"
+  kr_is=$(kr_bulk "checksum of the etcd snapshot" "$kr_size" kr_sum_before "$1" $((kr_size - 32))) || return 1
+  [ -n "$kr_want" ] && [ -n "$kr_is" ] || return 1
+  KR_WHY="it does not match its SHA-256 checksum"
+  [ "$kr_want" = "$kr_is" ]
 }
 
-kr_stream() {
-  kr_limit 310 curl -sS -m $((300 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
-    --key "$KR_ARG_PEER_KEY" -X POST -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/snapshot" </dev/null |
-    sed -n 's/.*"blob": *"\([A-Za-z0-9+/=]*\)".*/\1/p'
+# kr_find_etcdctl: into KR_ETCDCTL that of the running etcd's image, which has its version, or else that of the node.
+kr_find_etcdctl() {
+  kr_root=/proc/$(kr_own_process etcd)/root
+  for KR_ETCDCTL in "$kr_root/usr/local/bin/etcdctl" "$kr_root/usr/bin/etcdctl" "$(command -v etcdctl)"; do
+    [ -f "$KR_ETCDCTL" ] && kr_limit 10 env -i ETCDCTL_API=3 "$KR_ETCDCTL" version >/dev/null 2>&1 && return 0
+  done
+  return 1
 }
 
-# Some base64 programs stop at the first padding, so there each line is decoded by itself.
-kr_line_by_line() {
-  while read -r kr_b; do printf '%s' "$kr_b" | base64 -d; done
+# Without the login's variables: etcdctl rejects a flag that one of them sets too, and would use a proxy.
+kr_by_etcdctl() {
+  env -i PATH="$PATH" ETCDCTL_API=3 "$KR_ETCDCTL" --endpoints "$KR_ARG_PEER_ENDPOINT" --cacert "$KR_ARG_PEER_CA" \
+    --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" --dial-timeout "$((5 * KR_FACTOR))s" snapshot save "$KR_PART"
 }
 
-kr_alone etcd_snapshot 320 # the other run's is good for this one, too
-for kr_old in /var/lib/kuberevive/*/etcd-snapshot.db; do
-  kr_age=$(stat -c %Y "$kr_old" 2>/dev/null) && kr_age=$(($(date +%s) - kr_age)) || continue
+# The gateway sends a line of JSON for each 32 KiB. Some base64 programs keep all their input in memory, so each gets
+# only some lines; one that stops at the first padding gets a single line. The day is no limit: kr_bulk_on ends it.
+kr_by_gateway() {
+  kr_lines=512
+  [ "$(printf 'YQ==\nYQ==\n' | base64 -d 2>/dev/null)" = aa ] || kr_lines=1
+  curl -sS -m $((86400 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
+    --key "$KR_ARG_PEER_KEY" -X POST -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/snapshot" |
+    awk -F'"' -v lines="$kr_lines" '
+      { for (i = 2; i < NF; i += 2) if ($i == "blob") break }
+      i >= NF { if (NF) print substr($0, 1, 300) >"/dev/stderr"; next }
+      { print $(i + 2) | "base64 -d" }
+      ++n % lines == 0 && close("base64 -d") { exit 1 }
+      END { close("base64 -d") }' >"$KR_PART"
+}
+
+kr_saved_so_far() { kr_largest /var/lib/kuberevive/*/etcd-snapshot.db.part*; }
+
+# kr_save WAY FUNCTION: a proven snapshot in KR_PART, or nothing, and the reason in KR_REASONS.
+kr_save() {
+  kr_said=$(kr_bulk_on kr_saved_so_far "etcd snapshot" "$KR_ARG_DB_SIZE" "$2" 2>&1)
+  KR_WHY=$(kr_stalled "$?")
+  [ -n "$KR_WHY" ] || ! kr_proven "$KR_PART" || return 0
+  kr_saved_so_far
+  [ "$KR_DONE" -gt 0 ] || [ "$KR_WHY" != "$KR_CUT" ] || KR_WHY="nothing has arrived"
+  kr_said=$(printf '%s\n' "$kr_said" | grep -iE 'error|curl|awk|base64|message' | tail -n 1 | cut -c1-300)
+  KR_REASONS="$KR_REASONS; $1, after $(kr_mib $((KR_DONE / 1024))): $KR_WHY${kr_said:+ ($kr_said)}"
+  rm -f "$KR_PART" "$KR_PART.part"
+  return 1
+}
+
+kr_alone etcd_snapshot 320 kr_saved_so_far # the other run's is good for this one, too
+for kr_old in "${KR_ARG_OWN:-}" /var/lib/kuberevive/*/etcd-snapshot.db; do
+  kr_age=$(stat -L -c %Y "$kr_old" 2>/dev/null) && kr_age=$(($(date +%s) - kr_age)) || continue
   # One from the future was written before the clock was set back, at an unknown time.
   if [ "$kr_age" -ge 0 ] && [ "$kr_age" -lt 600 ] && kr_proven "$kr_old"; then
     kr_note "there is a verified snapshot from the last ten minutes: $kr_old"
@@ -35,7 +77,7 @@ for kr_old in /var/lib/kuberevive/*/etcd-snapshot.db; do
   fi
 done
 kr_have curl || kr_refuse no_curl "there is no curl on this node to take a snapshot with: install it"
-rm -f /var/lib/kuberevive/*/etcd-snapshot.db.part # of runs that were killed
+rm -f /var/lib/kuberevive/*/etcd-snapshot.db.part* # of runs that were killed
 kr_v=$(kr_backup_dir) ||
   kr_refuse no_room "there is no place for an etcd snapshot on this node: free some space first"
 case $kr_v in
@@ -48,16 +90,14 @@ kr_db=$((${KR_ARG_DB_SIZE:-0} / 1024))
 [ "$kr_db" -gt 0 ] || kr_refuse no_size "the size of the database of the member at $KR_ARG_PEER_ENDPOINT is unknown"
 kr_all=$(kr_df "$kr_v" 2)
 kr_stay=$((${kr_all:-0} / 10 > 2 * kr_db ? ${kr_all:-0} / 10 : 2 * kr_db))
-kr_room "$kr_v" "$kr_db" "$kr_stay" "an etcd snapshot"
-kr_s=$kr_v/etcd-snapshot.db
-kr_stream | base64 -d >"$kr_s.part" 2>/dev/null
-kr_proven "$kr_s.part" || kr_stream | kr_line_by_line >"$kr_s.part" 2>/dev/null
-if ! kr_proven "$kr_s.part"; then
-  rm -f "$kr_s.part"
-  kr_fail "the etcd snapshot does not match its SHA-256 checksum, so the repair stops here"
-fi
-mv "$kr_s.part" "$kr_s" || kr_fail "could not save the snapshot as $kr_s"
-sha256sum "$kr_s" >>"$kr_v/sha256"
+kr_room "$kr_v" "$kr_db" "$kr_stay" "an etcd snapshot" \
+  "or save one on another disk of $(uname -n), and within ten minutes run again with -e kuberevive_fresh_snapshot=PATH"
+kr_s=$kr_v/etcd-snapshot.db KR_REASONS=
+KR_PART=$kr_s.part
+{ kr_find_etcdctl && kr_save "with etcdctl" kr_by_etcdctl; } || kr_save "through the gateway" kr_by_gateway ||
+  kr_fail "no etcd snapshot could be saved, so the repair stops here$KR_REASONS"
+kr_bulk "etcd snapshot" 0 kr_flush "$KR_PART"
+mv "$KR_PART" "$kr_s" || kr_fail "could not save the snapshot as $kr_s"
 kr_journal "snapshot $kr_s"
-kr_did "saved and verified an etcd snapshot: $kr_s ($(($(stat -c %s "$kr_s") / 1024)) KiB)"
+kr_did "saved and verified an etcd snapshot: $kr_s ($(kr_mib $((kr_size / 1024))))"
 kr_value snapshot "$kr_s"

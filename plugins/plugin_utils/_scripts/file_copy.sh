@@ -1,24 +1,32 @@
 # shellcheck shell=sh
-# A file of one node for another, in pieces, so that nobody needs the memory for all of it. KR_ARG_DO:
+# A file of one node for another, as a stream, so that nobody needs the memory for all of it. KR_ARG_DO:
 # seen    what KR_ARG_PATH is; nothing if it is no file, or empty
-# piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it
-# take    KR_ARG_DATA behind what is in KR_ARG_STAGED; number 0 begins it again
+# give    the line @data, then the file itself; runs without guard.sh, whose relays are for text
+# piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it, as text
+# take    the data that follows the script, behind what is in KR_ARG_STAGED; number 0 begins it again. It has
+#         KR_ARG_UPTO of KR_ARG_SIZE bytes then
 # begins  refuses unless what is there begins with all of KR_ARG_PATH
 # place   what is there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
-# With KR_ARG_PASSWORD, the pieces are encrypted.
+# With KR_ARG_PASSWORD, the data is encrypted.
 # Writes only: what is missing or damaged, and named for a component of the same node.
+
+kr_file_sum() { kr_bulk "checksum of ${KR_ARG_PATH##*/}" "$(stat -L -c %s "$1")" kr_file_hash "$1"; }
+kr_file_hash() { kr_sha256 <"$1"; }
 
 kr_file_seen() {
   [ -s "$KR_ARG_PATH" ] && [ -f "$KR_ARG_PATH" ] || return 0
-  kr_sum=$(sha256sum "$KR_ARG_PATH") && kr_value sha256 "${kr_sum%% *}"
+  kr_sum=$(kr_file_sum "$KR_ARG_PATH") && kr_value sha256 "$kr_sum"
   kr_value meta "$(stat -L -c '%s %a %U:%G' "$KR_ARG_PATH") $(uname -m)"
 }
 
 # kr_file_cipher -e|-d: as OpenSSL 1.0.2 to 3 all do it.
 kr_file_cipher() {
   if [ -z "${KR_ARG_PASSWORD:-}" ]; then cat; return; fi
-  KR_PASSWORD=$KR_ARG_PASSWORD openssl enc "$1" -aes-256-cbc -md sha256 -pass env:KR_PASSWORD 2>/dev/null
+  KR_PASSWORD=$KR_ARG_PASSWORD openssl enc "$1" -aes-256-cbc -md sha256 -pass env:KR_PASSWORD \
+    -bufsize 65536 2>/dev/null
 }
+
+kr_file_give() { { echo @data; kr_file_cipher -e; } <"$KR_ARG_PATH"; }
 
 kr_file_piece() {
   kr_value piece "$(dd if="$KR_ARG_PATH" bs=1048576 skip="$KR_ARG_NUMBER" count="$KR_ARG_COUNT" 2>/dev/null |
@@ -31,11 +39,17 @@ kr_file_take() {
     kr_room "${KR_ARG_STAGED%/*}" "$((KR_ARG_SIZE / 1024 + 1))" "" "a copy of ${KR_ARG_PATH##*/}"
     : >"$KR_ARG_STAGED"
   fi
-  printf %s "$KR_ARG_DATA" | base64 -d | kr_file_cipher -d >>"$KR_ARG_STAGED" || {
-    rm -f "$KR_ARG_STAGED"
-    kr_fail "could not write $KR_ARG_STAGED: no space, or the file system is read-only"
-  }
+  kr_bulk_on kr_file_arrived "copy of ${KR_ARG_PATH##*/}" "$KR_ARG_SIZE" kr_file_receive
+  kr_why=$(kr_stalled "$?")
+  kr_file_arrived
+  [ "$KR_DONE" != "$KR_ARG_UPTO" ] || return 0
+  kr_idle=$(kr_df "$KR_ARG_STAGED" 4)
+  rm -f "$KR_ARG_STAGED"
+  [ "${kr_idle:-0}" -gt 1024 ] || kr_fail "could not write $KR_ARG_STAGED: no space, or the file system is read-only"
+  kr_fail "$KR_DONE bytes of $KR_ARG_PATH arrived, not $KR_ARG_UPTO: ${kr_why:-it was changed, or could not be read}"
 }
+kr_file_receive() { kr_file_cipher -d <&5 >>"$KR_ARG_STAGED"; }
+kr_file_arrived() { kr_largest "$KR_ARG_STAGED"; }
 
 kr_file_begins() {
   kr_sum=$(head -c "$(stat -L -c %s "$KR_ARG_PATH")" "$KR_ARG_STAGED" | sha256sum)
@@ -45,8 +59,8 @@ kr_file_begins() {
 }
 
 kr_file_place() {
-  kr_sum=$(sha256sum "$KR_ARG_STAGED")
-  if [ "${kr_sum%% *}" != "$KR_ARG_SHA256" ]; then
+  kr_sum=$(kr_file_sum "$KR_ARG_STAGED") || { rm -f "$KR_ARG_STAGED"; kr_fail "could not read $KR_ARG_STAGED"; }
+  if [ "$kr_sum" != "$KR_ARG_SHA256" ]; then
     rm -f "$KR_ARG_STAGED"
     kr_fail "$KR_ARG_PATH changed while it was copied"
   fi

@@ -88,17 +88,27 @@ kr_whole() {
     tar -tf "$kr_file" 2>/dev/null | grep -Eqx '(index|manifest)\.json'
 }
 
+# The daemon does the work, so its client may seem idle for long: Docker packs and unpacks the layers first and last.
+kr_image_bulk() (
+  KR_STALL=240
+  kr_bulk "$@"
+)
+
+# The day is no limit: kr_bulk ends them.
 kr_export() {
+  set -- kr_image_bulk "export of $KR_ARG_IMAGE" 0
   case $KR_ARG_RUNTIME in
-    docker) kr_limit 240 docker save -o "$kr_file" "$KR_ARG_IMAGE" </dev/null ;;
-    *) kr_ctr 240 images export "$kr_file" "$KR_ARG_IMAGE" ;;
+    docker) "$@" kr_limit 86400 docker save -o "$kr_file" "$KR_ARG_IMAGE" ;;
+    *) "$@" kr_ctr 86400 images export "$kr_file" "$KR_ARG_IMAGE" ;;
   esac 2>&1
 }
 
 kr_import() {
+  kr_largest "$KR_ARG_FILE"
+  set -- kr_image_bulk "import of $KR_ARG_IMAGE" "$KR_DONE"
   case $KR_ARG_RUNTIME in
-    docker) kr_limit 240 docker load -i "$KR_ARG_FILE" </dev/null ;;
-    *) kr_ctr 240 images import "$KR_ARG_FILE" ;;
+    docker) "$@" kr_limit 86400 docker load -i "$KR_ARG_FILE" ;;
+    *) "$@" kr_ctr 86400 images import "$KR_ARG_FILE" ;;
   esac >/dev/null
 }
 

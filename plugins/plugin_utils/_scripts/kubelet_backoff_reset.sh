@@ -15,5 +15,5 @@ else
 fi
 if kr_have curl && [ -n "$KR_ARG_HEALTHZ" ]; then
   kr_wait 60 "the kubelet to be healthy" kr_healthy ||
-    kr_fail "the kubelet was restarted, but was not healthy within 60 s"
+    kr_fail "the kubelet was restarted, but was not healthy within $((60 * KR_FACTOR)) s"
 fi

@@ -50,15 +50,15 @@ kr_shows() {
   [ -n "$kr_shown_there" ] && [ "$kr_shown_there" = "$(kr_x509 -in "$2" 2>/dev/null </dev/null)" ]
 }
 
-# kr_alone NAME SECONDS: nobody else does this on the node until this sh ends, also not what a run that
+# kr_alone NAME SECONDS [GAUGE]: nobody else does this on the node until this sh ends, also not what a run that
 # was killed has left at work. control_plane: whatever changes static pods, units, certificates,
 # encryption or holds of a control plane.
 kr_alone() {
   kr_have flock && mkdir -p /run/kuberevive 2>/dev/null && true 2>/dev/null >>"/run/kuberevive/$1.lock" || return 0
   exec 9>>"/run/kuberevive/$1.lock"
   # busybox's flock has no -w.
-  kr_wait "$2" "the other run" flock -n 9 || kr_refuse busy \
-    "another run is making the same repair on this node and did not finish within $2 s: wait until it has ended"
+  kr_wait_on "${3:-:}" 0 "$2" "the other run" flock -n 9 || kr_refuse busy \
+    "another run is making the same repair on this node and did not finish within $KR_WAITED s: wait until it has ended"
   { read -r kr_self _ </proc/self/stat && echo "$kr_self" >"/run/kuberevive/$1.lock"; } 2>/dev/null || : # for the probe
 }
 
@@ -103,6 +103,26 @@ kr_journal() {
   [ -z "${KR_NO_JOURNAL:-}" ] || return 0
   KR_BACKUP=$(kr_backup_dir) || return 0
   printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_BACKUP/journal" 2>/dev/null || :
+}
+
+# kr_sha256 <DATA: its hash. OpenSSL uses the instructions that processors have for it, and is several times faster.
+kr_sha256() {
+  if kr_have openssl; then kr_digest=$(openssl dgst -sha256 -r); else kr_digest=$(sha256sum); fi &&
+    echo "${kr_digest%% *}"
+}
+
+# kr_sums DIRECTORY: of the data of an etcd member, as sha256sum -c reads them there. Fails if a file cannot be read.
+kr_sums() {
+  kr_kib=$(kr_limit 60 du -sk "$1/" 2>/dev/null | cut -f1)
+  kr_bulk "checksums of the etcd data" $((${kr_kib:-0} * 1024)) kr_sums_in "$1" 2>/dev/null
+}
+kr_sums_in() {
+  cd "$1" || return
+  if kr_have openssl; then set -- openssl dgst -sha256 -r; else set -- sha256sum; fi
+  kr_digest=$(find . -type f ! -name '*.tmp' -exec "$@" {} +)
+  set -- "$?"
+  printf '%s\n' "$kr_digest" | sed -n 's/^\([0-9a-f]*\) [ *]/\1  /p'
+  return "$1"
 }
 
 # kr_print PATH: what is there, in one word.
@@ -234,16 +254,17 @@ kr_unescaped() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
 # kr_mib KIB
 kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
 
-# kr_room DIR KIB STAY WHAT: refuses if less than STAY KiB would be left of its file system (empty: as much again, or
-# a tenth of the disk if that is less: below a tenth kubelet evicts pods).
+# kr_room DIR KIB STAY WHAT [OR]: refuses if less than STAY KiB would be left of its file system (empty: as much
+# again, or a tenth of the disk if that is less: below a tenth kubelet evicts pods). OR: what else would help.
 kr_room() {
   kr_all=$(kr_df "$1" 2) kr_idle=$(kr_df "$1" 4)
   [ -n "$kr_all" ] && [ -n "$kr_idle" ] ||
     kr_refuse no_room "the free space of $1 could not be determined, and $4 needs $(kr_mib "$2") there"
   kr_stay=${3:-$((kr_all / 10 < $2 ? kr_all / 10 : $2))}
   [ $((kr_idle - $2)) -lt "$kr_stay" ] || return 0
+  kr_stay="$(kr_mib "$kr_stay") must stay free: free $(kr_mib $(($2 + kr_stay - kr_idle))) more${5:+, $5}"
   kr_idle="$(kr_mib "$kr_idle") of $(kr_mib "$kr_all")"
-  kr_refuse no_room "$4 needs $(kr_mib "$2") in $1, where $kr_idle are free and $(kr_mib "$kr_stay") must stay free"
+  kr_refuse no_room "$4 needs $(kr_mib "$2") in $1, where $kr_idle are free and $kr_stay"
 }
 
 # kr_carry FROM TO: from one file system to another, whole or not at all.
@@ -252,7 +273,7 @@ kr_carry() {
   [ -n "$kr_size" ] ||
     kr_refuse no_room "the size of $1 could not be determined, so it is not moved to another file system"
   [ "$kr_size" -le 10240 ] || kr_room "${2%/*}" "$kr_size" "" "moving $1 to another file system"
-  if ! cp -a "$1" "$2.part" || ! mv "$2.part" "$2"; then rm -rf "$2.part"; return 1; fi
+  kr_bulk "copy of $1" $((kr_size * 1024)) cp -a "$1" "$2.part" && mv "$2.part" "$2" || { rm -rf "$2.part"; return 1; }
   kr_flush_tree "$2"
   rm -rf "$1"
 }

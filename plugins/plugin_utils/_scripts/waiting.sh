@@ -109,3 +109,15 @@ kr_moved() {
 
 # kr_stalled RC: for a message about a command of kr_bulk.
 kr_stalled() { [ "$1" -ne 124 ] || printf 'it made no progress for %s s' "$((KR_STALL * KR_FACTOR))"; }
+
+# kr_largest FILE…: a gauge; the size of the largest that exists.
+kr_largest() { KR_DONE=$({ echo 0; stat -c %s "$@" 2>/dev/null; } | sort -n | tail -n 1); }
+
+# kr_loaded PID: a gauge of a program that starts; the most memory that it has had, or what it has read from the disk.
+# In steps of 16 MiB, because that of a program that only waits grows a little, too.
+kr_loaded() {
+  KR_DONE=$(cat "/proc/${1:-0}/status" "/proc/${1:-0}/io" 2>/dev/null | awk '
+    $1 == "VmHWM:" { most = $2 * 1024 }
+    $1 == "read_bytes:" && $2 + 0 > most { most = $2 }
+    END { printf "%.0f\n", most - most % 16777216 }')
+}

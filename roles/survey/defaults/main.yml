@@ -8,6 +8,10 @@ kuberevive_report_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}" # noqa: var-
 kuberevive_evidence: true # noqa: var-naming[no-role-prefix]
 # Seconds to wait after repairs for the control plane to settle.
 kuberevive_settle_seconds: 240 # noqa: var-naming[no-role-prefix]
+# All time limits are multiplied by this whole number, for slow disks, links and API servers; see docs/limits.md.
+kuberevive_time_factor: 1 # noqa: var-naming[no-role-prefix]
+# Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs one takes it instead of a new one.
+kuberevive_fresh_snapshot: "" # noqa: var-naming[no-role-prefix]
 # Whether a canary pod is run on each repaired node at the end.
 kuberevive_canary_pods: true # noqa: var-naming[no-role-prefix]
 # Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.

@@ -21,6 +21,14 @@ argument_specs:
         description: Seconds to wait after repairs for the control plane to settle.
         type: int
         default: 240
+      kuberevive_time_factor:
+        description: All time limits are multiplied by this whole number, for slow disks, links and API servers.
+        type: int
+        default: 1
+      kuberevive_fresh_snapshot:
+        description: Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs one takes it instead of a new one.
+        type: str
+        default: ""
       kuberevive_canary_pods:
         description: Whether a canary pod is run on each repaired node at the end.
         type: bool

@@ -126,7 +126,7 @@ def test_the_new_member_is_proven_by_a_write(monkeypatch: pytest.MonkeyPatch, pr
         return [Reply(200, {"kvs": [{"value": value} for value in stored]})]
 
     monkeypatch.setattr(EtcdClient, "ask", ask)
-    monkeypatch.setattr(etcd_quorum_restore, "wait", lambda seconds, attempt: attempt())
+    monkeypatch.setattr(etcd_quorum_restore, "wait", lambda seconds, attempt, *_: attempt())
     work: Any = Nodes("", kept=True)
     if problem:
         with pytest.raises(PartFailed, match=problem):

@@ -175,3 +175,14 @@ def test_a_step_that_will_not_end_is_killed_after_its_grace(node: Node, tmp_path
     )
     assert answer.late.startswith("did not finish within 1 s")
     assert not answer.done
+
+
+def test_progress_lets_a_step_outlast_its_limit(node: Node, tmp_path: Path) -> None:
+    """Each round tells of progress and waits for one of the guard's looks; its limit is that of four of them."""
+    looks = f"$(grep -cx 5 {tmp_path}/slept 2>/dev/null)"
+    step = (
+        f'until [ "0{looks}" -ge 10 ]; do kr_progress 1 2 copy; sleep 1; done; kr_did copied; while :; do sleep 1; done'
+    )
+    answer = node.run(step, limit=20, hung=30)
+    assert (answer.lines, answer.late.partition(":")[0]) == (["copied"], "did not finish within 20 s")
+    assert set(answer.rest) == {"@progress 1 2 copy"}

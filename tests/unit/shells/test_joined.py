@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import
 PLUGINS = Path(_scripts.__file__).parents[2]
 HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
 # Who may send a text to a node at all.
-SENDERS = {"plugin_utils/_remote/step_base.py", "plugin_utils/_remote/look.py"}
+SENDERS = {"plugin_utils/_remote/channel.py", "plugin_utils/_remote/step_base.py", "plugin_utils/_remote/look.py"}
 OF_THE_KINDS = "action/step.py"  # sends what the entry of a kind of step names
 # A function that sets a variable its caller still needs, but to the same value.
 SAME = {
@@ -62,7 +62,9 @@ def sent(path: str, tree: ast.Module) -> Iterator[str]:
     """The script lists that this file sends. What cannot be read off is an error: it would escape these tests."""
     known = constants(tree)
     for call in ast.walk(tree):
-        if not (isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute) and call.func.attr == "pipe"):
+        if not (
+            isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute) and call.func.attr in ("pipe", "pull")
+        ):
             continue
         script = call.args[0]
         if isinstance(script, ast.Constant):

@@ -39,8 +39,8 @@ class Masters(Work):
             (root / "member" / name).parent.mkdir(parents=True, exist_ok=True)
             (root / "member" / name).write_bytes(content)
 
-    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
-        answer = self.machines[at].run(script, **{**args, "sums": "\n".join(args.get("sums", ()))})
+    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Any = None) -> Answer:
+        answer = self.machines[at].run(script, feed=feed, **{**args, "sums": "\n".join(args.get("sums", ()))})
         self.pieces.append(base64.b64decode(answer.values.get("piece", "")))
         return answer
 

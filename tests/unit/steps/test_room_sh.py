@@ -179,11 +179,11 @@ SNAPSHOT = {f"peer_{word}": "x" for word in ("endpoint", "ca", "cert", "key")}
 def test_a_snapshot_leaves_room_for_the_member_that_the_quorum_needs(
     shell: list[str], tmp_path: Path, disk: str, size: int, why: str
 ) -> None:
-    curl = "curl() { echo asked >&2; return 7; }"
+    curl = f"curl() {{ touch {tmp_path}/asked; return 7; }}"
     done = run(shell, tmp_path, "lib.sh", curl, **SNAPSHOT)
-    text = sh_text("etcd_snapshot.sh").replace("kr_limit 310 curl", "curl")
+    text = sh_text("etcd_snapshot.sh")
     done = run(shell, tmp_path, "lib.sh", f"{curl}\n{text}", root=disk, db_size=str(size), **SNAPSHOT)
-    assert ("asked" in done.stderr) is (not why), done
+    assert (tmp_path / "asked").exists() is (not why), done
     assert why in done.stdout
 
 

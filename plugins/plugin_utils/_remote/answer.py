@@ -1,0 +1,59 @@
+"""What a repair script prints, as values."""
+
+from __future__ import annotations
+
+__all__ = ["Answer"]
+
+
+class Answer:
+    """The output of a repair script."""
+
+    def __init__(self, rc: int, stdout: str, stderr: str) -> None:
+        self.rc = rc
+        self.lines: list[str] = []
+        self.values: dict[str, str] = {}
+        self.changed = False
+        self.done = False
+        self.backup = ""
+        self.diff: list[str] = []
+        self.failure = ""
+        self.late = ""
+        self.refused: tuple[str, str] | None = None
+        self.rest: list[str] = [line for line in stderr.splitlines() if line.strip() and line.rstrip() != "@end"]
+        for line in stdout.splitlines():
+            self._take(line.rstrip("\r"))
+
+    @property
+    def why(self) -> str:
+        """Why the script failed. Without the lines that are records of etcd (encryption_scan.sh)."""
+        if self.refused:
+            return self.refused[1]
+        output = [line for line in self.rest if not line.startswith("r ")]
+        return self.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {self.rc})"
+
+    def _take(self, line: str) -> None:
+        word, __, text = line.partition(" ")
+        if word == "@changed":
+            self.changed = True
+        elif word == "@did":
+            self.lines.append(text)
+        elif word == "@backup":
+            self.backup = text
+        elif word == "@diff":
+            self.diff.append(text)
+        elif word == "@failed":
+            self.failure = text
+        elif word == "@late":
+            self.late = text
+        elif word == "@rc":
+            self.rc = int(text)
+        elif word == "@refused":
+            code, __, reason = text.partition(" ")
+            self.refused = (code, reason)
+        elif word == "@value":
+            key, __, value = text.partition(" ")
+            self.values[key] = value
+        elif word == "@done":
+            self.done = True
+        elif line.strip() and word != "@end":
+            self.rest.append(line)

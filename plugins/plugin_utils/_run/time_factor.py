@@ -1,0 +1,18 @@
+"""The one variable that scales all time limits. Pure."""
+
+from __future__ import annotations
+
+__all__ = ["TIME_FACTOR", "factor_of"]
+
+TIME_FACTOR = "kuberevive_time_factor"
+_LARGEST = 100
+
+
+def factor_of(value: object) -> int:
+    """As a number. Raises ValueError with a sentence for the operator. It is whole, because sh cannot calculate with others."""
+    text = str(value).strip().removesuffix(".0")
+    if not (text.isascii() and text.isdigit() and 1 <= int(text) <= _LARGEST):
+        raise ValueError(
+            f"{TIME_FACTOR} must be a whole number from 1 to {_LARGEST}, not '{value}': -e {TIME_FACTOR}=3"
+        )
+    return int(text)
