@@ -26,6 +26,7 @@ nav:
       - certificate-report.md
       - scheduled.md
       - safety.md
+      - limits.md
       - catalogue.md
       - damage.md
       - chaos.md

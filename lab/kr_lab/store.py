@@ -118,8 +118,17 @@ def attach(image: Path, place: Path) -> None:
     would otherwise be what a busy lab waits for.
     """
     place.mkdir(parents=True, exist_ok=True)
-    if not is_mounted(place):
+    if is_mounted(place):
+        return
+    if image.stat().st_size <= _DISK_SIZE:
         run(["mount", "-o", "loop,barrier=0", image, place])
+        return
+    # With ballast: the node, the store and this machine would each cache its gigabytes. The store need not.
+    device = run(["losetup", "--find", "--show", "--sector-size=4096", "--direct-io=on", image]).stdout.strip()
+    try:
+        run(["mount", "-o", "barrier=0", device, place])
+    finally:
+        run(["losetup", "--detach", device])  # takes effect when it is unmounted
 
 
 def detach(place: Path) -> None:

@@ -12,6 +12,7 @@ simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the cont
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in the controller's processor time; needs no lab
 quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py. Only by name: it takes an hour
+bulk      snapshots, copies and a member replacement at 200 MiB and 2 GiB ÷ etcdctl, ssh and a script: see bulk.py
 encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null; peak memory on both sides
 The 100 hosts are aliases of the lab's four nodes, each with an SSH connection of its own. Prints a Markdown table.
 """
@@ -317,6 +318,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "renewal": partial(script, "repairs.py", words=["renewal"]),
     "quorum": partial(script, "quorum.py"),
     "encryption": encryption,
+    "bulk": partial(script, "bulk.py"),
 }
 
 

@@ -22,6 +22,7 @@ EVENTS = (
 LEFT_OUT = {
     "etcd.default_quota_reached": "it takes 2 GiB on each member; etcd.no_space is the same fault",
     "etcd.images_damaged": "it is newer than the table, and would change what its seeds mean",
+    "etcd.no_space_slow_disk": "it needs ballast; etcd.no_space is the same fault",
     "host.address_changed": "the operator would have to edit the inventory",
     "host.forward_dropped": "only a canary pod finds it, and a run without a repair starts none",
     "incident.namespace_deleted": "it deletes the objects that must be kept",

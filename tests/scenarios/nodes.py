@@ -14,7 +14,18 @@ from cryptography.hazmat.primitives import serialization
 
 from scenarios.story import Story
 
-__all__ = ["ask", "connect", "digest", "forget", "journals", "key_material", "node_address", "put", "succeeds"]
+__all__ = [
+    "ask",
+    "ballast",
+    "connect",
+    "digest",
+    "forget",
+    "journals",
+    "key_material",
+    "node_address",
+    "put",
+    "succeeds",
+]
 
 # Configuration by content; etcd's files by identity only, for a living member writes into them all the time. What is enabled or
 # masked is read from the links: systemd needs a second to list it.
@@ -135,3 +146,10 @@ def _ssh_config(story: Story) -> str:
             lines += [f"  {option.removeprefix('-o').replace('=', ' ', 1)}" for option in own]
         path.write_text("\n".join(lines) + "\n", encoding="utf-8")
     return str(path)
+
+
+def ballast(story: Story, name: str) -> str:
+    """A hash of the keys of the ballast, and their number, as the etcd member of that node has them."""
+    etcdctl = "/proc/$(pgrep -x etcd)/root/usr/local/bin/etcdctl --cacert ca.crt --cert server.crt --key server.key"
+    keys = f"{etcdctl} --command-timeout 120s get /ballast/ --prefix --keys-only --consistency s"
+    return ask(story, name, f'cd /etc/kubernetes/pki/etcd && keys=$({keys}) && echo "$keys" | cksum')

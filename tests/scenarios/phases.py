@@ -13,7 +13,7 @@ from scenarios.interrupts import interrupt, kill_at_random
 from scenarios.leaks import disguises, encryption_keys, tokens, watched
 from scenarios.meanwhile import meanwhile
 from scenarios.moved import follow, home
-from scenarios.nodes import ask, digest, journals, key_material
+from scenarios.nodes import ask, ballast, digest, journals, key_material
 from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story, of_this_process
 from scenarios.undo import undo
@@ -33,6 +33,8 @@ def create(story: Story) -> None:
         shutil.rmtree(story.out)
     story.out.mkdir(parents=True)
     lab_up(story)
+    if story.database and story.lab == story.name:  # one that is taken over has it
+        lab("ballast", "--name", story.lab, "--database", str(story.database), timeout=3600)
     for other in story.beside:
         lab_up(Story(other["name"], "", other["profile"], topology=story.topology), other["name"])
     if story.unattended:
@@ -41,6 +43,8 @@ def create(story: Story) -> None:
     story.inventory.write_text(lab("inventory", "--name", story.lab, "--user", story.user), encoding="utf-8")
     for name in story.nodes if story.lab != story.name else ():
         ask(story, name, _AS_NEW)
+    if story.database:
+        (story.out / "ballast.txt").write_text(ballast(story, "m1"), encoding="utf-8")
     if story.canary == "repair":
         ask(story, "m1", _NO_CANARIES)
     (story.out / "data.json").write_text(lab("snapshot-data", "--name", story.lab), encoding="utf-8")

@@ -134,7 +134,7 @@ def labs_at_once() -> int:
 
 
 def _size(story: Story) -> int:
-    return len(story.nodes) * len(story.labs)
+    return len(story.nodes) * len(story.labs) + story.database // 256  # a large etcd costs as much as nodes
 
 
 def _vacant(story: Story) -> list[int]:

@@ -38,6 +38,7 @@ class Story:
     encryption: str = ""  # the provider that encrypts secrets at rest
     control_plane: str = "pods"  # or units: what runs its components
     topology: str = "3+1"  # masters and workers
+    database: int = 0  # MiB that etcd is filled to
     user: str = "root"  # whom the operator logs in as: root, ops or opspw
     breaks: tuple[dict[str, Any], ...] = ()
     off: tuple[str, ...] = ()  # nodes that lose their power at the end and stay off
@@ -76,6 +77,7 @@ class Story:
     beside: tuple[
         dict[str, Any], ...
     ] = ()  # labs whose clusters the same job has: name, profile, fault; cut: its power is
+    shows: tuple[str, ...] = ()  # regular expressions that the screen of the repair matches
     canary: str = ""  # diagnosis: that runs with --tags canary | repair: all canary pods after it must succeed
     logins: bool = False  # wrong logins are tried as well
     known_to: str = ""  # from this node's address alone, the broken cluster's inventory is made
@@ -111,7 +113,7 @@ class Story:
     @property
     def kind(self) -> tuple[str, ...]:
         """What its lab is a copy of."""
-        return (self.profile, self.topology, self.control_plane, self.encryption)
+        return (self.profile, self.topology, self.control_plane, self.encryption, str(self.database))
 
     @property
     def lab(self) -> str:
@@ -170,7 +172,7 @@ def read_story(path: Path) -> Story:
         raise ValueError(f"{path}: unknown {', '.join(sorted(unknown))}; known: {', '.join(sorted(known))}")
     for pairs in ("finds", "steps", "fails", "leaves"):
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
-    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes"):
+    for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes", "shows"):
         raw[parts] = tuple(raw.get(parts, ()))
     raw["prove"] = tuple((str(p["at"]), str(p["sh"])) for p in raw.get("prove", ()))
     raw["interrupt"] = tuple((str(p["at"]), str(p["when"])) for p in raw.get("interrupt", ()))

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 from pathlib import Path
 
 import pytest
 
 from scenarios.leaks import disguises, encryption_keys, left_on_nodes
-from scenarios.nodes import ask, digest, key_material
+from scenarios.nodes import ask, ballast, digest, key_material
 from scenarios.runs import report_of
 from scenarios.story import Story
 
@@ -37,6 +38,19 @@ def test_where_it_failed_and_after_it_all_is_as_it_was(story: Story) -> None:
         )
         assert len(was) > 50
         assert still == was, name
+
+
+@pytest.mark.only.with_args(lambda story: story.shows)
+def test_the_operator_saw_progress(story: Story) -> None:
+    screen = " ".join((story.out / "converge-1" / "output.txt").read_text(encoding="utf-8").split())
+    assert [pattern for pattern in story.shows if not re.search(pattern, screen)] == []
+
+
+@pytest.mark.only.with_args(lambda story: story.database)
+def test_every_member_has_all_the_ballast(story: Story) -> None:
+    before = (story.out / "ballast.txt").read_text(encoding="utf-8")
+    assert int(before.split()[1]) > story.database * 1000, "bytes of keys"
+    assert {name: ballast(story, name) for name in story.masters} == dict.fromkeys(story.masters, before)
 
 
 def test_the_second_run_had_nothing_to_do(story: Story) -> None:

@@ -27,6 +27,8 @@ __all__ = ["EtcdMembers"]
 class EtcdMembers(EtcdClient):
     """The member list of the step's peer. args: also the planned member (its name, peer_urls, client_urls)."""
 
+    _proven = ""  # what the last comparison of the members has shown
+
     def __init__(self, work: StepBase, args: dict[str, Any]) -> None:
         """T13: members are changed one at a time, so the play needs serial: 1."""
         super().__init__(work, args)
@@ -231,9 +233,7 @@ class EtcdMembers(EtcdClient):
         why = self._canary()
         if why:
             return Part(failed=f"a value could not be written and read through etcd member {self.args['name']}: {why}")
-        return did(
-            False, f"all etcd members have the same data; a value was written and read through {self.args['name']}"
-        )
+        return did(False, f"{self._proven}; a value was written and read through {self.args['name']}")
 
     def _differs(self) -> str:
         listed = self.members()
@@ -250,7 +250,13 @@ class EtcdMembers(EtcdClient):
             return "their cluster IDs differ"
         lowest = min(s.revision for s in answered)
         hashes = self._hashes(urls, states)
+        silent = ", ".join(m.name for m, state in zip(listed, states, strict=True) if state is None)
+        but = f" (not compared, because they do not answer: {silent})" if silent else ""
+        self._proven = f"all etcd members have the same data{but}"
         if any(answer.http == 404 for answer in hashes):
+            self._proven = (
+                f"the revisions of the etcd members are close, and this version has no hashes to compare{but}"
+            )
             return "" if max(s.revision for s in answered) - lowest < 1000 else "their revisions differ by 1000 or more"
         if found := gateway.difference(hashes):
             return f"their data at revision {lowest} differs: {found}"

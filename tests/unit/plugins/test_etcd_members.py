@@ -37,6 +37,7 @@ class Etcd:
     leases: set[str] = field(default_factory=set)
     calls: list[str] = field(default_factory=list)
     hashes: dict[str, int] = field(default_factory=dict)  # by member
+    late: str = ""  # IDs of the members whose hashes do not come
     hash_at: str = ":2379/v3/maintenance/hashkv"
 
     def answer(self, url: str, path: str, body: dict[str, Any]) -> Reply:
@@ -48,6 +49,8 @@ class Etcd:
         if path.endswith("hashkv"):
             if not f"{url}{path}".endswith(self.hash_at):
                 return Reply(404, {}, "Not Found")
+            if who in self.late:
+                return Reply(0, {}, "curl: (28) Operation timed out")
             return Reply(200, {"header": header, "hash": self.hashes.get(who, 7)})
         return Reply(200, {"header": header, **self.reply(path, body)})
 
@@ -185,6 +188,16 @@ def test_a_replacement_is_proven_by_equal_data(hashes: dict[str, int], problem: 
     etcd = Etcd([member(1), member(2), member(3)], {"1", "2", "3"}, hashes=hashes)
     told = peer(etcd, ARGS)._differs()
     assert told.startswith(problem) if problem else told == ""
+
+
+@pytest.mark.parametrize("hash_at", [":2379/v3/maintenance/hashkv", ":2380/members/hashkv"])
+@pytest.mark.parametrize("late", ["3", "2 3"])
+def test_a_late_hash_is_neither_the_same_nor_another(late: str, hash_at: str) -> None:
+    etcd = Etcd([member(1), member(2), member(3)], {"1", "2", "3"}, late=late, hash_at=hash_at)
+    with pytest.raises(StepRefused, match=r"could not be compared, because a member sent no hash: curl: \(28\)"):
+        list(peer(etcd, ARGS).readd())
+    assert [m.id for m in etcd.listed] == ["1", "2", "3"]
+    assert peer(etcd, ARGS)._differs() == "a member sent no hash: curl: (28) Operation timed out"
 
 
 def test_while_another_run_changes_members_nothing_is_changed() -> None:

@@ -1,0 +1,16 @@
+says: One master got another encryption key, on a cluster with 2 GiB in etcd.
+profile: v1.34
+encryption: aescbc
+database: 2048
+breaks:
+  - {fault: apiserver.encryption_key_differs}
+playbook: sync-encryption-config
+finds:
+  apiserver.encryption_key_differs: [m3]
+follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]
+steps:
+  encryption_config_sync: [m3]
+also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+shows: ['etcd snapshot: [\d.]+ .iB of 2\.\d GiB \(\d+ %\), about \d+ (s|min) left']
+traceless: true
+everyday: false # only in make test-all: filling etcd takes minutes
