@@ -63,8 +63,9 @@ def ask(
         raise AnsibleConnectionFailure(f"no answer within {seconds} s") from None
     except _Aborted as aborted:
         raise aborted.error from None
-    output, errors = (each.decode(errors="replace") for each in (talk.output, talk.unread_errors()))
-    return {**answer, "stdout": answer.get("stdout", "") + output, "stderr": errors + answer.get("stderr", "")}
+    errors = _PROGRESS.sub(b"", talk.unread_errors() + answer.get("stderr", "").encode(errors="replace"))
+    output = answer.get("stdout", "") + talk.output.decode(errors="replace")
+    return {**answer, "stdout": output, "stderr": errors.decode(errors="replace")}
 
 
 class _NoAnswer(BaseException):

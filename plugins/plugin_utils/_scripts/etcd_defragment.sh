@@ -4,6 +4,7 @@
 # It answers no liveness probe meanwhile, and with kubeadm's settings the kubelet kills it after about two minutes. So
 # a defragmentation that lasts suspends the kubelet, which changes nothing for the pods that run.
 KR_UNPROBED=20 # seconds; not scaled, because the kubelet's are not
+KR_STALL=120 # the file only grows with each 10,000 keys
 
 kr_new_database() { kr_largest "$KR_ARG_PEER_DATA_DIR"/member/snap/db.tmp*; }
 

@@ -98,8 +98,9 @@ kr_guard() {
   printf '\n@end\n' >&2
 }
 
-# kr_relay_errors: line by line, so that the controller sees progress at once.
+# kr_relay_errors: line by line, so that the controller sees progress at once. A step goes on if the controller is gone.
 kr_relay_errors() {
+  trap '' PIPE
   while IFS= read -r kr_l; do
     printf '%s\n' "$kr_l"
     [ "$kr_l" != @end ] || break

@@ -73,8 +73,10 @@ kr_bulk_on() {
   (
     trap - EXIT HUP INT TERM PIPE
     kr_between_polls
-    # Flushing and reading a mapped file move no counter. The guard ends a process that a dead disk blocks.
-    until kr_wait_on "$1" "$3" "$KR_STALL" "$2" kr_bulk_ended; do
+    # Flushing and reading a mapped file move no counter. That is no progress for the guard, which ends it in time.
+    KR_BULK_GAUGE=$1 KR_BULK_BEST=0
+    until kr_wait_on kr_bulk_further "$3" "$KR_STALL" "$2" kr_bulk_ended; do
+      [ "$kr_best" -eq 0 ] || KR_BULK_BEST=$kr_best
       kr_bulk_is_busy && continue
       # shellcheck disable=SC2046 # a list of pids
       kill -KILL $(kr_below "$KR_BULK") "$KR_BULK"
@@ -90,13 +92,15 @@ kr_bulk_on() {
 
 kr_bulk_ended() { ! kr_is_running "$KR_BULK"; }
 
-# kr_bulk_files NAME: that file of each of its processes, from /proc.
+kr_bulk_further() { "$KR_BULK_GAUGE"; [ "${KR_DONE:-0}" -gt "$KR_BULK_BEST" ] || KR_DONE=0; }
+
+# kr_bulk_files PATTERN: these files of each of its processes, from /proc.
 kr_bulk_files() {
   # shellcheck disable=SC2046 # a list of paths
-  cat "/proc/$KR_BULK/$1" $(kr_below "$KR_BULK" | sed "s#.*#/proc/&/$1#") 2>/dev/null
+  cat $({ echo "$KR_BULK"; kr_below "$KR_BULK"; } | sed "s#.*#/proc/&/$1#") 2>/dev/null
 }
 
-kr_bulk_is_busy() { kr_bulk_files status | grep -q '^State:.[RD]'; }
+kr_bulk_is_busy() { kr_bulk_files 'task/*/status' | grep -q '^State:.[RD]'; }
 
 # kr_moved: the most that one of its processes has read or written. A process inherits the count of its children when
 # they end, which is where the count of the subshell comes from.

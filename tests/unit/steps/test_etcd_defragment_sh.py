@@ -25,7 +25,7 @@ def state(pid):
 
 
 def defragment(shell, place, kubelet, curl, more=""):
-    machine = Machine(place, shell, places={"KR_UNPROBED=20": "KR_UNPROBED=1"})
+    machine = Machine(place, shell, places={"KR_UNPROBED=20": "KR_UNPROBED=1", "KR_STALL=120": ":"})
     machine.program("curl", curl.format(pid=kubelet, place=place))
     (place / "etcd").write_text("7")
     own = f'kr_own_process() {{ if [ "$1" = kubelet ]; then echo {kubelet}; else cat {place}/etcd; fi; }}'

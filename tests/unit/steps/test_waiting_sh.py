@@ -1,5 +1,7 @@
 """Long work goes on while it makes progress, and ends soon after that stops."""
 
+import sys
+
 import pytest
 from builders.small_steps import Machine
 
@@ -61,3 +63,12 @@ def test_sums_are_what_sha256sum_checks(shell, tmp_path, has_openssl):
     without = "" if has_openssl else 'kr_have() { [ "$1" != openssl ]; }\n'
     words = f"{without}kr_sums {tmp_path}/member >{tmp_path}/sums && cd {tmp_path}/member && sha256sum -c ../sums"
     assert sorted(run(shell, tmp_path, words).rest) == ["./snap/a b: OK", "./snap/db: OK"]
+
+
+def test_a_busy_thread_is_no_stall_and_no_progress(shell, tmp_path):
+    """As etcdutl, while it reads a mapped file. The guard's limit must not start anew for it."""
+    spin = "import threading, time; end = time.monotonic() + 5\\ndef spin():\\n while time.monotonic() < end: pass"
+    busy = f"""{sys.executable} -c 'exec("{spin}"); threading.Thread(target=spin).start()'"""
+    words = f"KR_STALL=1\nkr_progress() {{ echo x >>{tmp_path}/told; }}\nkr_still() {{ KR_DONE=7; }}"
+    assert run(shell, tmp_path, f'{words}\nkr_bulk_on kr_still read 9 {busy}; kr_note "$?"').lines == ["0"]
+    assert (tmp_path / "told").read_text() == "x\n"
