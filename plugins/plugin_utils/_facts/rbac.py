@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import fingerprints
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import known
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import known, names_holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import (
     Blocked,
@@ -48,6 +48,7 @@ class RbacObject:
 
     meaning: str = ""
     autoupdate: bool = True  # false: a starting kube-apiserver leaves it as it is
+    untouched: bool = False  # its rules or subjects are as a kube-apiserver wrote them; false also if that is unknown
 
 
 @dataclass(frozen=True)
@@ -137,7 +138,7 @@ def _by_api(section: Section) -> dict[str, Any]:
         for item in _objects(body):
             key = f"{kind} {_name(item['metadata'])}"
             created.append(str(item["metadata"].get("creationTimestamp") or ""))
-            if known(key):
+            if known(key) or names_holder(item):
                 objects[key] = _object(item)
     names = [
         f"{namespace}/{row[0]}"
@@ -205,7 +206,13 @@ def _name(meta: dict[str, Any]) -> str:
 def _object(item: dict[str, Any]) -> RbacObject:
     meaning = {key: item[key] for key in ("rules", "aggregationRule", "roleRef", "subjects") if item.get(key)}
     notes = item["metadata"].get("annotations") or {}
-    return RbacObject(json.dumps(meaning, sort_keys=True), notes.get(_AUTOUPDATE) != "false")
+    own = (
+        e.get("fieldsV1") or {}
+        for e in item["metadata"].get("managedFields") or ()
+        if e.get("manager") == "kube-apiserver"
+    )
+    untouched = any("f:rules" in fields or "f:subjects" in fields for fields in own)
+    return RbacObject(json.dumps(meaning, sort_keys=True), notes.get(_AUTOUPDATE) != "false", untouched)
 
 
 def _rows(body: str) -> list[list[str]]:

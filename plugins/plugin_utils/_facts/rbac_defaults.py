@@ -9,7 +9,7 @@ from functools import cache, reduce
 from pathlib import Path
 from typing import Any
 
-__all__ = ["OLDEST", "Defaults", "atoms", "covered", "defaults_of", "known", "minor_of", "opens"]
+__all__ = ["OLDEST", "Defaults", "atoms", "covered", "defaults_of", "known", "minor_of", "names_holder", "opens"]
 
 _DATA = Path(__file__).parent / "bootstrap"
 # Up to this version the name of kubelet's ConfigMap, and of what goes with it, ends in the version.
@@ -73,6 +73,17 @@ def _names() -> frozenset[str]:
 def known(key: str) -> bool:
     """Whether a fresh cluster of some version has an object of that name."""
     return key in _names() or "kubeadm:" in key or key == "ClusterRole system:coredns"
+
+
+@cache
+def _holders() -> frozenset[str]:
+    meanings = (meaning for data in _captured().values() for meaning in data.kubeadm.values())
+    return frozenset(subject["name"] for meaning in meanings for subject in meaning.get("subjects", ()))
+
+
+def names_holder(meaning: Meaning) -> bool:
+    """Whether a binding names somebody to whom kubeadm gives rights: it can stand in for kubeadm's."""
+    return any(subject.get("name") in _holders() for subject in meaning.get("subjects") or ())
 
 
 @cache
