@@ -37,6 +37,7 @@ _VITAL = (
     "ClusterRoleBinding kubeadm:apiserver-kubelet-client",
     "ClusterRoleBinding kubeadm:node-proxier",
 )
+_BY_EVIDENCE = "expected: what every known version of kubeadm creates, and the bindings that a certificate or kube-proxy depends on"
 
 
 def _first(cluster: Cluster) -> Node | None:
@@ -93,8 +94,7 @@ def _start_due(cluster: Cluster) -> bool:
 def _uncertain(seen: RbacView) -> Verdict:
     if not seen.unsure:
         return Ok()
-    why = "feature gates are set" if seen.defaults.exact else "the defaults of this exact version are unknown"
-    return CouldNotTell(f"{some(seen.unsure)}: missing or reduced, which may be right, because {why}")
+    return CouldNotTell(f"{some(seen.unsure)}: missing or reduced, which may be right, because {seen.why_unsure}")
 
 
 def _opened(seen: RbacView) -> tuple[str, ...]:
@@ -181,7 +181,8 @@ def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
     if not isinstance(seen, RbacView):
         return seen
     if not seen.kubeadm:
-        return Ok()
+        whys = " and ".join(dict.fromkeys(seen.undecided.values()))
+        return CouldNotTell(f"{some(tuple(seen.undecided))}: missing, which may be right: {whys}") if whys else Ok()
     vital = [key for key in seen.kubeadm if key in _VITAL]
     refused = tuple(f"{line}: not allowed" for line in seen.facts.refused)
     closed = (f"not recreated without consent to {JOIN_ACCESS}: {some(seen.closed)}",) if seen.closed else ()
@@ -189,7 +190,7 @@ def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
         "critical" if vital else "warning",
         f"{counted(seen.kubeadm, 'object that kubeadm created is', 'objects that kubeadm created are')} missing: "
         f"{some(tuple(key.partition(' ')[2] for key in seen.kubeadm))}",
-        (*(f"{key}: missing" for key in seen.kubeadm[:SHOWN]), *closed, *refused, seen.by),
+        (*(f"{key}: missing" for key in seen.kubeadm[:SHOWN]), *closed, *refused, _BY_EVIDENCE),
         refs=("B03", "B04", "B05"),
     )
 
@@ -208,7 +209,7 @@ def kubeadm_config_missing(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "warning",
         "ConfigMap kube-system/kubeadm-config is missing: kubeadm upgrade and kubeadm join fail without it",
-        ("ConfigMap kube-system/kubeadm-config: missing", seen.by),
+        ("ConfigMap kube-system/kubeadm-config: missing", _BY_EVIDENCE),
         refs=("B05",),
     )
 

@@ -3,18 +3,36 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cache, reduce
 from pathlib import Path
 from typing import Any
 
-__all__ = ["OLDEST", "Defaults", "atoms", "covered", "defaults_of", "known", "minor_of", "names_holder", "opens"]
+__all__ = [
+    "OLDEST",
+    "Defaults",
+    "atoms",
+    "certain_of",
+    "covered",
+    "defaults_of",
+    "is_too_new",
+    "known",
+    "minor_of",
+    "names_holder",
+    "of_kubeadm",
+    "opens",
+    "pairs_of",
+]
 
 _DATA = Path(__file__).parent / "bootstrap"
 # Up to this version the name of kubelet's ConfigMap, and of what goes with it, ends in the version.
 _SUFFIXED = 23
 _KUBELET = "kubelet-config"
+# A change is backported to the three minor versions that are maintained, so their last patch releases can have what the first
+# release of the next one lacks.
+_MAINTAINED = 3
 OLDEST = 18  # the oldest version of which it is known what it makes
 # Roles, and bindings of the same name, that came with a version that is newer than OLDEST and not newer than the oldest data.
 _SINCE = {
@@ -34,13 +52,10 @@ class Defaults:
     """Objects by "<Kind> [<namespace>/]<name>", each with its rules, or its roleRef and subjects."""
 
     basis: str  # the version, or the two versions, whose data this is
-    exact: bool  # of this very minor version
+    exact: bool  # of the very version that was asked for
     bootstrap: Mapping[str, Meaning]  # a starting kube-apiserver recreates them
     kubeadm: Mapping[str, Meaning]  # nothing recreates these
     config_maps: tuple[str, ...]  # namespace/name, made by kubeadm
-    uncertain: Mapping[str, Meaning] = field(
-        default_factory=dict
-    )  # of bootstrap's kind: whether this cluster has them depends
 
 
 def minor_of(version: str) -> int | None:
@@ -75,6 +90,11 @@ def known(key: str) -> bool:
     return key in _names() or "kubeadm:" in key or key == "ClusterRole system:coredns"
 
 
+def of_kubeadm(key: str) -> Meaning:
+    """That object as the newest kubeadm that knows it creates it."""
+    return next(data.kubeadm[key] for __, data in sorted(_captured().items(), reverse=True) if key in data.kubeadm)
+
+
 @cache
 def _holders() -> frozenset[str]:
     meanings = (meaning for data in _captured().values() for meaning in data.kubeadm.values())
@@ -86,24 +106,79 @@ def names_holder(meaning: Meaning) -> bool:
     return any(subject.get("name") in _holders() for subject in meaning.get("subjects") or ())
 
 
-@cache
-def defaults_of(minor: int, gates: bool = False) -> Defaults:
-    """What a cluster of version 1.<minor> starts with; between two versions of which there is data, what both have. With feature
-    gates set by hand, and of a version newer than all data, only what every version has is certain."""
+def is_too_new(minor: int) -> bool:
+    """Whether that version is newer than all data."""
+    return minor > max(_captured())
+
+
+def _nearest(minor: int) -> list[int]:
+    """The recording of that minor version, or those on either side of it."""
     data = _captured()
     below = max((m for m in data if m <= minor), default=min(data))
-    above = min((m for m in data if m >= minor), default=max(data))
-    defaults = data[below] if below == above else _common(data[below], data[above])
-    if minor < below:
-        defaults = replace(defaults, bootstrap={k: m for k, m in defaults.bootstrap.items() if _since(k) <= minor})
-    if minor not in data:
-        defaults = replace(defaults, exact=False)
-    if gates or minor > above:
-        every = reduce(_common, data.values())
-        defaults = replace(
-            defaults, bootstrap=_shared(defaults.bootstrap, every.bootstrap), uncertain=defaults.bootstrap
-        )
-    return defaults if minor > _SUFFIXED else _suffixed(defaults, minor)
+    return sorted({below, min((m for m in data if m >= minor), default=max(data))})
+
+
+@cache
+def defaults_of(minor: int) -> Defaults:
+    """What a new cluster of version 1.<minor> probably has: by the nearest recordings. That alone proves nothing missing."""
+    return replace(_in_all(_nearest(minor), minor), exact=minor in _captured())
+
+
+@cache
+def certain_of(minor: int, version: str = "") -> Defaults:
+    """What a cluster of that minor version has had, whichever patch release it began with and however it was upgraded.
+
+    version: that of a kube-apiserver with its default feature gates; without it, only what all recordings have is certain. Of
+    kubeadm's objects that is always so: they depend on which kubeadm has run, not on the version that runs now.
+    """
+    every = _in_all(sorted(_captured()), minor)
+    own = _in_all(_witnesses(minor, version), minor) if version else every
+    exact = own.basis == version.partition("+")[0]
+    return replace(own, exact=exact, kubeadm=every.kubeadm, config_maps=every.config_maps)
+
+
+def _witnesses(minor: int, version: str) -> list[int]:
+    """The recordings that must all have something to prove that this release has it."""
+    data = _captured()
+    released = re.fullmatch(r"1\.\d+\.(\d+)(\+.*)?", version)
+    own = (minor, int(released[1]) if released else -1)  # a release candidate comes before all patch releases
+    recorded = {m: (m, int(each.basis.rpartition(".")[2])) for m, each in data.items()}
+    if own == recorded.get(minor):
+        return [minor]
+    newer = min((m for m in data if recorded[m] > own), default=None)
+    if newer is not None and minor in data and newer != minor:
+        return [minor, newer]
+    # Also after the newest recording: a patch release can switch a young feature off again, and its role with it.
+    older = max((m for m in data if m <= minor - _MAINTAINED), default=None)
+    if older is None or is_too_new(minor):
+        return sorted(data)
+    return [m for m in sorted(data) if older <= m <= (newer or minor)]
+
+
+def _in_all(minors: list[int], minor: int) -> Defaults:
+    """What all of these recordings have, as a cluster of 1.<minor> would have it."""
+    data = [_captured()[m] for m in minors]
+    common = reduce(_common, data)
+    *others, last = (each.basis for each in data)
+    common = replace(
+        common,
+        basis=f"{', '.join(others)} and {last}" if others else last,
+        bootstrap={key: meaning for key, meaning in common.bootstrap.items() if _since(key) <= minor},
+    )
+    return common if minor > _SUFFIXED else _suffixed(common, minor)
+
+
+@cache
+def pairs_of(minor: int) -> tuple[tuple[str, str], ...]:
+    """Roles of kube-apiserver near that version with their bindings, if no recording has one of the two without the other."""
+    data = _captured()
+    bindings = {key: m for near in _nearest(minor) for key, m in data[near].bootstrap.items() if "roleRef" in m}
+    pairs = (
+        (f"ClusterRole {m['roleRef']['name']}", key)
+        for key, m in bindings.items()
+        if key.startswith("ClusterRoleBinding ") and _since(key) <= minor
+    )
+    return tuple(p for p in pairs if all((p[0] in d.bootstrap) == (p[1] in d.bootstrap) for d in data.values()))
 
 
 def _since(key: str) -> int:
@@ -118,12 +193,11 @@ def opens(meaning: Meaning) -> bool:
 
 
 def _common(one: Defaults, other: Defaults) -> Defaults:
-    return Defaults(
-        f"{one.basis} and {other.basis}",
-        False,
-        _shared(one.bootstrap, other.bootstrap),
-        _shared(one.kubeadm, other.kubeadm),
-        tuple(name for name in one.config_maps if name in other.config_maps),
+    return replace(
+        one,
+        bootstrap=_shared(one.bootstrap, other.bootstrap),
+        kubeadm=_shared(one.kubeadm, other.kubeadm),
+        config_maps=tuple(name for name in one.config_maps if name in other.config_maps),
     )
 
 
@@ -138,7 +212,7 @@ def _both(one: Meaning, other: Meaning) -> Meaning:
     if "roleRef" in one:
         return {**one, "subjects": [s for s in one.get("subjects", []) if s in other.get("subjects", [])]}
     rights = atoms(one)
-    return {"rules": [_rule(atom) for atom in sorted(rights) if covered([atom], atoms(other)) == ()]}
+    return {"rules": [_rule(atom) for atom in sorted(rights.difference(covered(rights, atoms(other))))]}
 
 
 def _rule(atom: Atom) -> dict[str, list[str]]:

@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases i
     kubelet_version,
     names_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac_evidence import doubt, expected, undecided
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import disregarded, witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
@@ -41,8 +42,6 @@ __all__ = [
 
 SHOWN = 8  # names in a sentence, lines of evidence
 
-_NODE_PROXIER = "ClusterRoleBinding kubeadm:node-proxier"
-_PROXY = "kube-system/kube-proxy"
 _CONFIG = "ConfigMap kube-system/kubeadm-config"
 _BY_KUBEADM = "kubeadm.kubernetes.io/"  # annotations of the manifests that it writes
 _SET_UP = timedelta(hours=1)  # at most between its first and its last step
@@ -61,7 +60,7 @@ def some(names: tuple[str, ...]) -> str:
 class RbacView:
     """What differs. Objects by "<Kind> [<namespace>/]<name>"; of reduced ones the rights that are missing."""
 
-    defaults: Defaults
+    defaults: Defaults  # those of which there is evidence
     facts: RbacFacts
     missing: tuple[str, ...]  # of those a starting kube-apiserver makes
     reduced: dict[str, tuple[str, ...]]  # the same; what is protected is not among them
@@ -74,14 +73,16 @@ class RbacView:
         str, ...
     ]  # missing too, of those a starting kube-apiserver makes: it lets anonymous requests in by them
     unsure: tuple[str, ...]  # missing, or with a part missing, and it is not certain that this cluster has them
+    why_unsure: str
+    undecided: dict[str, str]  # the same of kubeadm's, each with the reason
     kubeadm_config: bool  # whether the ConfigMap kubeadm-config exists, or kubeadm was never used
 
     @property
     def by(self) -> str:
         """By what it was judged, in words."""
-        return f"compared with a new cluster of {self.defaults.basis}" + (
-            "" if self.defaults.exact else "; the defaults of this exact version are unknown"
-        )
+        if self.defaults.exact:
+            return f"compared with a new cluster of {self.defaults.basis}"
+        return f"compared with what new clusters of {self.defaults.basis} have in common; {self.why_unsure}"
 
 
 def reporting_master(cluster: Cluster) -> Node | None:
@@ -106,7 +107,7 @@ def view(cluster: Cluster) -> RbacView | str:
         return f"the version of kube-apiserver on {node.name} is unknown"
     if minor < OLDEST:
         return f"the default roles of version 1.{minor} are unknown; the oldest known version is 1.{OLDEST}"
-    defaults, facts = defaults_of(minor, _gates_set(cluster)), node.rbac
+    defaults, facts = expected(minor, node.rbac, cluster), node.rbac
     gone_too = tuple(key for key in defaults.bootstrap if key not in facts.objects)
     opened = tuple(key for key in gone_too if opens(defaults.bootstrap[key]))
     missing = tuple(key for key in gone_too if key not in opened)
@@ -127,29 +128,21 @@ def view(cluster: Cluster) -> RbacView | str:
         () if cluster.would("rbac_objects") else tuple(key for key in gone if key != _CONFIG and key not in closed),
         closed,
         opened,
-        _unsure(defaults, facts),
+        _unsure(defaults_of(minor), defaults, facts),
+        doubt(minor, facts, cluster) or "the defaults of this exact version are unknown",
+        undecided(minor, facts, cluster) if _knows_kubeadm(defaults, facts) else {},
         _CONFIG not in gone or cluster.would("kubeadm_config"),
     )
 
 
-def _gates_set(cluster: Cluster) -> bool:
-    """Whether a kube-apiserver has feature gates set: roles, and rights in them, come and go with these."""
-    flags = {f.removeprefix("--") for m in cluster.masters if m.apiserver is not None for f in m.apiserver.flags}
-    return any(
-        f.startswith("emulated-version=") or (f.startswith("feature-gates=") and "false" in f.lower()) for f in flags
-    )
-
-
-def _unsure(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
-    """What is missing of the uncertain ones. The certain part of each is compared elsewhere."""
+def _unsure(probable: Defaults, defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
+    """What similar versions have and this cluster lacks, beyond the part of which there is evidence."""
     found = []
-    for key, meaning in defaults.uncertain.items():
+    for key, meaning in probable.bootstrap.items():
         if key not in facts.objects:
             found += [] if key in defaults.bootstrap else [key]
-        elif key not in defaults.bootstrap or set(_lacks(meaning, facts.objects[key])) - set(
-            _lacks(defaults.bootstrap[key], facts.objects[key])
-        ):
-            found += [key] if _lacks(meaning, facts.objects[key]) else []
+        elif lacks := set(_lacks(meaning, facts.objects[key])):
+            found += [key] if lacks - set(_lacks(defaults.bootstrap.get(key, {}), facts.objects[key])) else []
     return tuple(found)
 
 
@@ -169,7 +162,7 @@ def apiserver_version(node: Node, cluster: Cluster) -> str:
 
 def _lacks(wanted: Meaning, there: RbacObject) -> tuple[str, ...]:
     """In words; empty if nothing is missing, or only its name is known."""
-    if not there.meaning:
+    if not there.meaning or (there.untouched and there.autoupdate):  # kube-apiserver knows its defaults best
         return ()
     meaning: dict[str, Any] = json.loads(there.meaning)
     lacking = covered(atoms(wanted), atoms(meaning))
@@ -190,8 +183,7 @@ def _described(atom: tuple[str, ...]) -> str:
 def _kubeadm(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
     if not _knows_kubeadm(defaults, facts):
         return ()
-    wanted = [key for key in defaults.kubeadm if key != _NODE_PROXIER or _PROXY in facts.config_maps]
-    missing = [key for key in wanted if key not in facts.objects]
+    missing = [key for key in defaults.kubeadm if key not in facts.objects]
     maps = [name for name in defaults.config_maps if name not in facts.config_maps]
     return (*missing, *(f"ConfigMap {name}" for name in maps))
 
