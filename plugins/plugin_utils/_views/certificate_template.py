@@ -6,6 +6,9 @@ from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac_evidence import ADMINS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import versions
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["template"]
@@ -43,7 +46,11 @@ def _pair(theirs: Cert, node: Node, peer: Node) -> list[str] | None:
 
 
 def _kubeconfig(cert: Cert, node: Node, cluster: Cluster, peers: list[Cert]) -> list[str] | None:
-    subject = (peers[0].common_name, ",".join(peers[0].organizations)) if peers else _made_by_kubeadm(cert.name, node)
+    subject = (
+        (peers[0].common_name, ",".join(peers[0].organizations))
+        if peers
+        else _made_by_kubeadm(cert.name, node, cluster)
+    )
     if subject is None:
         return None
     local = cert.name in ("controller-manager.conf", "scheduler.conf")
@@ -56,9 +63,16 @@ def _kubeconfig(cert: Cert, node: Node, cluster: Cluster, peers: list[Cert]) -> 
     return [subject[0], subject[1], "", "clientAuth", server, names[0] if names else "kubernetes"]
 
 
-def _made_by_kubeadm(name: str, node: Node) -> tuple[str, str] | None:
-    minor = facts_of(node, PkiFacts).kubeadm.split(".")[1:2]
-    modern = bool(minor) and minor[0].isdigit() and int(minor[0]) >= _RBAC_ADMINS
+def _has_admin_group(node: Node, cluster: Cluster) -> bool:
+    """Whether kubeadm's group of administrators has rights here. The package kubeadm may be ahead of the cluster, so it counts last."""
+    if any(m.rbac is not None and ADMINS in m.rbac.objects for m in cluster.masters):
+        return True
+    image = versions(node).get("kube-apiserver")
+    return (image[1] if image else minor_of(facts_of(node, PkiFacts).kubeadm) or 0) >= _RBAC_ADMINS
+
+
+def _made_by_kubeadm(name: str, node: Node, cluster: Cluster) -> tuple[str, str] | None:
+    modern = _has_admin_group(node, cluster)
     return {
         "controller-manager.conf": ("system:kube-controller-manager", ""),
         "scheduler.conf": ("system:kube-scheduler", ""),
