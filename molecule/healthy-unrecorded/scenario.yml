@@ -1,0 +1,12 @@
+says: >-
+  A new cluster of 1.34.3 gives no finding, and a repair leaves it as it is. That release is not recorded, and lacks a binding of kubeadm
+  that the recorded releases before and after it have.
+profile: v1.34
+topology: 1+0
+prove:
+  - at: m1
+    sh: |
+      api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
+      $api get clusterrolebinding kubeadm:cluster-admins
+      [ -z "$($api get clusterrolebinding kubeadm:apiserver-kubelet-client --ignore-not-found)" ]
+everyday: false # only in make test-all: it needs another profile, and unit tests judge what this release has
