@@ -29,6 +29,8 @@ __all__ = ["ask", "is_streaming"]
 _CHUNK = 1 << 20  # bytes
 _POLL = 0.2  # seconds
 _PROGRESS = re.compile(rb"\n?@progress([^\n]*)\n")
+# A shell that reads its script from its input may read ahead, and so may head and dd. Only read must leave the data.
+_FROM_FIRST_LINE = """/bin/sh -c 'IFS= read -r kr_text && eval "$(printf %b "$kr_text")"'"""
 _Take = Callable[[Iterator[bytes]], None]
 
 
@@ -50,9 +52,9 @@ def ask(
 
     feed: the input of the script. take: gets its output instead of the result. hear: gets what follows each @progress.
     """
-    script = text.encode()
-    # A shell that reads its script from its input may read ahead, and with that the data.
-    command = "/bin/sh -s" if feed is None else f"/bin/sh -c 'eval \"$(dd bs=1 count={len(script)} 2>/dev/null)\"'"
+    command, script = "/bin/sh -s", text.encode()
+    if feed is not None:
+        command, script = _FROM_FIRST_LINE, script.replace(b"\\", b"\\\\").replace(b"\n", b"\\n") + b"\n"
     if not is_streaming(action):
         script += b"".join(feed or ())
     talk = _Talk(script, feed or (), take, hear, seconds)
