@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement, alarmed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import equals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import disk_with
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -70,10 +71,8 @@ def _readers(node: Node, cluster: Cluster) -> list[Node]:
 
 def _free(node: Node) -> int | None:
     """Free bytes on the disk of its database; None: unknown."""
-    disks = node.host.disks if node.host is not None else ()
-    place = node.etcd.data_dir if node.etcd is not None else ""
-    below = [d for d in disks if place and f"{place}/".startswith(f"{d.mount.rstrip('/')}/")]
-    return max(below, key=lambda d: len(d.mount)).free if below else None
+    disk = disk_with(node, node.etcd.data_dir if node.etcd is not None else "")
+    return disk.free if disk else None
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import stopped_balancers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import disk_with
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     is_critical,
     is_low,
@@ -38,6 +39,7 @@ __all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "runtime_runs"]
 # Enough that the kubelet neither evicts pods (10 %) nor collects images (15 %).
 _TARGET_SHARE = 0.15
 _TARGET_BYTES = 2 * 1024**3
+_BACKUPS = "/var/lib/kuberevive"
 _INODES_SHARE = 0.10
 _STOPPED = ("inactive", "failed")
 
@@ -61,11 +63,12 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
             where = ", ".join(big) or "no large files were found within the time limit of the probe"
             left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
             continue
-        missing = max(_target(disk) - disk.free, 0) if lacks[0] else size
+        target = _target(disk) + _for_etcd(node, cluster, disk)
+        missing = max(target - disk.free, 0) if lacks[0] else size
         estimates[disk.mount] = [min(size, missing), files]
         about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
         says.append(f"{about if counted else 'as much as possible'} on {disk.mount}")
-        wants.append(f"{_target(disk) if lacks[0] else 0} {_inode_target(disk) if lacks[1] else 0} {disk.mount}")
+        wants.append(f"{target if lacks[0] else 0} {_inode_target(disk) if lacks[1] else 0} {disk.mount}")
     if not wants:
         raise Refuse("; ".join(left) or "no disk is low on space any more")
     args = {"wants": wants, "estimates": estimates, "audit": host.audit_log}
@@ -81,6 +84,18 @@ def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 def _target(disk: Disk) -> int:
     return int(min(max(disk.size * _TARGET_SHARE, _TARGET_BYTES), disk.size * 0.5))
+
+
+def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
+    """Bytes that the replacement of a lost etcd member will need there: its database, or on a peer a snapshot and twice that to spare."""
+    masters = cluster.masters if node.is_master else ()
+    lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
+    if not lost or node.etcd is None:
+        return 0
+    size = max(m.etcd.db_size for m in masters if m.etcd is not None)
+    if node.name in lost:
+        return size if disk == disk_with(node, node.etcd.data_dir) else 0
+    return 3 * size if disk == disk_with(node, _BACKUPS) else 0
 
 
 def _inode_target(disk: Disk) -> int:
@@ -117,7 +132,8 @@ DISK_SPACE = register(
         doc="""Free space on a full disk.
 
 Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal
-files, package caches, core dumps, oversized container and system logs, exited containers.
+files, package caches, core dumps, oversized container and system logs, exited containers. If an etcd member is lost,
+the target includes the room that its replacement needs.
 
 The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
 

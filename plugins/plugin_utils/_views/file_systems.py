@@ -1,17 +1,26 @@
-"""Which component of a node does not run because it has hit a corrupted file system."""
+"""The file systems of a node: which one has a path, and which component does not run because one is corrupted."""
 
 from __future__ import annotations
 
 import re
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["FSCK", "stopped_by_corruption"]
+__all__ = ["FSCK", "disk_with", "stopped_by_corruption"]
 
 FSCK = "unmount it and run fsck (xfs_repair for XFS); for the root file system, reboot with fsck.mode=force"
 _CORRUPTED = re.compile(
     r"structure needs cleaning|/\S+: bad message", re.IGNORECASE
 )  # EUCLEAN; EBADMSG for a wrong checksum
+
+
+def disk_with(node: Node, path: str) -> Disk | None:
+    """The disk that this path is on; None: unknown."""
+    disks = node.host.disks if node.host is not None and path else ()
+    return max(
+        (d for d in disks if f"{path}/".startswith(f"{d.mount.rstrip('/')}/")), key=lambda d: len(d.mount), default=None
+    )
 
 
 def stopped_by_corruption(node: Node) -> dict[str, str]:

@@ -1,0 +1,29 @@
+"""A full disk is cleaned up far enough for the etcd member that the same run replaces."""
+
+from dataclasses import replace
+
+import pytest
+from builders.captured import captured, changed
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.host import DISK_SPACE
+
+GIB = 1 << 30
+
+
+def wanted(situation, host, size):
+    """Bytes that are to be free on the disk of that host, which is as full as that of m2 after the power loss."""
+    full = captured("current", "power-loss").node("m2").host
+    disks = tuple(replace(disk, size=100 * GIB) for disk in full.disks)
+    cluster = changed(captured("current", situation), host, "host", disks=disks, freeable=full.freeable)
+    cluster = changed(cluster, "m3", "etcd", db_size=size)
+    (line,) = [each for each in DISK_SPACE.plan(cluster.node(host), cluster, ()).args["wants"] if each.endswith(" /")]
+    return int(line.split()[0])
+
+
+@pytest.mark.parametrize(
+    ("situation", "host", "gib"),
+    [("power-loss", "m2", 23), ("power-loss", "m1", 39), ("power-loss", "w1", 15), ("healthy", "m1", 15)],
+    ids=["the lost member", "its peer", "a worker", "no member is lost"],
+)
+def test_the_target_has_room_for_a_database_of_8_gib(situation, host, gib):
+    assert wanted(situation, host, 8 * GIB) == gib * GIB
