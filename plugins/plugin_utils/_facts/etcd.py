@@ -97,6 +97,7 @@ class EtcdFacts:
     ask_error: str = ""  # why it did not answer: curl's message
     data_unreadable: str = ""  # why the data directory could not be inspected (it may be full of data), or empty
     db_used: int = -1  # bytes of pages in use in snap/db (the file grows in steps of 16 MiB); -1: not reported
+    db_page: int = 0  # bytes of a page of that file; 0: not reported
     held_dir: str = ""  # where manifests are held on this node
     manifests_dir: str = ""
     apiserver_manifest: str = ""  # path, in the manifests directory or moved away
@@ -268,6 +269,7 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
     directory = section.value("data_dir", facts.data_dir)
     wal = section.value("wal_dir", f"{directory}/member/wal")
     db = section.file(f"{directory}/member/snap/db")
+    db_used, db_page = used(section.value("db_meta"))
     times = [f.mtime for path, f in section.files.items() if _inside(path, f"{directory}/member") or _inside(path, wal)]
     return replace(
         facts,
@@ -280,7 +282,8 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
         wal_files=section.number("wal_files"),
         wal_end=position(section.value("position")),
         db_size=db.size,
-        db_used=used(section.value("db_meta")),
+        db_used=db_used,
+        db_page=db_page,
         db_revision=section.number("db_revision"),
         db_damaged=failed_to_restore(section, db),
         data_mtime=max(times, default=0),

@@ -12,7 +12,6 @@ __all__ = ["COMPARABLE", "NEARLY_FULL", "Position", "Resource", "hashes", "posit
 
 COMPARABLE = 1 << 30  # bytes up to which keys are selected by revision, for which etcd reads all values into its memory
 NEARLY_FULL = 0.8  # of the quota: the next alarm is near
-_PAGE = 4096  # bbolt's page on every machine that Kubernetes runs on
 
 
 @dataclass(frozen=True)
@@ -67,10 +66,10 @@ def _resources(lines: Iterable[str]) -> Iterator[Resource]:
             yield Resource(path, int(number), int(number) * sum(known) // max(len(known), 1))
 
 
-def used(text: str) -> int:
-    """The high-water mark of the newer of two meta pages: "pages txid pages txid"."""
+def used(text: str) -> tuple[int, int]:
+    """Bytes up to the high-water mark of the newer of two meta pages, and of a page: "pages txid pages txid size"; else -1 and 0."""
     numbers = [int(word) for word in text.split() if word.isdigit()]
-    if len(numbers) != 4:
-        return -1
-    pages, __ = max(((numbers[0], numbers[1]), (numbers[2], numbers[3])), key=lambda pair: pair[1])
-    return pages * _PAGE if 0 < pages < 1 << 40 else -1
+    if len(numbers) != 5:
+        return -1, 0
+    __, pages = max((numbers[1], numbers[0]), (numbers[3], numbers[2]))
+    return (pages * numbers[4], numbers[4]) if 0 < pages < 1 << 40 else (-1, 0)

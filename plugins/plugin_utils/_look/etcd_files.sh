@@ -37,44 +37,83 @@ kr_etcd_places() {
     END { take(); print place(first); print place(second) }' "$ETCD_MANIFEST"
 }
 
-# The two meta pages of the bbolt file: pages in use and transaction counter of each (the file
-# itself grows in big steps).
+# kr_etcd_bolt FILE PROGRAM: a program of awk about a file of bbolt. Its pages have the size, and its numbers the byte
+# order, of the machine that created it. Each of the first two pages says both, and counts if its checksum is right.
+# heads() reads these: into size, and by their number into used (pages), txid and root; 0 of one that does not count.
+kr_etcd_bolt() {
+  export KR_DB="$1" # dash before 0.5.11 does not export assignments before a function
+  # shellcheck disable=SC2016 # the shell that awk starts expands it
+  kr_limit 3 awk '
+    function read(at, count,   from, line, part, n, i, have) {
+      from = sprintf("od -An -v -tu1 -j%.0f -N%d \"$KR_DB\" 2>/dev/null", at, count)
+      while ((from | getline line) > 0) { n = split(line, part, " "); for (i = 1; i <= n; i++) byte[have++] = part[i] }
+      close(from)
+      return have == count
+    }
+    function number(at, count,   sum, i) {
+      for (i = 0; i < count; i++) sum = sum * 256 + byte[big ? at + i : at + count - 1 - i]
+      return sum
+    }
+    function unlike(a, b,   bit, sum) { # exclusive or
+      for (bit = 1; bit < 256; bit *= 2) sum += (int(a / bit) + int(b / bit)) % 2 * bit
+      return sum
+    }
+    function is_intact(   hash, at, i, sum, was) { # FNV-1a of 64 bits, a byte at a time; its factor is 2^40 + 435
+      split("37 35 34 132 228 156 242 203", hash, " ")
+      for (at = 16; at < 72; at++) {
+        hash[1] = unlike(hash[1], byte[at]); sum = 0
+        for (i = 1; i <= 8; i++) {
+          was[i] = hash[i]; sum = int(sum / 256) + was[i] * 435 + (i > 5 ? was[i - 5] : 0); hash[i] = sum % 256
+        }
+      }
+      for (i = 1; i <= 8; i++) if (hash[i] != byte[big ? 80 - i : 71 + i] + 0) return 0
+      return 1
+    }
+    function head(at,   n) {
+      if (!read(at, 80)) return 0
+      big = byte[17] == 12
+      if (number(16, 4) != 3977042669 || !is_intact() || (at && number(24, 4) != at)) return 0
+      n = at > 0; order = big; size = number(24, 4)
+      root[n] = number(32, 8); used[n] = number(56, 8); txid[n] = number(64, 8)
+      return 1
+    }
+    function heads(   at) {
+      if (head(0)) head(size)
+      else for (at = 4096; at <= 262144 && !head(at); ) at *= 2
+      big = order
+      return size
+    }'"$2"
+}
+
+# The two meta pages of the bbolt file: pages in use and transaction counter of each (the file itself grows in big
+# steps), and the size of a page.
 kr_etcd_meta() {
-  # shellcheck disable=SC2046 # numbers
-  set -- $(od -An -v -tu8 -j56 -N4112 "$1" 2>/dev/null)
-  kr_val db_meta "${1:-} ${2:-} ${513:-} ${514:-}"
+  kr_val db_meta "$(kr_etcd_bolt "$1" '
+    BEGIN { if (heads()) printf "%.0f %.0f %.0f %.0f %d", used[0], txid[0], used[1], txid[1], size }')"
 }
 
 # kr_etcd_revision FILE: of the last change in a database of etcd, or in a snapshot: the last key of the bucket "key",
 # whose tree is followed from the newer of the two meta pages. Nothing if that cannot be read.
 kr_etcd_revision() {
-  export KR_DB="$1" # dash before 0.5.11 does not export assignments before a function
-  # shellcheck disable=SC2016 # the shell that awk starts expands it
-  kr_limit 3 awk '
-    function read(at, size,   from, line, part, n, i, have) {
-      from = sprintf("od -An -v -tu1 -j%.0f -N%d \"$KR_DB\" 2>/dev/null", at, size)
-      while ((from | getline line) > 0) { n = split(line, part, " "); for (i = 1; i <= n; i++) byte[have++] = part[i] }
-      close(from)
-      return have == size
-    }
-    function number(at, size,   sum) { while (size--) sum = sum * 256 + byte[at + size]; return sum }
+  kr_etcd_bolt "$1" '
     BEGIN {
-      if (!read(0, 4224) || number(16, 4) != 3977042669) exit
-      page = number(64, 8) > number(4160, 8) ? number(32, 8) : number(4128, 8)
+      if (!heads()) exit
+      page = root[!root[0] || txid[1] > txid[0]]
       for (depth = 0; depth < 12; depth++) {
-        if (!read(page * 4096, 4096) || number(0, 8) != page) exit
+        if (page) start = page * size
+        if (!read(start, 16) || number(0, 8) != page) exit
         kind = number(8, 2); at = number(10, 2) * 16 # of the last entry
-        if (!at) exit
+        if (!at || !read(start, at + 16)) exit
         if (!depth) { # the list of buckets: no other name has three letters
           while (at && number(at + 8, 4) != 3) at -= 16
-          if (!at || kind != 2) exit
-          page = number(at + number(at + 4, 4) + 3, 8)
-          if (!page) exit
+          start += at + number(at + 4, 4) + 3
+          if (!at || kind != 2 || !read(start, 8)) exit
+          page = number(0, 8); start += 16 # a small bucket has no page: its entries follow here
         } else if (kind == 1) page = number(at + 8, 8)
         else {
-          if (kind != 2 || !read(page * 4096 + at + number(at + 4, 4), 8)) exit
-          for (at = 0; at < 8; at++) revision = revision * 256 + byte[at]
-          printf "%.0f", revision
+          if (kind != 2 || !read(start + at + number(at + 4, 4), 8)) exit
+          big = 1 # as etcd writes it on every machine
+          printf "%.0f", number(0, 8)
           exit
         }
       }

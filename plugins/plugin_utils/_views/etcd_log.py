@@ -10,11 +10,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 
 __all__ = [
     "NEWER",
-    "NOTHING",
     "LogVerdict",
     "Obstacle",
     "has_more",
     "inconsistent_consent",
+    "is_blank",
     "is_database_damaged",
     "is_denied",
     "is_electing",
@@ -25,7 +25,6 @@ __all__ = [
     "shown",
 ]
 
-NOTHING = 64 * 1024  # a database that was only created has 5 pages in use (20 KiB)
 _INCONSISTENT = "etcd.data_inconsistent=HOST"  # a consent
 _FRESH_LOG = 20  # a raft log that begins again holds only its own configuration entries
 _STALE_LOG = 120  # seconds; data written so long after the last log line makes that line stale
@@ -114,6 +113,11 @@ def has_more(evidence: Iterable[str]) -> bool:
     return any(NEWER in line or _CONFLICT.search(line) for line in evidence)
 
 
+def is_blank(facts: EtcdFacts) -> bool:
+    """Whether its database is known to hold nothing. One that was only created has 5 pages in use, of whatever size."""
+    return 0 <= facts.db_used <= max(64 * 1024, 5 * facts.db_page)
+
+
 class LogVerdict(NamedTuple):
     """What a line says of the data. fresh: there was none."""
 
@@ -132,7 +136,7 @@ def log_verdict(facts: EtcdFacts) -> LogVerdict | None:
         if _REMOVED.search(line):
             return LogVerdict("removed", shown(line))
         if ahead := _AHEAD.search(line):
-            fresh = int(ahead.group(2)) <= _FRESH_LOG and 0 <= facts.db_used <= NOTHING
+            fresh = int(ahead.group(2)) <= _FRESH_LOG and is_blank(facts)
             return LogVerdict("empty" if fresh else "unusable", shown(line), fresh)
         if _DIFFERS.search(line):
             return LogVerdict("unknown", shown(line))

@@ -16,8 +16,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS, is_corrupt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     NEWER,
-    NOTHING,
     inconsistent_consent,
+    is_blank,
     is_inconsistent,
     log_verdict,
     shown,
@@ -177,7 +177,7 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
         return Condition(node, "empty", (f"{where} does not exist", *away, *_listing(facts)), disposable=not away)
     if facts.wal_files == 0:
         line = f"{facts.wal_dir} contains no *.wal file; {where}/snap/db: {facts.db_size} bytes, {_used(facts)} in use"
-        nothing = facts.db_size == 0 or 0 <= facts.db_used <= NOTHING
+        nothing = facts.db_size == 0 or is_blank(facts)
         away = elsewhere(node, facts)
         evidence = (line, *away, *_listing(facts))
         return Condition(node, "empty" if nothing else "unusable", evidence, disposable=nothing and not away)
@@ -266,7 +266,7 @@ def _is_left_behind(facts: EtcdFacts | None, other: EtcdFacts | None) -> bool:
 def _holds_data(node: Node, even_held: bool) -> bool:
     """Lost data that is held is what a restored quorum leaves."""
     facts = node.etcd
-    if not node.reachable or facts is None or facts.wal_files == 0 or 0 <= facts.db_used <= NOTHING:
+    if not node.reachable or facts is None or facts.wal_files == 0 or is_blank(facts):
         return False
     if facts.held_state == "removed" or (facts.held_state in _KEPT and not even_held):
         return False

@@ -15,7 +15,7 @@ from typing import Literal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
-    NOTHING,
+    is_blank,
     is_database_damaged,
     is_electing,
     is_rolled_back,
@@ -188,7 +188,7 @@ def _of(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
     revision = max(facts.status.revision if facts.status else 0, facts.db_revision)
     if not snapshot_only and state == "good":
         yield Source(node, "member", path, revision, facts.data_mtime)
-    has_data = facts.db_used > NOTHING and not facts.db_damaged
+    has_data = facts.db_used > 0 and not is_blank(facts) and not facts.db_damaged
     if not snapshot_only and state in ("unusable", "removed") and has_data and not _is_abandoned(node, state, cluster):
         yield Source(node, "database", path, revision, facts.data_mtime)
     if not snapshot_only or facts.snapshot_named:

@@ -25,7 +25,7 @@ spec:
   - {hostPath: {path: /etc/kubernetes/pki/etcd}, name: etcd-certs}
   - {hostPath: {path: /var/lib/etcd}, name: etcd-data}
 """
-LOOKED = {"data_state": "ok", "member_state": "ok", "wal_state": "ok", "wal_files": "1", "db_meta": "9 5 8 4"}
+LOOKED = {"data_state": "ok", "member_state": "ok", "wal_state": "ok", "wal_files": "1", "db_meta": "9 5 8 4 4096"}
 
 
 def read(text: str = MANIFEST, path: str = PATH, **values: str) -> etcd.EtcdFacts:
@@ -75,7 +75,7 @@ def test_a_directory_nobody_looked_at_is_not_called_missing(absent: str) -> None
     assert read(**{k: v for k, v in LOOKED.items() if k != absent}).data_unreadable == "not inspected"
 
 
-@pytest.mark.parametrize(("meta", "used"), [("0 0 0 0", -1), ("5 0 4 1", 4 * 4096), ("", -1), ("9 5", -1)])
+@pytest.mark.parametrize(("meta", "used"), [("0 0 0 0 4096", -1), ("5 0 4 1 4096", 4 * 4096), ("", -1), ("9 5", -1)])
 def test_a_database_whose_head_is_torn_is_not_called_empty(meta: str, used: int) -> None:
     assert read(**{**LOOKED, "db_meta": meta}).db_used == used
 
