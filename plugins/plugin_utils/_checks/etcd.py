@@ -273,10 +273,8 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell("there is no curl on this node to query the member with")
     if facts.linearizable:
         return Ok()
-    if facts.gateway_off and facts.linearizable is None:
-        return CouldNotTell(
-            f"{facts.endpoint} answers, but does not accept JSON requests (--enable-grpc-gateway=false)"
-        )
+    if facts.closed and facts.linearizable is None:
+        return CouldNotTell(f"{facts.endpoint} answers, but {facts.closed}")
     if facts.status is None and "unable to get issuer certificate" in facts.ask_error:
         return CouldNotTell(
             f"{facts.endpoint}: its CA is an intermediate CA, which curl on this node does not trust without the root CA"

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import NEARLY_FULL
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import closed, no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import (
     agreement,
     alarmed,
@@ -43,6 +44,12 @@ def _witness(cluster: Cluster, alarm: str) -> Node | None:
     return alarmed(cluster, alarm) or _first_that_answers(cluster)
 
 
+def _unasked(node: Node) -> Verdict:
+    """Of a member without a status. That it does not answer is a finding of its own; one that answers may have any problem."""
+    why = facts_of(node, EtcdFacts).closed
+    return CouldNotTell(why) if why else NotApplicable("this etcd member does not answer")
+
+
 @check("etcd.no_space", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="NOSPACE"))
 def no_space(node: Node, cluster: Cluster) -> Verdict:
     """etcd has raised the NOSPACE alarm: it rejects all writes, leases expire, and all nodes become NotReady. A warning before that, if its
@@ -52,7 +59,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     quota is raised.
     """
     if facts_of(node, EtcdFacts).status is None:
-        return NotApplicable("this etcd member does not answer")
+        return _unasked(node)
     members = [(n.name, n.etcd, n.etcd.status) for n in cluster.masters if n.etcd is not None]
     full = max((status.in_use / each.quota for __, each, status in members if status is not None), default=0)
     is_alarmed = alarmed(cluster, "NOSPACE") is not None
@@ -83,13 +90,13 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     replaced, with consent.
     """
     if facts_of(node, EtcdFacts).status is None:
-        return NotApplicable("this etcd member does not answer")
+        return _unasked(node)
     found = agreement(cluster)
     is_alarmed = alarmed(cluster, "CORRUPT") is not None
     if cluster.would("etcd_alarm_disarm"):
         return Ok()
     if not (is_alarmed or found.other):
-        why = why_not_compared(cluster)
+        why = closed(cluster) or why_not_compared(cluster)
         return CouldNotTell(why) if why else Ok()
     if not is_alarmed and len(by_cluster(cluster)) > 1:
         return NotApplicable("the members belong to different clusters")
@@ -246,7 +253,7 @@ def members_disagree(node: Node, cluster: Cluster) -> Verdict:
     """
     facts = facts_of(node, EtcdFacts)
     if facts.status is None:
-        return NotApplicable("this etcd member does not answer")
+        return _unasked(node)
     clusters = by_cluster(cluster)
     if len(clusters) <= 1:
         return Ok()
@@ -277,7 +284,7 @@ def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """
     peer = view.reference(cluster)
     if peer is None or peer.etcd is None:
-        yield NotApplicable("no etcd member reaches a quorum")
+        yield CouldNotTell(why) if (why := closed(cluster)) else NotApplicable(no_reference(cluster))
         return
     entries, gone = stale_entries(cluster), gone_hosts(peer.etcd.members, cluster)
     if not entries:
@@ -302,7 +309,7 @@ def learner_stuck(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("etcd does not run on this node")
     peer = view.reference(cluster)
     if peer is None:
-        return CouldNotTell("no etcd member reaches a quorum")
+        return CouldNotTell(no_reference(cluster))
     if facts.readd or facts.manifest_held:
         return NotApplicable("its replacement is in progress")
     entry = view.entry_of(facts.peer_urls, facts_of(peer, EtcdFacts).members)

@@ -46,6 +46,8 @@ __all__ = ["EtcdFacts", "Member", "Status", "parse", "wal_of"]
 
 _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as etcd_member.sh rewrites it
 _NO_PLACE = ": no hostPath"
+# With --client-cert-auth, and without it.
+_LOGIN = re.compile(r"CommonName of client sending a request against gateway|etcdserver: user name is empty")
 _QUOTA = 2 << 30  # etcd's default
 # Seconds after which a failing member has logged it again (systemd waits for some, kubelet up to 300). If a process runs, any
 # older error is from an earlier process.
@@ -94,6 +96,9 @@ class EtcdFacts:
     asked_with: str = ""  # curl | "" (no tool: could not tell)
     endpoint: str = ""  # the client URL it was asked at
     gateway_off: bool = False  # it answers, but does not accept JSON requests
+    needs_login: bool = (
+        False  # it answers, but authentication is enabled, and the gateway takes no certificate for that
+    )
     ask_error: str = ""  # why it did not answer: curl's message
     data_unreadable: str = ""  # why the data directory could not be inspected (it may be full of data), or empty
     db_used: int = -1  # bytes of pages in use in snap/db (the file grows in steps of 16 MiB); -1: not reported
@@ -131,6 +136,13 @@ class EtcdFacts:
     def known_members(self) -> tuple[Member, ...]:
         """Its member list, whether it gave it to a client or, without a quorum, only to a peer."""
         return self.members or self.last_members
+
+    @property
+    def closed(self) -> str:
+        """Why it cannot be queried although it answers, or empty."""
+        if self.needs_login:
+            return "etcd has authentication enabled (etcdctl auth enable), and its JSON gateway accepts no certificate as a login"
+        return "etcd does not accept JSON requests (--enable-grpc-gateway=false)" if self.gateway_off else ""
 
     @property
     def own_wal(self) -> bool:
@@ -341,16 +353,18 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
     read = _reply(section, "linearizable")
     members = etcd_gateway.members(listed) if (listed := _reply(section, "members")) else ()
     objects = _reply(section, "objects")
+    needs_login = any(each and _LOGIN.search(each.error) for each in (first, read))
     return replace(
         facts,
         listening=True if first.http > 0 else facts.listening,
         status=status,
         quota=status.quota if status is not None and status.quota else facts.quota,
         gateway_off=first.http == 404,
+        needs_login=needs_login,
         ask_error=first.error or (read.error if read else ""),
         members=members,
         last_members=etcd_gateway.peer_members(told.text) if (told := section.outputs.get("peer_members")) else (),
-        linearizable=read.ok if read else _healthy(section),
+        linearizable=read.ok if read and not needs_login and read.http != 404 else _healthy(section),
         objects=etcd_gateway.count(objects) if objects else None,
         data_hash=etcd_gateway.content(own) if (own := _reply(section, "hash")) else "",
         hashes=hashes(section, members),

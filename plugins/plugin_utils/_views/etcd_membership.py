@@ -13,6 +13,7 @@ from typing import Literal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS, is_corrupt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     NEWER,
@@ -355,7 +356,7 @@ def not_of_cluster(node: Node, cluster: Cluster) -> str:
     if _would_be_new(node, cluster):
         return ""
     if (known := reference(cluster)) is None or known.etcd is None or known.etcd.status is None:
-        return "no etcd member reaches a quorum"
+        return no_reference(cluster)
     if node.etcd is None or node.etcd.status is None or not node.etcd.linearizable:
         return "its etcd member does not reach a quorum"
     if node.etcd.status.cluster_id != known.etcd.status.cluster_id:

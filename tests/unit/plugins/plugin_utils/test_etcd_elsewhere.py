@@ -97,7 +97,7 @@ def asked(**replies: str) -> EtcdFacts:
 @pytest.mark.parametrize(("health", "reported"), [("true", "ok"), ("false", "found"), (None, "could_not_tell")])
 def test_a_member_without_a_gateway_is_not_called_unreachable(health: str | None, reported: str) -> None:
     output = "" if health is None else f"{json.dumps({'health': health})}\n@http=200"
-    read = asked(answers="404 page not found\n\n@http=404", health=output)
+    read = asked(answers="404 page not found\n\n@http=404\n" * 4, health=output)
     assert (read.gateway_off, read.listening, read.linearizable) == (True, True, health and health == "true")
     assert (read.cert_file, read.key_file) == ("/client.crt", "/client.key"), "those that were answered"
     subject = cluster(*(replace(read, name=f"m{i}", peer_urls=facts(i).peer_urls) for i in (1, 2, 3)))

@@ -38,6 +38,7 @@ YES_OR_NO = {
     "RuntimeFacts.lost_images": "an answer of containerd; otherwise the kubelet names the images that it cannot get",
     "Token.stored": "the kind of its volume",
     "EtcdFacts.gateway_off": "an answer of its own (404)",
+    "EtcdFacts.needs_login": "an answer of its own (400)",
     "EtcdFacts.parses": _FILE,
     "EtcdFacts.rejoinable": _FILE,
     "EtcdFacts.snapshot_named": "what the operator told the probe",
