@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encrypti
     truth,
     unknown,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -48,7 +49,7 @@ def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         raise Refuse(f"the right encryption configuration could not be determined: {found.why}")
     peer = etcd_membership.reference(cluster)
     if peer is None:
-        raise Refuse("no etcd member reaches a quorum, so the required snapshot cannot be taken")
+        raise Refuse(f"{no_reference(cluster)}, so the required snapshot cannot be taken")
     put = _put_args(node, facts, facts.file.path, found.candidate, cluster)
     args = {**put, **peer_args(peer), "proven": to_plain(found.candidate)}
     where = f"{found.candidate.path} of {found.candidate.host}"

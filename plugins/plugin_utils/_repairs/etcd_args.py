@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -61,8 +62,10 @@ def _home(path: str, facts: EtcdFacts) -> str:
 
 
 def peer_args(peer: Node) -> dict[str, Any]:
-    """How a step queries etcd through the member on that master."""
+    """How a step queries etcd through the member on that master. Refuses if it cannot be queried."""
     facts = member_of(peer)
+    if facts.closed:
+        raise Refuse(f"this repair has to query the member on {peer.name}, but {facts.closed}")
     return {
         "peer": peer.name,
         "peer_endpoint": facts.endpoint,

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__: list[str] = []
@@ -28,7 +29,7 @@ __all__: list[str] = []
 def _plan_promote(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     peer = view.reference(cluster, without=node.name) or view.reference(cluster)
     if peer is None:
-        raise Refuse("no etcd member reaches a quorum")
+        raise Refuse(no_reference(cluster))
     return Planned(f"promote the etcd learner of {node.name} to a voting member", {**own_args(node), **peer_args(peer)})
 
 

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import gone_servers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -40,7 +41,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if set(api.etcd_servers) <= set(gone):
         raise Refuse("it has no other etcd server: set --etcd-servers to the remaining members")
     if reference(cluster) is None:
-        raise Refuse(f"no etcd member reaches a quorum, so a new kube-apiserver would not become ready; {LATER}")
+        raise Refuse(f"{no_reference(cluster)}, so a new kube-apiserver might not become ready; {LATER}")
     manifest = rewritable(node, cluster, "--etcd-servers")
     text = without_servers(manifest.content, gone)
     if text == manifest.content:

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement, alarmed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import equals
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import disk_with
@@ -30,7 +31,7 @@ _SPARE = 64 << 20  # bytes that must stay free on the disk while both the old an
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     readers = _readers(node, cluster)
     if not readers:
-        raise Refuse("no etcd member reaches a quorum")
+        raise Refuse(no_reference(cluster))
     room: dict[str, int] = {}  # by member ID; how much the new file needs is only known after the compaction
     for each in readers:
         if (free := _free(each)) is None or each.etcd is None or each.etcd.status is None:

@@ -44,6 +44,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     renew_within_on,
     stale_copies,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import closed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, max_skew
@@ -148,10 +149,8 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
         )
     members = [m.etcd for m in cluster.masters if m.reachable and m.etcd is not None and m.etcd.present]
     peer = reference(cluster)
-    if peer is None and any(m.gateway_off for m in members):
-        raise Refuse(
-            "etcd does not accept JSON requests (--enable-grpc-gateway=false), so the required snapshot cannot be taken"
-        )
+    if peer is None and (why := closed(cluster)):
+        raise Refuse(f"{why}, so the required snapshot cannot be taken")
     if members and peer is None:
         raise Refuse("no etcd member reaches a quorum, so the required snapshot cannot be taken: repair etcd first")
     shown = [(s.address, facts.cert(s.file)) for s in facts.served if s.sha256 and s.file in {c.name for c in chosen}]

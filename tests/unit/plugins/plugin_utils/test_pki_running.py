@@ -81,6 +81,8 @@ def test_without_a_quorum_no_running_master_is_touched(master: Master) -> None:
     _, steps, refused = decide(replace(master.node(), apiserver=api, etcd=silent))
     assert steps == ()
     assert "--enable-grpc-gateway=false" in refused[0].reason
+    locked = etcd_facts(1, status=None, linearizable=None, needs_login=True)
+    assert "authentication enabled" in decide(replace(master.node(), apiserver=api, etcd=locked))[2][0].reason
 
 
 def test_while_another_masters_clock_is_wrong_no_running_master_is_touched(master: Master) -> None:
