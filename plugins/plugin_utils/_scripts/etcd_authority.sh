@@ -1,18 +1,17 @@
 # shellcheck shell=sh
 # Whose snapshot KR_ARG_DB is: the CA certificates that its API servers have published as "client-ca-file" of a
-# ConfigMap, each as a word of base64. None if ConfigMaps are encrypted. Reads only.
+# ConfigMap, each as a word of base64. None if ConfigMaps are encrypted. See etcd_scan.sh.
 kr_authority_certs() {
   # That key is preceded by its length, 14, and followed by the value's length, which may look like a newline.
-  tr '\000\016' '\n\n' <"$KR_ARG_DB" | awk '
+  awk '
     /^client-ca-file\022/ { due = NR + 1 }
     NR <= due && /-BEGIN CERTIFICATE-----$/ { on = 1; cert = ""; next }
     on && /^-----END CERTIFICATE-/ { if (!seen[cert]++ && count++ < 20) printf "%s ", cert; due = NR + 1 }
     on && /^[A-Za-z0-9+\/=]+$/ { cert = cert $0; next }
-    { on = 0 }'
+    { on = 0 }'"$KR_KEEPS_END"
 }
 
 if [ -s "$KR_ARG_DB" ]; then
-  kr_said=$(kr_bulk "search for the CA in the snapshot" "$(stat -L -c %s "$KR_ARG_DB")" kr_authority_certs) ||
-    kr_fail "$KR_ARG_DB could not be read to its end"
-  kr_value authorities "$kr_said"
+  kr_scan '\000\016' '\n\n' kr_authority_certs
+  kr_value authorities "$KR_FOUND"
 fi
