@@ -7,17 +7,19 @@ import json
 import os
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
 from ansible import constants, context
-from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.members import Machine, inventory, machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 _LOGIN = (
-    *("ansible_user", "ansible_port", "ansible_become", "ansible_become_method"),
+    *("ansible_user", "ansible_port", "ansible_become", "ansible_become_method", "ansible_become_exe"),
     *("ansible_ssh_private_key_file", "ansible_ssh_common_args", "ansible_ssh_extra_args"),
 )
 _OPTIONS = {
@@ -44,26 +46,43 @@ class ActionModule(StepBase):
         inspected = [node for name in names if (node := self.store.node(name)) is not None]
         path = str(self._task.args.get("path") or "")
         has_api = any(node.controllers and node.controllers.nodes for node in inspected)
-        found = machines(inspected, [] if has_api else self._stored(inspected))
+        stored, unread = ([], "") if has_api else self._stored(inspected)
+        found = machines(inspected, stored)
         if path:
-            return self._write(Path(path).expanduser(), found, inspected, has_api)
+            return self._write(Path(path).expanduser(), found, inspected, has_api, unread)
         new = [each.address for each in found if not each.is_inspected]
         return {"changed": False, "new": new, "msg": f"{len(found)} nodes were found, {len(new)} of them are new"}
 
-    def _stored(self, inspected: list[Node]) -> list[str]:
-        """What the database of etcd has on the first node where it can be read."""
+    def _stored(self, inspected: list[Node]) -> tuple[list[str], str]:
+        """What the database of etcd has on the first node where it has Node objects; without one, also why others were not read."""
+        found: list[str] = []
+        unread: list[str] = []
         for node in inspected:
             if node.etcd is None or not node.etcd.db_size:
                 continue
-            try:
-                answer = self.pipe("etcd_names.sh", {"db": f"{node.etcd.data_dir}/member/snap/db"}, 60, at=node.name)
-            except (AnsibleConnectionFailure, AnsibleError):
-                continue
-            if found := answer.values.get("found", "").split():
-                return found
-        return []
+            values = self._names(node.name, f"{node.etcd.data_dir}/member/snap/db")
+            found += values.get("members", "").split()
+            if addresses := values.get("addresses", "").split():
+                return found + addresses, ""
+            if "unread" in values:
+                unread.append(f"on {node.name}, {' '.join(values['unread'].split())}")
+        return found, "; ".join(unread)
 
-    def _write(self, path: Path, found: tuple[Machine, ...], inspected: list[Node], has_api: bool) -> dict[str, Any]:
+    def _names(self, host: str, database: str) -> dict[str, str]:
+        """The playbook asks after each round of inspections, but gigabytes are only read once."""
+        kept = self.store.directory / f"names-{quote(host, safe='')}.json"
+        if not kept.exists():
+            try:
+                answer = self.pipe("etcd_scan.sh etcd_names.sh", {"db": database, "nodes": True}, at=host)
+                values = scanned(database, answer)
+            except (AnsibleError, StepRefused) as error:
+                values = {"unread": str(error)}
+            kept.write_text(json.dumps(values), encoding="utf-8")
+        return dict(json.loads(kept.read_text(encoding="utf-8")))
+
+    def _write(
+        self, path: Path, found: tuple[Machine, ...], inspected: list[Node], has_api: bool, unread: str
+    ) -> dict[str, Any]:
         if not any(node.reachable for node in inspected):
             raise AnsibleError(
                 f"No inventory was written, because no node answers: {inspected[0].why if inspected else ''}"
@@ -76,12 +95,15 @@ class ActionModule(StepBase):
             )
         workers = [each for each in found if not each.is_master]
         notes = ["Made by playbooks/make-inventory.yml. Check whether all nodes are listed before you use it."]
-        if not has_api and not workers:
+        if unread:
+            notes.append(f"Nodes may be missing: no API server responds, and {unread}. Add them.")
+        elif not has_api and not workers:
             notes.append("No API server responds, and no database of etcd could be read: add the workers.")
         text = inventory(found, self._login(inspected, path.absolute().parent), notes)
         silent = [each.name for each in found if each.why]
         count = f"{counted(masters, 'control plane node')} and {counted(workers, 'worker')}"
-        missing = f"; {', '.join(silent)} did not answer" if silent else ""
+        missing = f"; nodes may be missing: {unread}" if unread else ""
+        missing += f"; {', '.join(silent)} did not answer" if silent else ""
         if any("Host key verification failed" in each.why for each in found):
             missing += (
                 ". To accept the host keys of all nodes as they are now, move the file away and run it again with "

@@ -16,9 +16,9 @@ MASTERS = {name: {"ansible_host": ADDRESSES[name]} for name in ("m1", "m2", "m3"
 W1 = {"w1": {"ansible_host": ADDRESSES["w1"]}}
 
 
-def made(folder: Path, situation: str, *more: str, given: str, stored: str = "") -> tuple[int, str, Path]:
-    """Exit code, output, and the inventory."""
-    replayed(folder, f"printf '@value found {stored}\\n@done\\n'", situation)
+def made(folder: Path, situation: str, *more: str, given: str, stored: str = "@done") -> tuple[int, str, Path]:
+    """Exit code, output, and the inventory. stored: the answer to the search of a database."""
+    replayed(folder, f"echo $host >>{folder}/searched; printf '{stored}\\n'", situation)
     for node in (folder / "nodes").glob("m?.txt"):  # when they were captured, Node objects had no addresses yet
         listed = re.compile(r"^(\w\d) Ready \S+$", re.MULTILINE)
         text = listed.sub(lambda line: f"{line[0]} {ADDRESSES[line[1]]}", node.read_text(encoding="utf-8"))
@@ -31,14 +31,14 @@ def made(folder: Path, situation: str, *more: str, given: str, stored: str = "")
 
 
 def test_one_address_is_enough(tmp_path: Path) -> None:
-    rc, output, path = made(tmp_path, "healthy", "-v", given="m2")
+    rc, output, path = made(tmp_path, "healthy", "-v", "-e", "ansible_become_exe=sudo.ws", given="m2")
     assert rc == 0, output
     assert "with 3 control plane nodes and 1 worker" in output
     assert path.stat().st_mode & 0o777 == 0o600
     text = path.read_text(encoding="utf-8")
     assert yaml.safe_load(text) == {
         "all": {
-            "vars": {"ansible_user": "ops"},
+            "vars": {"ansible_user": "ops", "ansible_become_exe": "sudo.ws"},
             "children": {"masters": {"hosts": MASTERS}, "workers": {"hosts": W1}},
         }
     }
@@ -55,13 +55,23 @@ def test_an_existing_inventory_is_not_overwritten(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("has_data", [True, False])
 def test_without_an_api_server_the_database_of_etcd_is_read(tmp_path: Path, has_data: bool) -> None:
-    stored = " ".join((*(f"{m}=https://{ADDRESSES[m]}:2380" for m in MASTERS), ADDRESSES["w1"])) if has_data else ""
+    members = " ".join(f"{m}=https://{ADDRESSES[m]}:2380" for m in MASTERS)
+    stored = f"@value members {members}\\n@value addresses {ADDRESSES['w1']}\\n@done" if has_data else "@done"
     rc, output, path = made(tmp_path, "power-loss", given="m3", stored=stored)
     assert rc == 0, output
     text = path.read_text(encoding="utf-8")
     children = yaml.safe_load(text)["all"]["children"]
     assert children == {"masters": {"hosts": MASTERS}, "workers": {"hosts": W1 if has_data else {}}}
     assert ("add the workers" in text) is not has_data
+
+
+def test_a_search_that_was_not_finished_is_not_taken_for_all_nodes(tmp_path: Path) -> None:
+    stored = f"@value addresses {ADDRESSES['w1']}\\n@failed it made no progress for 60 s"
+    rc, output, path = made(tmp_path, "power-loss", "-v", given="m3", stored=stored)
+    assert rc == 0, output
+    assert "nodes may be missing" in output
+    assert re.search("^# Nodes may be missing: .* no progress for 60 s", path.read_text(encoding="utf-8"), re.MULTILINE)
+    assert len((tmp_path / "searched").read_text(encoding="utf-8").splitlines()) == 2, "once on m1 and on m3"
 
 
 @pytest.mark.parametrize(

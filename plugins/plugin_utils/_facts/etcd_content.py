@@ -8,9 +8,8 @@ from dataclasses import dataclass
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 
-__all__ = ["COMPARABLE", "NEARLY_FULL", "Position", "Resource", "hashes", "position", "resources", "used"]
+__all__ = ["NEARLY_FULL", "Position", "Resource", "hashes", "position", "resources", "used"]
 
-COMPARABLE = 1 << 30  # bytes up to which keys are selected by revision, for which etcd reads all values into its memory
 NEARLY_FULL = 0.8  # of the quota: the next alarm is near
 
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import base64
+import heapq
 import json
-from typing import Any
+from collections.abc import Iterator
+from itertools import islice
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import COMPARABLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, did
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
@@ -17,16 +19,27 @@ __all__ = ["later_changes", "same_history"]
 _COMPARED = 20  # changes: a single one may be the renewal of the same lease in both histories
 _PASSING = ("/events/", "/leases/", "/masterleases/", "/peerserverleases/")
 _SHOWN = 200
+_PAGE = 500  # keys, as in a list of kubectl: etcd reads their values, too
+_TOLD = 100  # pages between two lines for the operator
+
+
+class _Unlisted(Exception):
+    """The keys were not listed to their end; the message says why."""
 
 
 def later_changes(etcd: EtcdClient, revision: int) -> Part:
     """The keys that the running cluster has created or changed after that revision; 0: it is none of this cluster, or unknown."""
-    found = _keys(etcd, min_mod_revision=revision + 1) if revision else None
-    if found is None:
-        return did(False, "the changes that are lost could not be listed")
-    keys = (base64.b64decode(each["key"]).decode(errors="replace") for each in found)
-    lost = [key for key in keys if not key.removeprefix("/registry").startswith(_PASSING)]
-    listed = " ".join(lost[:_SHOWN]) + (f", and {len(lost) - _SHOWN} more" if len(lost) > _SHOWN else "")
+    unlisted = "the changes that are lost could not be listed"
+    if not revision:
+        return did(False, unlisted)
+    later = (each["key"] for each in _keys(etcd) if _changed(each) > revision)
+    keys = (base64.b64decode(key).decode(errors="replace") for key in later)
+    lost = (key for key in keys if not key.removeprefix("/registry").startswith(_PASSING))
+    try:
+        shown, more = " ".join(islice(lost, _SHOWN)), sum(1 for __ in lost)
+    except _Unlisted as error:
+        return did(False, f"{unlisted}: {error}")
+    listed = shown + (f", and {more} more" if more else "")
     return did(False, f"created or changed after the snapshot, apart from events and leases: {listed or 'nothing'}")
 
 
@@ -35,14 +48,17 @@ def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -
 
     An outdated member and an empty one form a quorum by themselves, and soon pass the revision of the one that has the lost changes.
     """
-    last = {"max_mod_revision": revision, "sort_target": "MOD", "sort_order": "DESCEND", "limit": _COMPARED}
-    # Once that revision is compacted, only changes are left that nothing has overwritten since.
-    found = _keys(etcd, revision=revision, **last) or _keys(etcd, **last)
     why = "its history could not be compared with that of the quorum"
-    if found:
+    try:
+        earlier = (each for each in _keys(etcd, revision) if _changed(each) <= revision)
+        found = heapq.nlargest(_COMPARED, earlier, key=_changed)
         records = base64.b64encode(b"\0".join(map(_record, found))).decode()
-        missing = etcd.work.pipe("etcd_history.sh", {"db": database, "records": records}).values.get("missing")
-        if missing == "0":
+        args = {"db": database, "records": records}
+        values = scanned(database, etcd.work.pipe("etcd_scan.sh etcd_history.sh", args)) if found else {}
+    except (_Unlisted, StepRefused) as error:
+        why += f" ({error})"
+    else:
+        if (missing := values.get("missing")) == "0":
             same = f"its history is that of the quorum up to revision {found[0]['mod_revision']}"
             return did(False, f"{same} of its {revision}, as far as the quorum still knows its own")
         if missing:
@@ -54,14 +70,32 @@ def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -
     )
 
 
-def _keys(etcd: EtcdClient, **wanted: Any) -> list[dict[str, str]] | None:
-    """Keys with their revisions; None: the database is too large for that, or etcd did not answer."""
-    status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
-    if status is not None and (status.in_use or status.db_size) > COMPARABLE:
-        return None
-    everything = {"key": gateway.coded("/"), "range_end": gateway.coded("0"), "keys_only": True}
-    answer = etcd.ask_peer("/v3/kv/range", json.dumps({**everything, **wanted}), 60)
-    return list(answer.data.get("kvs") or ()) if answer.ok else None
+def _keys(etcd: EtcdClient, revision: int = 0) -> Iterator[dict[str, str]]:
+    """All keys with their revisions, as they were at that one; 0: as they are.
+
+    They are selected here: to filter or sort them by revision, etcd would read the values of all into its memory at once.
+    """
+    page = {"key": gateway.coded("/"), "range_end": gateway.coded("0"), "keys_only": True, "limit": _PAGE}
+    listed = 0
+    while True:
+        answer = etcd.ask_peer("/v3/kv/range", json.dumps({**page, "revision": revision} if revision else page), 60)
+        if revision and "compacted" in answer.error:  # then only changes are left that nothing has overwritten since
+            revision = 0
+            continue
+        keys = answer.data.get("kvs") or ()
+        if not answer.ok or not answer.data:  # of an answer that was cut, there is only the status
+            raise _Unlisted(answer.error or "the answer of etcd was incomplete")
+        yield from keys
+        if not keys or not answer.data.get("more"):
+            return
+        page["key"] = gateway.coded(base64.b64decode(keys[-1]["key"]) + b"\0")
+        listed += len(keys)
+        if listed % (_PAGE * _TOLD) == 0:
+            etcd.work.say("etcd", f"listed {listed} of {listed - len(keys) + (gateway.count(answer) or 0)} keys")
+
+
+def _changed(key: dict[str, str]) -> int:
+    return int(key["mod_revision"])
 
 
 def _record(change: dict[str, str]) -> bytes:

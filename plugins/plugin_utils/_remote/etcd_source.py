@@ -6,19 +6,27 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems, public_sha256
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 
-__all__ = ["stored_members"]
+__all__ = ["scanned", "stored_members"]
 
 _FOREIGN = "etcd.snapshot_foreign"  # a consent
+
+
+def scanned(database: str, answer: Answer) -> dict[str, str]:
+    """What a script behind etcd_scan.sh has found there. Refuses unless it has seen all of the file: a part proves no absence."""
+    if answer.late or not answer.done:
+        raise StepRefused("unread", f"the search of {database} was not finished: {answer.late or answer.why}")
+    return answer.values
 
 
 def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
     """Peer URLs of others in the file, also of members that were removed: the inventory may lack control plane nodes.
 
-    Refuses the snapshot of another cluster.
+    Refuses the snapshot of another cluster, and a file that could not be searched.
     """
-    found = work.pipe("etcd_names.sh", {"db": args["database"]}).values.get("found", "")
+    answer = work.pipe("etcd_scan.sh etcd_names.sh", {"db": args["database"], "nodes": False})
+    found = scanned(args["database"], answer).get("members", "")
     urls = [url for __, url in initial_members(found.split()) if url]
     if args["source"] == "snapshot" and (why := _foreign(work, args, urls)):
         if args["foreign"]:
@@ -33,7 +41,8 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
 
 def _foreign(work: StepBase, args: dict[str, Any], urls: list[str]) -> str:
     """By its CA, and by its members. Not by the cluster ID: a snapshot has none, and etcd derives it from the members' addresses."""
-    words = work.pipe("etcd_authority.sh", {"db": args["database"]}).values.get("authorities", "").split()
+    answer = work.pipe("etcd_scan.sh etcd_authority.sh", {"db": args["database"]})
+    words = scanned(args["database"], answer).get("authorities", "").split()
     certs = load_pems("".join(f"-----BEGIN CERTIFICATE-----\n{word}\n-----END CERTIFICATE-----\n" for word in words))
     if certs and args["authorities"] and not {*map(public_sha256, certs)} & {*args["authorities"]}:
         return f"whose CA was created on {certs[0].not_valid_before_utc:%Y-%m-%d}"

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Literal
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import COMPARABLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import HOLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import (
     MEMBER_SCRIPTS,
@@ -147,10 +146,10 @@ def unusable_certificate(node: Node, cluster: Cluster, name: Literal["etcd-peer"
 
 
 def _is_older(node: Node, cluster: Cluster) -> bool:
-    """Whether the quorum has passed the last revision of its unusable data. The step compares their histories, so they must be small."""
+    """Whether the quorum has passed the last revision of its unusable data. The step compares their histories."""
     facts, peer, seen = member_of(node), view.reference(cluster, without=node.name), view.condition(node, cluster)
     status = member_of(peer).status if peer is not None else None
-    if status is None or (status.in_use or status.db_size) > COMPARABLE:
+    if status is None:
         return False
     is_older = 0 < facts.db_revision <= status.revision
     return is_older and seen.state == "unusable" and DIFFERS not in seen.evidence and not view.elsewhere(node, facts)

@@ -1,11 +1,27 @@
 # shellcheck shell=sh
-# Who belongs to the cluster, by the database file of this node's etcd member (KR_ARG_DB), whether that runs or not: the
-# members as NAME=URL, and the addresses of the Node objects. The file keeps pages that are not in use any more, so some
-# may have been removed since. Reads only.
+# Who belongs to the cluster, by a database of etcd (see etcd_scan.sh): the members as NAME=URL, or with KR_ARG_NODES
+# the addresses of the Node objects, too. The file keeps pages that are not in use any more, so some may have been
+# removed since.
 kr_names_in_db() {
-  # A length of ten stands before many addresses: it is no end of a line here, but byte 26 is.
-  kr_limit 20 tr '\n\032' '\001\n' <"$KR_ARG_DB" |
-    grep -aoE '"peerURLs":\["[^"]*"[^{}]{0,80}"name":"[^" ]*"|InternalIP..[0-9a-fA-F.:]{3,45}' |
-    sed -e 's/^InternalIP..//' -e 's/^"peerURLs":\["\([^"]*\)".*"name":"\([^"]*\)"$/\2=\1/' | sort -u | head -n 2000
+  set -- -e "^$KR_END" -e '"peerURLs":\["[^"]*"[^{}]{0,80}"name":"[^" ]*"'
+  [ -z "$KR_ARG_NODES" ] || set -- "$@" -e 'InternalIP..[0-9a-fA-F.:]{3,45}'
+  grep -aoE "$@" | awk -F '"' -v most="$KR_MOST" '
+    function found(kind, word) {
+      if (word in seen) return
+      if (count[kind]++ == most) print "more " kind
+      if (count[kind] <= most) { seen[word]; print kind " " word }
+    }
+    BEGIN { for (i = 2; i < 46; i++) size[sprintf("%c", i)] = i; size["\001"] = 10 } # see the tr below
+    $2 == "peerURLs" { found("members", $(NF - 1) "=" $4) }
+    # Its length stands before an address. What follows it may look like a digit.
+    /^InternalIP/ && substr($0, 12, 1) in size { found("addresses", substr($0, 13, size[substr($0, 12, 1)])) }
+    '"$KR_KEEPS_END"
 }
-[ ! -s "$KR_ARG_DB" ] || kr_value found "$(kr_names_in_db | tr '\n' ' ')"
+
+if [ -s "$KR_ARG_DB" ]; then
+  kr_scan '\000\n' '\n\001' kr_names_in_db
+  for kr_kind in members addresses; do
+    case $KR_FOUND in *"more $kr_kind"*) kr_fail "it has more than $KR_MOST $kr_kind" ;; esac
+    kr_value "$kr_kind" "$(printf '%s\n' "$KR_FOUND" | sed -n "s/^$kr_kind //p" | tr '\n' ' ')"
+  done
+fi

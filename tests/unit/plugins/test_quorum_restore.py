@@ -36,7 +36,7 @@ class Nodes:
         self.done: list[str] = []
 
     def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
-        if script in ("etcd_names.sh", "etcd_authority.sh"):
+        if script.startswith("etcd_scan.sh "):
             return Answer(0, "@done", "")
         if at and args["do"] == "hold":
             assert args["why"] == (
