@@ -42,6 +42,7 @@ class CouldNotTell:
     """The facts are inconclusive; never treat this as ok."""
 
     why: str
+    vital: str = ""  # as of Check, for one that is only vital in this situation
 
 
 @dataclass(frozen=True)
@@ -196,7 +197,7 @@ def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outc
         tools = _TOOL.findall(verdict.why)
         lacks = " and ".join(dict.fromkeys(tool for __, tool in tools))
         on = tuple(dict.fromkeys(host if host in names else node.name for host, __ in tools))
-        return Outcome(each.code, node.name, "could_not_tell", verdict.why, each.vital, lacks, on)
+        return Outcome(each.code, node.name, "could_not_tell", verdict.why, verdict.vital or each.vital, lacks, on)
     if isinstance(verdict, NotApplicable):
         return Outcome(each.code, node.name, "not_applicable", verdict.why)
     return Outcome(each.code, node.name, "ok")
