@@ -85,8 +85,10 @@ def _become(become: Any, channel: Any) -> bytes:
             output += channel.recv(4096)
         elif channel.recv_stderr_ready():
             prompts += channel.recv_stderr(4096)
-        elif channel.exit_status_ready() or time.monotonic() > until:
+        elif channel.exit_status_ready():
             break
+        elif time.monotonic() > until:  # it would take the lines of the script for passwords
+            raise AnsibleConnectionFailure(f"Timeout ({_PATIENCE}s) waiting for privilege escalation prompt")
         else:
             time.sleep(_PAUSE)
         if become.check_password_prompt(prompts):
