@@ -3,6 +3,8 @@
 # --check prints the steps without running them. The exit code describes the state of the cluster.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
+  vars: &after_power_loss
+    kuberevive_etcd_compare: true # however long ago it was
 
 # First of all, because a surviving member that starts again could fill an empty one and form a quorum with it.
 - name: "Keep etcd members without data from starting"
@@ -161,3 +163,4 @@
 
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify
+  vars: *after_power_loss

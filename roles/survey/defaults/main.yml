@@ -14,6 +14,8 @@ kuberevive_time_factor: 1 # noqa: var-naming[no-role-prefix]
 kuberevive_fresh_snapshot: "" # noqa: var-naming[no-role-prefix]
 # Whether a canary pod is run on each repaired node at the end.
 kuberevive_canary_pods: true # noqa: var-naming[no-role-prefix]
+# Whether the data of the etcd members is compared at any size, although none of them was started within the last day.
+kuberevive_etcd_compare: false # noqa: var-naming[no-role-prefix]
 # Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.
 kuberevive_expected_down: [] # noqa: var-naming[no-role-prefix]
 # With rollback.yml: repairs that are undone although the node would lack something afterwards.

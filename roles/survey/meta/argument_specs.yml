@@ -33,6 +33,10 @@ argument_specs:
         description: Whether a canary pod is run on each repaired node at the end.
         type: bool
         default: true
+      kuberevive_etcd_compare:
+        description: Whether the data of the etcd members is compared at any size, although none was started within the last day.
+        type: bool
+        default: false
       kuberevive_expected_down:
         description: Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.
         type: list
