@@ -19,7 +19,7 @@ FROZEN = (HERE / "frozen_probe.txt").read_text(encoding="utf-8")
 LOOKS = {
     "first control plane node": ("m1", assemble(LIMITS)),
     "another control plane node": ("m2", assemble(LIMITS, {"CLUSTER": "known"})),
-    "the same, later in a run": ("m2", assemble(LIMITS, {"CLUSTER": "known", "FSYNCS": "known", "HASHES": "known"})),
+    "the same, later in a run": ("m2", assemble(LIMITS, {"CLUSTER": "known", "FSYNCS": "known"})),
     "worker": ("w1", assemble(LIMITS)),
 }
 _SECTIONS = re.compile(r"^KR_SECTIONS=.*$", re.MULTILINE)

@@ -8,6 +8,7 @@ from datetime import datetime
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_earlier import with_earlier
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import (
     ProbeAnswer,
     ProbeError,
@@ -79,10 +80,8 @@ def merge(old: Node | None, new: Node) -> Node:
     states = {**{layer: old.sections[layer] for layer in kept}, **new.sections}
     kept_from = {layer: at for layer in kept if (at := old.seen(layer))}
     skew = new.clock_skew if "host" in new.sections else old.clock_skew
-    if old.etcd is not None and new.etcd is not None:  # what is not asked for each time
-        has_fewer = dict(new.etcd.hashes).keys() < dict(old.etcd.hashes).keys()
-        hashes = old.etcd.hashes if has_fewer else new.etcd.hashes
-        kept["etcd"] = replace(new.etcd, fsyncs=new.etcd.fsyncs or old.etcd.fsyncs, hashes=hashes)
+    if old.etcd is not None and new.etcd is not None:
+        kept["etcd"] = with_earlier(new.etcd, old.etcd)
     return replace(new, sections=states, clock_skew=skew, kept_from=kept_from, **kept)
 
 

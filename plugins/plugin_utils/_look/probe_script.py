@@ -33,7 +33,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     """The sh text for these sections.
 
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
-    FSYNCS: set where this run knows how long etcd's disk takes; HASHES: where this node has compared all etcd members;
+    FSYNCS, HASH, HASHES: what this run knows of etcd (_facts/etcd_earlier.py); COMPARE: set to compare its members at any size;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     factor: scales all time limits.
     """
