@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_cor
     agreement,
     alarmed,
     by_cluster,
+    must_be_compared,
     why_not_compared,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_inconsistent
@@ -37,6 +38,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disagree", "no_space", "quorum_lost"]
+
+_DIVERGED = "it is unknown whether the etcd members have the same data; after a power loss, they may not"
 
 
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
@@ -84,7 +87,8 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
 @check("etcd.data_corrupt", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
 def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     """The data of the etcd members differs. Once etcd notices it, it raises the CORRUPT alarm, and rejects all requests, reads too.
-    Before that, it is only found with up to 256 MiB of data, and among members of the same version.
+    Before that, it is found by comparing members of the same version: from 256 MiB of data on, only in `recover-power-loss.yml`, within a
+    day after a member has started, or with `kuberevive_etcd_compare`.
 
     Repair: `etcd_alarm_disarm`, if a majority of the members has the same data; a member whose data differs is stopped first and then
     replaced, with consent.
@@ -97,7 +101,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     if not (is_alarmed or found.other):
         why = closed(cluster) or why_not_compared(cluster)
-        return CouldNotTell(why) if why else Ok()
+        return CouldNotTell(why, _DIVERGED if must_be_compared(cluster) else "") if why else Ok()
     if not is_alarmed and len(by_cluster(cluster)) > 1:
         return NotApplicable("the members belong to different clusters")
     members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connecti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import (
     Position,
     Resource,
+    hash_errors,
     hashes,
     position,
     resources,
@@ -122,6 +123,7 @@ class EtcdFacts:
     data_hash: str = ""  # of its own data; only asked under the CORRUPT alarm
     last_members: tuple[etcd_gateway.Member, ...] = ()  # its list, while it waits for a quorum and answers no client
     hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them
+    hash_errors: tuple[tuple[str, str], ...] = ()  # the members that it asked in vain, and why
     resources: tuple[Resource, ...] = ()  # the leader reports them, under the NOSPACE alarm
     quota: int = _QUOTA  # bytes that its database may not exceed
     # Backups on this node, the newest first; only looked for if it does not read with a quorum.
@@ -367,7 +369,8 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
         linearizable=read.ok if read and not needs_login and read.http != 404 else _healthy(section),
         objects=etcd_gateway.count(objects) if objects else None,
         data_hash=etcd_gateway.content(own) if (own := _reply(section, "hash")) else "",
-        hashes=hashes(section, members),
+        hashes=hashes(section),
+        hash_errors=hash_errors(section),
         resources=resources(section.all("largest")),
         fsyncs=read_fsyncs(section.outputs["answers"].text),
     )

@@ -8,8 +8,23 @@ from dataclasses import dataclass
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 
-__all__ = ["NEARLY_FULL", "Position", "Resource", "hashes", "position", "resources", "used"]
+__all__ = [
+    "LATELY",
+    "NEARLY_FULL",
+    "NO_HASH",
+    "SMALL",
+    "Position",
+    "Resource",
+    "hash_errors",
+    "hashes",
+    "position",
+    "resources",
+    "used",
+]
 
+SMALL = 256 << 20  # bytes in use below which members are compared without a reason
+LATELY = 24 * 3600  # seconds for which the start of a member is a reason
+NO_HASH = "its version of etcd tells no hash"
 NEARLY_FULL = 0.8  # of the quota: the next alarm is near
 
 
@@ -40,15 +55,26 @@ def position(text: str) -> Position | None:
     return Position(*numbers) if len(numbers) == 3 else None
 
 
-def hashes(section: Section, members: Iterable[etcd_gateway.Member] = ()) -> tuple[tuple[str, str], ...]:
-    """ID and hash of each member that answered. members: the leader's list; answers at peer URLs have its order, and no ID."""
+def hashes(section: Section) -> tuple[tuple[str, str], ...]:
+    """ID and hash of each member that told one."""
+    return tuple((member, data) for member, answer in _answers(section) if (data := etcd_gateway.content(answer)))
+
+
+def hash_errors(section: Section) -> tuple[tuple[str, str], ...]:
+    """ID of each member that was asked in vain, and why."""
+    return tuple(
+        (member, NO_HASH if answer.http == 404 else answer.error or "no answer")
+        for member, answer in _answers(section)
+        if not etcd_gateway.content(answer)
+    )
+
+
+def _answers(section: Section) -> Iterator[tuple[str, etcd_gateway.Reply]]:
+    """They have the order in which the members were asked. Only a hash from a client URL says whose it is."""
     output = section.outputs.get("hashes") or section.outputs.get("peer_hashes")
-    answers = [etcd_gateway.reply(each) for each in etcd_gateway.split(output.text if output else "")]
-    ids = [etcd_gateway.answered_by(each) for each in answers]
-    if "peer_hashes" in section.outputs:
-        ids = [member.id for member in members if member.peer_urls]
-    found = zip(ids, map(etcd_gateway.content, answers), strict=False)  # the time limit may cut the answers short
-    return tuple((member, data) for member, data in found if data)
+    answers = map(etcd_gateway.reply, etcd_gateway.split(output.text if output else ""))
+    for member, answer in zip(section.value("hashed").split(), answers, strict=False):
+        yield etcd_gateway.answered_by(answer) or member, answer
 
 
 def resources(lines: Iterable[str]) -> tuple[Resource, ...]:

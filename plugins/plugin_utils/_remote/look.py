@@ -12,6 +12,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_earlier import known_already
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge, observe, unreachable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import assemble
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.channel import ask
@@ -19,13 +20,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import changed_by, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import has_compared_all
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import is_asked_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
 
 __all__ = ["look"]
 
 _PATIENCE = 300  # seconds; the probe stops itself after half of that, if the node responds
+# It puts words of its own before the prompt that Ansible waits for.
+_SUDO_RS = "If sudo is sudo-rs there, as from Ubuntu 25.10 on, set ansible_become_exe: sudo.ws for this host"
 _OVERRIDES = {
     "KUBELET_CONFIG": "kuberevive_kubelet_config",
     "KUBELET_KUBECONFIG": "kuberevive_kubelet_kubeconfig",
@@ -151,8 +154,8 @@ def _ask(
     own = task_vars.get("hostvars", {}).get(host, task_vars)
     given = {key: _variable(action, own, name) for key, name in _OVERRIDES.items()}
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
-    given["FSYNCS"] = "known" if known and known.etcd and known.etcd.fsyncs else ""
-    given["HASHES"] = "known" if known and known.etcd and has_compared_all(known.etcd) else ""
+    if "etcd" in asked and "masters" in groups:
+        given |= _of_etcd(action, known, task_vars)
     given["CLUSTER"] = "known" if "rbac" in asked and _leaves_cluster_to_first(host, known, task_vars) else ""
     adopt_factor(action, task_vars)
     script = assemble(asked, given, scaled(1))
@@ -175,8 +178,19 @@ def _ask(
     return replace(node, login=_address(_variable(action, own, "ansible_host"))), len(text)
 
 
+def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> dict[str, str]:
+    """What the probe need not ask etcd again, and whether it is to compare the members at any size."""
+    masters = map(RunStore.of_this_run().node, _masters(task_vars))
+    given = known_already(known.etcd if known else None, (node.etcd for node in masters if node and node.etcd))
+    names = ("kuberevive_etcd_compare", "kuberevive_allow")
+    settings = {name: action._templar.template(task_vars[name]) for name in names if name in task_vars}
+    return {**given, "COMPARE": "yes" if is_asked_for(settings) else ""}
+
+
 def _reason(there: Any, error: AnsibleError, known: Node | None) -> str:
     """Why the node could not be asked. If SSH had ended before it took the script, it tells the reason only with a short one."""
+    if "waiting for privilege escalation" in str(error):
+        return f"{_first_line(error).rstrip(': ')}. {_SUDO_RS}"
     if "could not be sent" in str(error):
         if known is not None and not known.reachable:
             return known.why

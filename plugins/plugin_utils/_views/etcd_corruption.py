@@ -6,10 +6,13 @@ changes, and each member's own hash is compared.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import LATELY, NO_HASH, SMALL
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_earlier import comparable
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Status
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -18,14 +21,15 @@ __all__ = [
     "agreement",
     "alarmed",
     "by_cluster",
-    "has_compared_all",
+    "is_asked_for",
     "is_corrupt",
+    "must_be_compared",
     "why_not_compared",
 ]
 
 DIFFERS = "its data differs from that of a majority of the members"
 _CONSENT = "etcd.data_corrupt"
-_MOST = 256  # MiB of data, as in kr_etcd_hashes
+_VARIABLE = "kuberevive_etcd_compare"
 
 
 @dataclass(frozen=True)
@@ -105,29 +109,59 @@ def _compared(cluster: Cluster) -> dict[str, str]:
     known = [node.etcd for node in cluster.masters if node.etcd is not None and node.etcd.status is not None]
     versions = {facts.status.version for facts in known if facts.status is not None}
     ids = {facts.status.member_id for facts in known if facts.status is not None}
-    reported = max((facts.hashes for facts in known), key=lambda each: len(ids & dict(each).keys()), default=())
-    compacted = {data.partition("@")[2] for __, data in reported}
-    is_comparable = len(versions) == len(compacted) == 1 and not any(facts.data_hash for facts in known)
-    return dict(reported) if is_comparable else {}
+    reported = max(map(comparable, known), key=lambda each: len(ids & each.keys()), default={})
+    return reported if len(versions) == 1 and not any(facts.data_hash for facts in known) else {}
 
 
-def has_compared_all(facts: EtcdFacts) -> bool:
-    """Whether it has a hash of each member that it lists. After a power loss, some of them answer only later in the run."""
-    return bool(facts.members) and {member.id for member in facts.members} <= dict(facts.hashes).keys()
+def is_asked_for(settings: Mapping[str, Any]) -> bool:
+    """Whether the members are compared at any size: the operator wants it, or has allowed the repair that rests on it."""
+    wanted = str(settings.get(_VARIABLE)).lower() in ("true", "yes", "on", "1")
+    return wanted or _CONSENT in (settings.get("kuberevive_allow") or ())
+
+
+def _serving(cluster: Cluster) -> dict[str, Status]:
+    return {n.name: n.etcd.status for n in cluster.masters if n.etcd and n.etcd.status and n.etcd.linearizable}
+
+
+def _errors(cluster: Cluster) -> dict[str, str]:
+    """Why members that serve reads told no hash, by name."""
+    told = dict(each for node in cluster.masters if node.etcd for each in node.etcd.hash_errors)
+    return {name: told[status.member_id] for name, status in _serving(cluster).items() if status.member_id in told}
+
+
+def _was_restarted(cluster: Cluster) -> bool:
+    """Whether a member was started lately, as after a power loss."""
+    starts = (n.etcd.fsyncs.started - (n.clock_skew or 0) for n in cluster.masters if n.etcd and n.etcd.fsyncs)
+    return any(cluster.now.timestamp() - start < LATELY for start in starts)
+
+
+def must_be_compared(cluster: Cluster) -> bool:
+    """Whether there is a reason to doubt that the members have the same data, and their versions can tell."""
+    errors = _errors(cluster)
+    if len({status.version for status in _serving(cluster).values()}) != 1 or NO_HASH in errors.values():
+        return False
+    return _was_restarted(cluster) or bool(errors and is_asked_for(cluster.settings))
 
 
 def why_not_compared(cluster: Cluster) -> str:
     """Empty if the data of all members that serve reads was compared, or there is only one."""
-    serving = {n.name: n.etcd.status for n in cluster.masters if n.etcd and n.etcd.status and n.etcd.linearizable}
+    serving, errors = _serving(cluster), _errors(cluster)
     left = [name for name in serving if name not in dict(agreement(cluster).hashes)]
     if len(serving) < 2 or not left:
         return ""
     if len({status.version for status in serving.values()}) > 1:
         return "the hashes of different etcd versions cannot be compared"
-    why = f"the leader reported no comparable hash for {', '.join(left)}"
-    if any(status.in_use > _MOST << 20 for status in serving.values()):
-        why = f"more than {_MOST} MiB of etcd data are not read for a comparison"
-    return f"{why}; compare the members with: etcdctl endpoint hashkv --cluster --rev REVISION"
+    is_large = any((status.in_use or status.db_size) >= SMALL for status in serving.values())
+    if is_large and not errors and not is_asked_for(cluster.settings):
+        return (
+            f"{SMALL >> 20} MiB of etcd data or more are only compared within a day after a member was seen to start; "
+            f"to compare them now: -e {_VARIABLE}=true"
+        )
+    named = ", ".join(f"{name} ({errors[name]})" if name in errors else name for name in left)
+    advice = "compare the members with: etcdctl endpoint hashkv --cluster --rev REVISION"
+    if any("timed out" in error for error in errors.values()):
+        advice = f"allow more time with -e kuberevive_time_factor=3, or {advice}"
+    return f"the leader reported no comparable hash for {named}; {advice}"
 
 
 def is_corrupt(node: Node, cluster: Cluster) -> bool:

@@ -5,12 +5,10 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-import pytest
 from builders.probe_functions import probe_section, tool
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import Resource, hashes, resources
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import Resource, resources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import (
-    Member,
     content,
     reply,
     split,
@@ -58,56 +56,9 @@ def answer(member: int, data: int) -> str:
     return f'{{"header":{{"member_id":"{member}","revision":"9"}},"hash":{data},"compact_revision":"5"}}\n@http=200\n'
 
 
-@pytest.mark.parametrize("second", [7, 8])
-def test_the_leader_asks_again_before_it_says_that_data_differs(shell: list[str], tmp_path: Path, second: int) -> None:
-    for number, data in (("1", 8), ("2", second)):
-        (tmp_path / number).write_text(answer(1, 7) + answer(2, data))
-    curl = tool(
-        tmp_path / "bin", "curl", f'printf "%s\\n" "$*" >>{tmp_path}/asked; cat {tmp_path}/$(wc -l <{tmp_path}/asked)'
-    )
-    members = [{"ID": str(n), "clientURLs": [f"https://m{n}:2379"]} for n in (1, 2)]
-    said = json.dumps(
-        {"header": {"member_id": "1", "revision": "9"}, "leader": "1", "dbSizeInUse": "4096", "members": members},
-        separators=(",", ":"),
-    )
-    script = f"{REACH} KR_ETCD_SAID='{said}'; kr_etcd_leads && kr_etcd_hashes"
-    found = probe_section(shell, script, curl)
-    assert hashes(found) == (("1", "7@5"), ("2", f"{second}@5"))
-    asked = (tmp_path / "asked").read_text().splitlines()
-    assert len(asked) == 2
-    assert asked[0].endswith(
-        '-d {"revision":9} --connect-timeout 1 https://m1:2379/v3/maintenance/hashkv https://m2:2379/v3/maintenance/hashkv'
-    )
-    said = said.replace('"leader":"1"', '"leader":"2"')
-    follower = f"{REACH} KR_ETCD_SAID='{said}'; kr_etcd_leads || kr_val follows yes"
-    assert probe_section(shell, follower, curl).value("follows") == "yes"
-
-
 def test_an_error_of_curl_does_not_spoil_the_answer_before_it() -> None:
     """Seed 77 of tests/chaos: curl 7.88 writes it right behind the body."""
     error, first, rest = "curl: (7) Failed to connect", answer(1, 7), f"\n@http=000\n{answer(3, 8)}"
     for at in range(len(first) + 1):
         found = [reply(each) for each in split(f"{first[:at]}{error}\n{first[at:]}{rest}")]
         assert [(content(each), each.error) for each in found] == [("7@5", ""), ("", error), ("8@5", "")], at
-
-
-OLD_ETCD = r"""
-case "$*" in
-  *maintenance/hashkv*) printf 'Not Found\n@http=404\n' ;;
-  *'-X GET OPTIONShttps://m1:2380/members/hashkv https://m2:2380/members/hashkv https://m3:2380/members/hashkv')
-    printf 'curl: (7) Failed to connect\n@http=000\n'
-    printf '{"header":{"revision":9},"hash":%s,"compact_revision":-1}\n@http=200\n' 7 8 ;;
-  *) echo 'curl: option --http1.1: is unknown' >&2; exit 2 ;;
-esac
-"""
-
-
-@pytest.mark.parametrize("options", ["--http1.1 ", ""], ids=["current curl", "curl 7.29"])
-def test_members_of_etcd_3_4_are_compared_at_their_peer_urls(shell: list[str], tmp_path: Path, options: str) -> None:
-    """Seed 60 of tests/chaos."""
-    curl = tool(tmp_path / "bin", "curl", OLD_ETCD.replace("OPTIONS", options))
-    members = [Member(n, f"m{n}", (f"https://m{n}:2380",), (f"https://m{n}:2379",), False) for n in "123"]
-    listed = [{"peerURLs": each.peer_urls, "clientURLs": each.client_urls} for each in members]
-    said = json.dumps({"revision": "9", "dbSizeInUse": "4096", "members": listed}, separators=(",", ":"))
-    found = probe_section(shell, f"{REACH} KR_ETCD_SAID='{said}'; kr_etcd_hashes", curl)
-    assert hashes(found, members) == (("2", "7@-1"), ("3", "8@-1"))

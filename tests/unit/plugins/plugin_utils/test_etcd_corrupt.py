@@ -7,12 +7,15 @@ from typing import Any
 
 import pytest
 from builders.etcd_nodes import NOW, SILENT, cluster, codes, decide, facts, kinds, status
+from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import CouldNotTell, Ok
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.etcd_cluster import data_corrupt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import LATELY, NO_HASH
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_earlier import known_already
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_metrics import Fsyncs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import has_compared_all
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 ALARM = ("memberID:2 alarm:CORRUPT",)
@@ -144,7 +147,7 @@ def test_a_quota_that_is_nearly_full_is_reported_before_the_alarm(allowed: bool)
         ([*compared("a@1", "a@1"), facts(3)], "no comparable hash for m3;"),
         (compared("a@1", "b@2", "a@1"), "no comparable hash for m1, m2, m3;"),
         (compared("a@1", "b@1", "a@1", version="3.5.20"), "different etcd versions"),
-        ([facts(n, status=status(n, in_use=257 << 20)) for n in (1, 2, 3)], "more than 256 MiB"),
+        ([facts(n, status=status(n, in_use=257 << 20)) for n in (1, 2, 3)], "-e kuberevive_etcd_compare=true"),
     ],
 )
 def test_data_that_was_not_compared_is_not_called_the_same(members: Any, why: str) -> None:
@@ -155,11 +158,66 @@ def test_data_that_was_not_compared_is_not_called_the_same(members: Any, why: st
 
 def test_a_member_that_starts_late_is_compared_too() -> None:
     early, late = compared("a@1", "a@1")[0], compared("c@1", "c@1", "d@1")[0]
-    assert [has_compared_all(each) for each in (facts(1, **SILENT), early, late)] == [False, False, True]
+    assert [known_already(None, [each])["HASHES"] for each in (facts(1, **SILENT), early, late)] == ["", "1,2", "1,2,3"]
     for looks in ((early, late), (late, early), (late, facts(1))):
         assert merge(*(cluster(each).masters[0] for each in looks)).etcd == late
     new_leader = facts(2, hashes=late.hashes)
     assert codes(decide(cluster(early, new_leader, facts(3)))[0]) == ["etcd.data_corrupt@m1"]
+
+
+LATE = "curl: (28) Operation timed out"
+ASKED = {"kuberevive_etcd_compare": True}
+
+
+def large(age: int = 60, error: str = "", hashes: str = "") -> list[Any]:
+    """Members of 2 GiB. age: of the process of m3; error: why it told no hash."""
+    fsyncs = Fsyncs(1, 0, "0.001", 1, int(NOW.timestamp()) - age)
+    told = {"hashes": tuple(zip("123", hashes, strict=False)), "hash_errors": (("3", error),) if error else ()}
+    more: dict[int, dict[str, Any]] = {1: told, 2: {}, 3: {"fsyncs": fsyncs}}
+    return [facts(n, status=status(n, in_use=2 << 30), quota=8 << 30, **more[n]) for n in (1, 2, 3)]
+
+
+@pytest.mark.parametrize(
+    ("members", "settings", "is_vital"),
+    [
+        (large(), {}, True),
+        (large(error=LATE, hashes="aa"), {}, True),
+        (large(2 * LATELY), {}, False),
+        (large(2 * LATELY, LATE, "aa"), ASKED, True),
+        (large(2 * LATELY, LATE, "aa"), {"kuberevive_allow": ["etcd.data_corrupt"]}, True),
+        (large(error=NO_HASH), ASKED, False),
+    ],
+)
+def test_after_a_power_loss_a_cluster_is_not_healthy_without_its_hashes(
+    members: Any, settings: dict[str, Any], is_vital: bool
+) -> None:
+    findings, outcomes = judge(replace(cluster(*members), settings=settings), ("etcd",))
+    (unknown,) = (each for each in outcomes if each.state == "could_not_tell")
+    assert (findings, unknown.code, bool(unknown.vital)) == ((), "etcd.data_corrupt", is_vital)
+    assert all(f"m3 ({error})" in unknown.why for __, error in members[0].hash_errors)
+
+
+def test_a_comparison_that_failed_is_only_repeated_if_it_is_cheap() -> None:
+    failed = large(error=LATE, hashes="aa")[0]
+    assert known_already(None, [failed])["HASHES"] == "1,2 1,2,3"
+    assert known_already(None, [replace(failed, status=status(1))])["HASHES"] == "1,2"
+    assert merge(*(cluster(each).masters[0] for each in (failed, large()[0]))).etcd == failed
+
+
+def test_a_comparison_that_a_compaction_has_spoilt_hides_no_later_one() -> None:
+    spoilt, later = compared("a@1", "b@2", "a@1")[0], compared("a@2", "b@2", "a@2")[0]
+    assert known_already(None, [spoilt])["HASHES"] == ""
+    assert codes(decide(cluster(spoilt, facts(2, hashes=later.hashes), facts(3)))[0]) == ["etcd.data_corrupt@m1"]
+
+
+@pytest.mark.parametrize(
+    ("now", "kept"), [(status(1, errors=ALARM), "a"), (status(1, 6001, errors=ALARM), ""), (status(1), "")]
+)
+def test_the_hash_of_a_member_counts_while_the_alarm_stops_all_changes(now: Any, kept: str) -> None:
+    assert known_already(member(1, "a"), [])["HASH"] == "6000"
+    merged = merge(*(cluster(each).masters[0] for each in (member(1, "a"), facts(1, status=now)))).etcd
+    assert merged is not None
+    assert merged.data_hash == kept
 
 
 def full(hashes: str, reads: bool) -> list[Any]:
