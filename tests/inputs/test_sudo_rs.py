@@ -1,0 +1,35 @@
+"""A sudo that puts words of its own around the password prompt, as sudo-rs does, with nodes as they once were."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from builders.ansible_playbook import ansible_playbook
+from builders.replayed import replayed
+
+SSH = r"""#!/bin/bash
+found() {{ printf %s "$1" | grep -o "$2" | head -n 1; }}
+prompt="[$(found "$*" 'sudo via ansible, key=[a-z]*')] password:"
+case $* in
+  *sudo.ws*) printf %s "$prompt" >&2; read -r _; found "$*" 'BECOME-SUCCESS-[a-z]*' ;;
+  *sudo*) printf '[sudo: %s] Password: ' "$prompt" >&2; read -r _; exit 1 ;;
+esac
+exec {ssh} "$@"
+"""
+
+
+def test_the_report_names_the_sudo_that_works(tmp_path: Path) -> None:
+    inventory = replayed(tmp_path, "echo @done", "healthy")
+    ssh = tmp_path / "with-sudo"
+    ssh.write_text(SSH.format(ssh=tmp_path / "ssh"), encoding="utf-8")
+    ssh.chmod(0o755)
+    login = {"ansible_become": True, "ansible_become_password": "x", "ansible_ssh_executable": str(ssh)}
+
+    def reasons(**more: object) -> list[str]:
+        values = json.dumps({**login, "kuberevive_report_dir": str(tmp_path), **more})
+        ansible_playbook("-i", str(inventory), "-e", values, "playbooks/diagnose.yml")
+        return [node["why"] for node in json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))["nodes"]]
+
+    assert ["ansible_become_exe: sudo.ws" in why for why in reasons(ansible_ssh_timeout=1)] == [True] * 4
+    assert reasons(ansible_become_exe="sudo.ws") == [""] * 4
