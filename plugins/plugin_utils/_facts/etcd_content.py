@@ -73,8 +73,11 @@ def _answers(section: Section) -> Iterator[tuple[str, etcd_gateway.Reply]]:
     """They have the order in which the members were asked. Only a hash from a client URL says whose it is."""
     output = section.outputs.get("hashes") or section.outputs.get("peer_hashes")
     answers = map(etcd_gateway.reply, etcd_gateway.split(output.text if output else ""))
-    for member, answer in zip(section.value("hashed").split(), answers, strict=False):
-        yield etcd_gateway.answered_by(answer) or member, answer
+    asked = iter(section.value("hashed").split())
+    for answer in answers:
+        in_turn = next(asked, "")
+        if member := etcd_gateway.answered_by(answer) or in_turn:
+            yield member, answer
 
 
 def resources(lines: Iterable[str]) -> tuple[Resource, ...]:
