@@ -153,17 +153,18 @@ kr_etcd_hash_at() {
 }
 
 # kr_etcd_compare URLS PATH [OPTION…]: the hashes of kr_ids at kr_rev into kr_said. They are asked for once more if they
-# differ, for a compaction may have come between the answers, or if a member had not reached that revision yet.
+# differ, for a compaction may have come between the answers, or if a member had not reached that revision yet, or has
+# compacted it: then at the next one. etcd 3.4 may close the connection instead of saying either.
 kr_etcd_compare() {
   kr_urls=$1 kr_at=$2
   shift 2
-  set -- kr_etcd_each "$kr_allowed" "{\"revision\":$kr_rev}" "$kr_urls" "$kr_at" "$kr_ids" "$@"
-  kr_etcd_patiently "$@"
+  kr_etcd_patiently kr_etcd_each "$kr_allowed" "{\"revision\":$kr_rev}" "$kr_urls" "$kr_at" "$kr_ids" "$@"
   case $kr_said in
+    *'has been compacted'* | *'curl: (52)'*) sleep 1; kr_rev=$((kr_rev + 1)) ;;
     *'future revision'*) sleep 1 ;;
     *) if kr_etcd_alike "$kr_said"; then return 0; fi ;;
   esac
-  kr_etcd_patiently "$@"
+  kr_etcd_patiently kr_etcd_each "$kr_allowed" "{\"revision\":$kr_rev}" "$kr_urls" "$kr_at" "$kr_ids" "$@"
 }
 
 # kr_etcd_alike TEXT: whether all hashes in it are the first.

@@ -85,6 +85,13 @@ def test_a_member_that_is_a_little_behind_is_asked_again(leader: Leader) -> None
     assert hashes(leader.asks(f'*//m2*) if [ "$again" = 0 ]; then {behind}; else told 7; fi ;;')) == SAME
 
 
+@pytest.mark.parametrize(
+    "refusal", [r"printf 'mvcc: required revision has been compacted\n@http=400\n'", "silent 52 'Empty reply'"]
+)
+def test_a_revision_that_was_just_compacted_is_not_the_end(leader: Leader, refusal: str) -> None:
+    assert hashes(leader.asks(f"""*) case "$*" in *'"revision":9'*) {refusal} ;; *) told 7 ;; esac ;;""")) == SAME
+
+
 def test_members_read_their_data_at_the_same_time(leader: Leader) -> None:
     """None answers before all were asked."""
     meet = """for _ in $(seq 40); do [ "$(wc -l <"$0.asked")" -lt 3 ] || { told 7; exit; }; sleep 0.1; done"""
