@@ -47,8 +47,7 @@ __all__ = ["EtcdFacts", "Member", "Status", "parse", "wal_of"]
 
 _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as etcd_member.sh rewrites it
 _NO_PLACE = ": no hostPath"
-# With --client-cert-auth, and without it.
-_LOGIN = re.compile(r"CommonName of client sending a request against gateway|etcdserver: user name is empty")
+_LOGIN = re.compile("CommonName of client sending|user name is empty")  # with --client-cert-auth, and without
 _QUOTA = 2 << 30  # etcd's default
 # Seconds after which a failing member has logged it again (systemd waits for some, kubelet up to 300). If a process runs, any
 # older error is from an earlier process.

@@ -19,7 +19,7 @@ kr_etcd_curl() {
 # For a hash, a member reads all of its data.
 KR_ETCD_SMALL=256    # MiB that are compared without a reason; as SMALL of _facts/etcd_content.py
 KR_ETCD_LATELY=86400 # seconds for which the start of a member is a reason; as LATELY there
-KR_ETCD_RATE=20      # MiB that the slowest of disks reads in a second
+KR_ETCD_RATE=10      # MiB that the slowest of members reads in a second; as in _remote/waiting.py
 
 # kr_etcd_size: into kr_mib what is in use, into kr_rev the revision, into kr_allowed the seconds for a hash.
 kr_etcd_size() {

@@ -5,6 +5,7 @@
 kr_names_in_db() {
   set -- -e "^$KR_END" -e '"peerURLs":\["[^"]*"[^{}]{0,80}"name":"[^" ]*"'
   [ -z "$KR_ARG_NODES" ] || set -- "$@" -e 'InternalIP..[0-9a-fA-F.:]{3,45}'
+  # shellcheck disable=SC2153 # of etcd_scan.sh
   grep -aoE "$@" | awk -F '"' -v most="$KR_MOST" '
     function found(kind, word) {
       if (word in seen) return

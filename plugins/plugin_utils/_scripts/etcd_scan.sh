@@ -5,10 +5,11 @@
 # A line behind the data. Only if it comes out of the filter has every program of the pipe done all of its work.
 KR_END="end of the search of $KR_RUN $$"
 export KR_END
-# shellcheck disable=SC2016 # awk; it follows the filter's own program
+# shellcheck disable=SC2016,SC2034 # awk; it follows the filter's own program
 KR_KEEPS_END='
   $0 == ENVIRON["KR_END"] { is_whole = 1 }
   END { if (is_whole) printf "%s", ENVIRON["KR_END"] }'
+# shellcheck disable=SC2034 # for the filters
 KR_MOST=100000 # things of a kind that a filter may keep in memory
 
 kr_through() { { tr "$1" "$2" <"$KR_ARG_DB" && printf '\n%s\n' "$KR_END"; } | "$3"; }

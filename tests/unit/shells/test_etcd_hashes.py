@@ -101,14 +101,14 @@ def test_members_read_their_data_at_the_same_time(leader: Leader) -> None:
 @pytest.mark.parametrize(
     ("size", "age", "given", "seconds"),
     [
-        (SMALL - 1, 10 * LATELY, "", 17),
+        (SMALL - 1, 10 * LATELY, "", 30),
         (SMALL, LATELY + 600, "", 0),
-        (SMALL, LATELY - 600, "", 17),
-        (2 * GIB, 60, "", 107),
-        (8 * GIB, 10 * LATELY, "KR_SET_COMPARE=yes", 414),
-        (8 * GIB, 60, "KR_FACTOR=2", 828),
+        (SMALL, LATELY - 600, "", 30),
+        (2 * GIB, 60, "", 209),
+        (8 * GIB, 10 * LATELY, "KR_SET_COMPARE=yes", 824),
+        (8 * GIB, 60, "KR_FACTOR=2", 1648),
         (8 * GIB, 60, "KR_SET_HASHES='1,2 4,1,2,3'", 0),
-        (8 * GIB, 60, "KR_SET_HASHES='1,2 2,3 1,2,33'", 414),
+        (8 * GIB, 60, "KR_SET_HASHES='1,2 2,3 1,2,33'", 824),
     ],
 )
 def test_much_data_is_compared_for_a_reason_and_once(
@@ -166,7 +166,7 @@ def test_a_version_without_hashes(leader: Leader) -> None:
 @pytest.mark.parametrize(("given", "limits"), [("", [True]), ("KR_SET_HASH=8", [True]), ("KR_SET_HASH=9", [])])
 def test_under_the_alarm_a_member_reads_its_own_data_once(leader: Leader, given: str, limits: list[bool]) -> None:
     probe_section(leader.shell, f"{leader.script('', 8 * GIB, {})} {given}; kr_etcd_own_hash", leader.folder)
-    assert ["-m 417 " in line for line in leader.asked()] == limits
+    assert ["-m 827 " in line for line in leader.asked()] == limits
 
 
 def test_the_section_outlasts_its_limit_while_members_read(leader: Leader) -> None:
