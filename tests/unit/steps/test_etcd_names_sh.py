@@ -5,6 +5,7 @@ from __future__ import annotations
 import gzip
 from collections.abc import Iterable
 from pathlib import Path
+from typing import Any
 
 import pytest
 from builders.small_steps import Machine
@@ -58,6 +59,6 @@ def test_a_search_that_was_not_finished_says_so(
     """The disk fails, or hangs, behind the member."""
     (tmp_path / "db").write_bytes(MEMBER + b"\0")
     disk = f'KR_STALL=1; tr() {{ command tr "$@"; [ ! -f /dev/stdin ] || ({then}); }}'
-    args = {"db": tmp_path / "db", "nodes": "true", "records": "YQ=="}
+    args: dict[str, Any] = {"db": tmp_path / "db", "nodes": "true", "records": "YQ=="}
     answer = Machine(tmp_path, shell).run(f"etcd_scan.sh {script}", disk, **args)
     assert (answer.done, answer.failure, answer.values) == (False, why, {})
