@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -23,6 +24,8 @@ __all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot"]
 
 CANARY = "/kuberevive/canary"
 _LOCK = "/kuberevive/members"
+# A timeout, or the closed connection with which etcd 3.4 rejects a revision. Other errors: its peer URL does not let us in.
+_NOT_NOW = re.compile(r"curl: \((28|52)\)")
 _FRESH = "kuberevive_fresh_snapshot"
 _TTL = 180  # seconds after which the lock of an interrupted run expires
 
@@ -66,7 +69,7 @@ class EtcdClient:
         listed = gateway.members(self.ask_peer("/v3/cluster/member/list"))
         peers = {url: each.peer_urls[0] for each in listed for url in each.client_urls if urls.count(url) == 1}
         again = zip(peers, self.ask(list(peers.values()), "/members/hashkv", body, limit), strict=True)
-        told = {url: answer for url, answer in again if answer.ok or "timed out" in answer.error}
+        told = {url: answer for url, answer in again if answer.ok or _NOT_NOW.match(answer.error)}
         return [told.get(url, answer) for url, answer in zip(urls, answers, strict=True)]
 
     def answering(self, urls: Sequence[str]) -> list[str]:

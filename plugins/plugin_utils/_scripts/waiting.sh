@@ -70,24 +70,26 @@ kr_bulk() { kr_bulk_on kr_moved "$@"; }
 kr_bulk_on() {
   (shift 3; "$@") &
   KR_BULK=$!
-  (
-    trap - EXIT HUP INT TERM PIPE
-    kr_between_polls
-    # Flushing and reading a mapped file move no counter. That is no progress for the guard, which ends it in time.
-    KR_BULK_GAUGE=$1 KR_BULK_BEST=0
-    until kr_wait_on kr_bulk_further "$3" "$KR_STALL" "$2" kr_bulk_ended; do
-      [ "$kr_best" -eq 0 ] || KR_BULK_BEST=$kr_best
-      kr_bulk_is_busy && continue
-      # shellcheck disable=SC2046 # a list of pids
-      kill -KILL $(kr_below "$KR_BULK") "$KR_BULK"
-      exit 124
-    done
-  ) >/dev/null 2>&1 3>&- 4>&- 9>&- &
+  kr_bulk_watch "$@" >/dev/null 2>&1 3>&- 4>&- 9>&- &
   set -- "$!"
   wait "$KR_BULK" 2>/dev/null
   set -- "$1" "$?"
   if [ "$2" -ne 137 ]; then kill "$1" 2>/dev/null; return "$2"; fi
   wait "$1" && return "$2"
+}
+
+kr_bulk_watch() {
+  trap - EXIT HUP INT TERM PIPE
+  kr_between_polls
+  # Flushing and reading a mapped file move no counter. That is no progress for the guard, which ends it in time.
+  KR_BULK_GAUGE=$1 KR_BULK_BEST=0
+  until kr_wait_on kr_bulk_further "$3" "$KR_STALL" "$2" kr_bulk_ended; do
+    [ "$kr_best" -eq 0 ] || KR_BULK_BEST=$kr_best
+    kr_bulk_is_busy && continue
+    # shellcheck disable=SC2046 # a list of pids
+    kill -KILL $(kr_below "$KR_BULK") "$KR_BULK"
+    exit 124
+  done
 }
 
 kr_bulk_ended() { ! kr_is_running "$KR_BULK"; }

@@ -1,5 +1,6 @@
 """Long work goes on while it makes progress, and ends soon after that stops."""
 
+import subprocess
 import sys
 
 import pytest
@@ -72,3 +73,19 @@ def test_a_busy_thread_is_no_stall_and_no_progress(shell, tmp_path):
     words = f"KR_STALL=1\nkr_progress() {{ echo x >>{tmp_path}/told; }}\nkr_still() {{ KR_DONE=7; }}"
     assert run(shell, tmp_path, f'{words}\nkr_bulk_on kr_still read 9 {busy}; kr_note "$?"').lines == ["0"]
     assert (tmp_path / "told").read_text() == "x\n"
+
+
+def test_the_progress_of_a_member_is_its_largest_database_and_its_memory(shell, tmp_path):
+    snap = tmp_path / "member" / "snap"
+    snap.mkdir(parents=True)
+    for name, size in (("db", 20480), ("tmp123", 3 << 30)):
+        with (snap / name).open("wb") as file:
+            file.truncate(size)
+    holds = "held = b'x' * (100 << 20); print(flush=True); input()"
+    with subprocess.Popen([sys.executable, "-c", holds], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as etcd:
+        etcd.stdout.readline()
+        own = f"kr_own_process() {{ echo {etcd.pid}; }}"
+        values = Machine(tmp_path, shell).run("etcd_progress.sh", own, data_dir=tmp_path).values
+        etcd.communicate(b"\n")
+    assert (int(values["stored"]), int(values["pid"])) == (3 << 30, etcd.pid)
+    assert int(values["loaded"]) in (96 << 20, 112 << 20)
