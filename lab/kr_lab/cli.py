@@ -12,6 +12,7 @@ from collections.abc import Callable, Sequence
 
 from kr_lab import faults
 from kr_lab.ballast_etcd import fill_database
+from kr_lab.ballast_objects import fill_objects
 from kr_lab.base import import_images
 from kr_lab.build import ensure_profile
 from kr_lab.control import control
@@ -147,6 +148,8 @@ def _import_images(options: _Options) -> int:
 def _ballast(options: _Options) -> int:
     if options.database:
         fill_database(load(options.name), options.database)
+    if options.nodes or options.cluster_roles or options.csrs:
+        fill_objects(load(options.name), options.nodes, options.cluster_roles, options.csrs)
     return 0
 
 
@@ -220,6 +223,9 @@ def parser() -> argparse.ArgumentParser:
     )
     one = _add(commands, "ballast", _ballast, "make the cluster as large as one in production")
     one.add_argument("--database", type=int, default=0, metavar="MIB", help="fill etcd up to that size")
+    one.add_argument("--nodes", type=int, default=0, metavar="N", help="Node objects with leases, without machines")
+    one.add_argument("--cluster-roles", type=int, default=0, metavar="N", help="ClusterRoles")
+    one.add_argument("--csrs", type=int, default=0, metavar="N", help="pending requests for serving certificates")
     one = _add(commands, "down", _down, "take a lab away")
     one.add_argument("--all", action="store_true", help="all labs, and what a crash left")
     return top
