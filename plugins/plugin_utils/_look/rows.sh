@@ -1,0 +1,113 @@
+# shellcheck shell=sh
+# What is kept of the rows that kr_list prints: a short line for each. The probe and the steps share it.
+# shellcheck disable=SC2034 # for the callers
+KR_LEASES_OF=/apis/coordination.k8s.io/v1/namespaces
+# Behind /apis/certificates.k8s.io/VERSION/certificatesigningrequests
+# shellcheck disable=SC2034 # for the callers
+KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving'
+
+# kr_rows KIND…: one kind for each list on stdin. The lines that end a list pass.
+#   lease       NAMESPACE NAME HOLDER RENEWED, and for an election ACQUIRED TRANSITIONS CREATED (- if not said)
+#   node        NAME STATUS ROLES [INTERNAL-IP [EXTERNAL-IP]] VERSION
+#   ready       of a whole Node: @ready, NAME, STATUS, REASON, SINCE, MESSAGE, tabs between
+#   Deployment, DaemonSet   KIND NAME READY WANTED
+#   pod         NAME STATUS
+#   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
+#   volume      of an attachment: volume NODE PERSISTENT-VOLUME
+#   request     those that nobody has approved or denied, as JSON; of each who asks only the three newest
+#   proxy       nothing: kube-proxy's ConfigMap may hold a credential
+# NAME:KIND, in the probe: the lines are the output of that name. Then stderr gets what the node itself goes on with:
+# the ends of the lists, "@down" and twenty nodes that are not Ready, "@up" and the addresses of fifty that are, spread
+# over all, "@own" and the status of KR_OWN_NODE, "@server" and that of kube-proxy.
+kr_rows() { awk -v kinds="$*" -v edge="${KR_EDGE:-}" -v own="${KR_OWN_NODE:-}" "$KR_ROWS"; }
+
+# shellcheck disable=SC2016 # fields of awk
+KR_ROWS='
+  function word(text, key) {
+    if (!match(text, "\"" key "\":\"([^\"\\\\]|\\\\.)+\"")) return "-"
+    return substr(text, RSTART + length(key) + 4, RLENGTH - length(key) - 5)
+  }
+  function from(mark,   at) { return (at = index($0, mark)) ? substr($0, at) : "" }
+  function meta() { return from("\"metadata\":{\"name\":\"") }
+  # Only for cells without a comma.
+  function cells(   text) {
+    if (!match($0, /^[{]"cells":\[[^]]*/)) return 0
+    text = substr($0, 11, RLENGTH - 10); gsub(/"/, "", text)
+    return split(text, cell, ",")
+  }
+  function lease(   about, spec, holder, more) {
+    if ((about = meta()) == "") return
+    spec = from("\"spec\":{"); holder = word(spec, "holderIdentity"); gsub(/ /, "_", holder)
+    if (match(spec, /"leaseTransitions":[0-9]+/)) {
+      more = substr(spec, RSTART + 19, RLENGTH - 19)
+      more = " " word(spec, "acquireTime") " " more " " word(about, "creationTimestamp")
+    }
+    print word(about, "namespace"), word(about, "name"), holder, word(spec, "renewTime") more
+  }
+  function node(   text, place) {
+    text = substr($0, 12); sub(/"\].*/, "", text)
+    if ($0 !~ /^[{]"cells":\["/ || split(text, cell, "\",\"") < 3) return
+    text = cell[1] " " cell[2] " " cell[3]
+    for (place = 6; place <= 7; place++) if (cell[place] ~ /^[0-9a-fA-F.:]+$/) text = text " " cell[place]
+    print text (cell[5] == "" ? "" : " " cell[5])
+    if (cell[1] == own) status = cell[2]
+    if (cell[2] !~ /^Ready(,|$)/) { if (cell[1] ~ /^[a-z0-9.-]+$/ && ++downs <= 20) down = down " " cell[1] }
+    else if (cell[6] ~ /^[0-9a-fA-F.:]+$/) up[++ups] = cell[6]
+  }
+  function ready(   name, text, said) {
+    name = word(meta(), "name")
+    if ((text = from("{\"type\":\"Ready\"")) == "") return
+    if (match(text, /"[}](,[{]"|\])/)) text = substr(text, 1, RSTART)
+    said = word(text, "message"); gsub(/\\./, " ", said)
+    printf "@ready\t%s\t%s\t%s\t%s\t%s\n", name, word(text, "status"), word(text, "reason"),
+      word(text, "lastTransitionTime"), substr(said, 1, 400)
+  }
+  function bound(   about) {
+    about = word(meta(), "namespace") "/" word(meta(), "name")
+    print "pod", cell[7], about
+    if (cell[3] == "Terminating") print "terminating", cell[7], about
+  }
+  function request(   text, spec, who, at, k, j) {
+    text = meta(); spec = from("\"spec\":{")
+    if (text == "" || spec !~ /"status":[{][}][}]+$/ || length(text) > 32768) return
+    who = word(spec, "username"); at = word(text, "creationTimestamp")
+    for (k = 1; k <= 3; k++) if (!((who, k) in kept) || at > when[who, k]) break
+    if (k > 3) return
+    for (j = 3; j > k; j--) if ((who, j - 1) in kept) {
+      kept[who, j] = kept[who, j - 1]; when[who, j] = when[who, j - 1]
+    }
+    if ((j = index(text, ",\"managedFields\":["))) text = substr(text, 1, j - 1) "}," spec
+    kept[who, k] = "{" text; when[who, k] = at
+  }
+  function begin(   name) {
+    kind = wanted[++list]
+    if ((name = substr(kind, 1, index(kind, ":") - 1)) != "") kind = substr(kind, length(name) + 2)
+    if (name == output) return
+    if (output != "") printf "\n%s rc 0\n", edge
+    if ((output = name) != "") printf "%s out %s\n", edge, name
+  }
+  function tell(text) { print text; if (marked) print text >"/dev/stderr" }
+  BEGIN { lists = split(kinds, wanted, " "); marked = index(kinds, ":"); begin() }
+  /^@code=/ {
+    for (each in kept) print kept[each]
+    split("", kept); tell($0); begin()
+    next
+  }
+  /^curl: / { tell($0); next }
+  /^@/ { print; next }
+  kind == "lease" { lease() }
+  kind == "node" { node() }
+  kind == "ready" { ready() }
+  kind == "request" { request() }
+  kind == "Deployment" && cells() && split(cell[2], of, "/") == 2 { print kind, cell[1], of[1], of[2] }
+  kind == "DaemonSet" && cells() { print kind, cell[1], cell[4], cell[2] }
+  kind == "pod" && cells() > 2 { print cell[1], cell[3] }
+  kind == "bound" && cells() { bound() }
+  kind == "volume" && cells() { print "volume", cell[4], cell[3] }
+  kind == "proxy" && match($0, /server: https:\/\/[A-Za-z0-9.:-]+/) { server = substr($0, RSTART + 16, RLENGTH - 16) }
+  END {
+    while (list <= lists) { print "@why=the list has no end"; tell("@code=000"); begin() }
+    if (!marked) exit
+    for (i = 1; i <= ups; i += (ups > 50 ? ups / 50 : 1)) some = some " " up[int(i)]
+    printf "@down%s\n@up%s\n@own %s\n@server %s\n", down, some, status, server >"/dev/stderr"
+  }'
