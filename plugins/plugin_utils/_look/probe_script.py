@@ -43,6 +43,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see _facts/records.py
     head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{LIMITS[name] * factor}" for name in names)))
     shared = [read_script(_HERE / f"{name}.sh") for name in ("process", "kubeconfig", "unit_log", "api", "ladder")]
+    shared += [read_script(_HERE / f"{name}.sh") for name in ("list", "rows")]
     discovery = [
         read_script(_HERE / f"{name}.sh")
         for name in (
