@@ -11,6 +11,7 @@ version_added: 1.0.0
 description:
   - Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and
     taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
+  - Refused unless an API server says, directly before, that no Node has that name.
 options:
   allow:
     description:

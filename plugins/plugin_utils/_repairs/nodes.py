@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
@@ -16,7 +17,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import left_objects
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import Pulse, heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import Pulse, heartbeats, names_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -34,9 +36,13 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if not kubelet.healthy:
         raise Refuse("the kubelet is not healthy: it registers the node when it starts")
     plan_own_start(node, cluster, ())
-    args = {"healthz": kubelet.healthz_at, "mark": "", "labels": ""}
+    args: dict[str, Any] = {"healthz": kubelet.healthz_at, "mark": "", "labels": ""}
     if node.is_master:
         args |= {**admin_args(node), "mark": kubelet.node_name, "labels": "" if _has_workers(cluster) else _LABELS}
+    asker = next((m for m in witnesses(cluster) if m.controllers is not None and m.controllers.nodes_listed), None)
+    if asker is None:
+        raise Refuse("no API server has listed the Node objects")
+    args |= {"asker": asker.name, "absent": {**admin_args(asker), "name": names_of(node)[0]}}
     return Planned("restart the kubelet, so that it registers the node again", args)
 
 
@@ -54,13 +60,14 @@ register(
         20,
         _plan,
         answers=("node.object_missing",),
-        scripts="api.sh x509.sh admin.sh kubelet_lib.sh node_register.sh",
         limit=300,
         undo=Undoing("never", "without the Node object, the pods of the node would be deleted"),
         doc="""Register a node again whose Node object was deleted.
 
 Restarts the kubelet, which creates the Node object only when it starts. C(kubeadm) gives a control plane node its label and
 taint back (without workers, the label only). Other labels, taints and annotations that were added later are lost.
+
+Refused unless an API server says, directly before, that no Node has that name.
 """,
     )
 )

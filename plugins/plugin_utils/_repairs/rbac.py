@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.auth_config import missing_authorities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, dispute
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import RbacView, some, view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import SHOWN, RbacView, some, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__ = ["admin_args"]
@@ -91,6 +91,14 @@ def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     others = [m for m in cluster.masters if m.name != node.name and m.apiserver is not None and m.apiserver.listening]
     gap = "" if others else " (there is no other one, so the API is unavailable meanwhile)"
     return Planned(f"restart one kube-apiserver, which recreates the bootstrap roles and bindings{gap}", args)
+
+
+def _plan_missing(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Missing rules were seen in their objects. Missing objects were only not seen, so the step asks for them by name."""
+    planned, seen = _plan_bootstrap(node, cluster, findings), _view(cluster)
+    absent = [] if seen.reduced else [_path(key) for key in seen.missing[:SHOWN]]
+    by_etcd = "yes" if seen.facts.source == "etcd" else ""
+    return Planned(planned.title, {**admin_args(node), **planned.args, "absent": absent, "by_etcd": by_etcd})
 
 
 def _plan_autoupdate(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -188,9 +196,9 @@ register(
         "rbac_bootstrap",
         "rbac",
         20,
-        _plan_bootstrap,
+        _plan_missing,
         answers=("rbac.bootstrap_object_missing", "rbac.bootstrap_rules_missing"),
-        scripts="api.sh component_restart.sh",
+        scripts="api.sh x509.sh admin.sh rbac_absent.sh component_restart.sh",
         limit=900,
         alone=True,
         undo=Undoing("needless"),

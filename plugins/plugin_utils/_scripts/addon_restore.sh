@@ -57,12 +57,10 @@ for kr_addon in $KR_ARG_ADDONS; do
     *) kr_kind=daemonsets; set -- role/kube-proxy rolebinding/kube-proxy clusterrolebinding/kubeadm:node-proxier ;;
   esac
   kr_workload=/apis/apps/v1/namespaces/kube-system/$kr_kind/$kr_addon
-  kr_with 8 GET "$kr_workload"
-  [ "$KR_CODE" != 200 ] || { kr_note "$kr_addon already exists"; continue; }
-  [ "$KR_CODE" = 404 ] || kr_fail "$kr_addon could not be read: $(kr_answered)"
+  kr_absent "$kr_workload" || { kr_note "$kr_addon already exists"; continue; }
   set -- "configmap/$kr_addon" "serviceaccount/$kr_addon" "$@"
   kr_addon_keep "$kr_addon" "$@"
-  kr_absent=$(kr_addon_absent "$@")
+  kr_lacking=$(kr_addon_absent "$@")
   kr_config=$(kr_addon_config "$kr_addon") || kr_fail "the settings of $kr_addon could not be read"
   kr_mark_unfinished "$kr_addon"
   echo @changed # also if kubeadm fails half way
@@ -70,7 +68,7 @@ for kr_addon in $KR_ARG_ADDONS; do
     kr_limit 120 kubeadm init phase addon "$kr_addon" --kubeconfig "$KR_CONF" --config /dev/stdin 2>&1)
   kr_ended=$?
   # shellcheck disable=SC2086 # a list
-  kr_addon_made $kr_absent "$kr_workload"
+  kr_addon_made $kr_lacking "$kr_workload"
   [ "$kr_ended" = 0 ] ||
     kr_fail "kubeadm init phase addon $kr_addon: $(printf '%s\n' "$kr_said" | tail -n 2 | tr '\n' ' ')"
   kr_did "created $kr_addon again"
