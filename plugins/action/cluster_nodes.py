@@ -45,7 +45,7 @@ class ActionModule(StepBase):
         names = [str(name) for name in variables.get("groups", {}).get("all", ())]
         inspected = [node for name in names if (node := self.store.node(name)) is not None]
         path = str(self._task.args.get("path") or "")
-        has_api = any(node.controllers and node.controllers.nodes for node in inspected)
+        has_api = any(node.controllers and node.controllers.nodes_listed for node in inspected)
         stored, unread = ([], "") if has_api else self._stored(inspected)
         found = machines(inspected, stored)
         if path:
@@ -95,6 +95,9 @@ class ActionModule(StepBase):
             )
         workers = [each for each in found if not each.is_master]
         notes = ["Made by playbooks/make-inventory.yml. Check whether all nodes are listed before you use it."]
+        whys = [why for node in inspected if node.controllers and (why := node.controllers.unread.get("nodes"))]
+        if not has_api and whys:
+            notes.append(f"The Node objects could not be listed, so workers may be missing: {whys[0]}")
         if unread:
             notes.append(f"Nodes may be missing: no API server responds, and {unread}. Add them.")
         elif not has_api and not workers:

@@ -65,7 +65,9 @@ class ActionModule(StepBase):
         while True:
             part = min(_PROGRESS, left)
             answer = self.pipe(
-                "api.sh settle.sh", {**args, "seconds": part, "more": "yes" if part < left else ""}, part + _PROOF
+                "api.sh list.sh rows.sh settle.sh",
+                {**args, "seconds": part, "more": "yes" if part < left else ""},
+                part + _PROOF,
             )
             took, waits = int(answer.values.get("took", part)), answer.values.get("waits", "")
             left -= max(took, 1)

@@ -72,6 +72,8 @@ def _section(found: list[Record], halves: dict[str, str]) -> list[str]:
     values = {fields[1]: fields[2] for fields in found if fields[0] == "val" and len(fields) > 2}
     if "tables" in outputs:
         outputs["objects"] = (f"{outputs.get('objects', ('', 0))[0].rstrip()}\n{outputs.pop('tables')[0]}", 0)
+    if "objects" in outputs and outputs["objects"][0].count("@code=") == 11:  # from before admission was read
+        outputs["objects"] = (outputs["objects"][0].rstrip() + "\n@code=200" * 4, 0)
     asked = [outputs.pop(name)[0] for name in _ETCD if name in outputs] if "status" in outputs else []
     if asked:
         outputs["answers"] = ("\n".join(asked), 0)

@@ -17,11 +17,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
     deleted,
     doubt,
     is_settled,
+    without_workload,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master, started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
@@ -65,6 +67,9 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     Repair: `addon_restore`, with consent: kubeadm creates it again; its ConfigMap is kept.
     """
     workloads = node.controllers.workloads if node.controllers is not None else None
+    if why := why_unlisted(cluster, "workloads") or why_unlisted(cluster, "nodes"):
+        yield CouldNotTell(why)
+        return
     if heartbeats(cluster) is None:
         yield NotApplicable("no API server can be asked")  # reported elsewhere
         return
@@ -72,11 +77,16 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield CouldNotTell("Deployments and DaemonSets in kube-system could not be listed")
         return
     gone = [] if started_empty(cluster) else deleted(node, cluster)  # etcd.cluster_empty is about all objects
+    names = without_workload(node) if reporting_master(cluster) is None and node.sections.get("rbac") else []
+    if names:
+        yield CouldNotTell(
+            f"there is no {' or '.join(names)}, and the ConfigMaps and roles that tell whether there was could not be read"
+        )
     if not gone and not is_settled(cluster):
         yield NotApplicable("the control plane was started only minutes ago, or not all nodes are Ready")
         return
     silent = [each for each in workloads if each.wanted and not each.ready and is_settled(cluster)]
-    if not gone and not silent:
+    if not gone and not silent and not names:
         yield Ok()
     for name in gone:
         unsure = doubt(name, cluster)
@@ -131,6 +141,8 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """
     facts = node.controllers
     failed = [to for to in facts.unreached if to.how] if facts is not None else []
+    if facts is not None and serving(cluster) and (why := facts.unread.get("workloads" if failed else "proxy")):
+        return CouldNotTell(f"the {'DaemonSet' if failed else 'ConfigMap'} of kube-proxy could not be read: {why}")
     if facts is None or not failed or not serving(cluster):
         return Ok()
     if not any(each.name == "kube-proxy" and each.wanted for each in facts.workloads or ()):

@@ -24,6 +24,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     rotation_is_late,
     soon,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import names_unseen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import (
     expected,
@@ -36,6 +38,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 _FRESH = timedelta(seconds=90)  # if something approves them, it does so within seconds
+_ONE_BY_ONE = 3  # more requests of unknown users are one finding: a large cluster can have thousands
 _UNASKED = "certificate signing requests could not be read from any API server"
 
 
@@ -113,7 +116,7 @@ def serving_csr_pending(node: Node, cluster: Cluster) -> Verdict:
         if cert.not_after is None:
             return Ok()  # as --check predicts it
         if requests is None:
-            return CouldNotTell(_UNASKED)
+            return CouldNotTell(why_unlisted(cluster, "requests") or _UNASKED)
         if not right or fresh:
             return Ok()
         why = "the kubelet's request for its next serving certificate is not approved yet"
@@ -163,7 +166,7 @@ def serving_csr_unexpected(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     Repair: reported only; the request is neither approved nor denied.
     """
     if waiting(cluster) is None:
-        yield NotApplicable(_UNASKED)
+        yield _unlisted(cluster)
         return
     requests = waiting_of(facts_of(node, KubeletFacts).node_name, cluster)
     expects = expected(node, cluster) if requests else ""
@@ -173,6 +176,12 @@ def serving_csr_unexpected(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         if (why := expects if isinstance(expects, str) else objection(request, expects))
     ]
     yield from wrong or [Ok()]
+
+
+def _unlisted(cluster: Cluster) -> Verdict:
+    """Without an API server that works, other checks say so."""
+    why = why_unlisted(cluster, "requests")
+    return CouldNotTell(why) if why else NotApplicable(_UNASKED)
 
 
 def _first(cluster: Cluster) -> Node | None:
@@ -187,14 +196,23 @@ def serving_csr_unknown_node(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """
     requests = waiting(cluster)
     if requests is None:
-        yield NotApplicable(_UNASKED)
+        yield _unlisted(cluster)
         return
-    unknown: list[Verdict] = [
-        _not_approved(request, f"{request.username or 'an unknown user'} is not an inspected node of the inventory")
-        for request in requests
-        if request.username not in _users(cluster)
-    ]
-    yield from unknown or [Ok()]
+    unknown = [request for request in requests if request.username not in _users(cluster)]
+    if len(unknown) > _ONE_BY_ONE:
+        users = briefly(sorted({request.username or "an unknown user" for request in unknown}))
+        yield Found(
+            "warning",
+            f"at least {len(unknown)} requests for serving certificates of kubelets are not approved: they were made by users"
+            " that are no inspected nodes of the inventory",
+            (f"made by {users}; they are not denied either", "all of them: kubectl get csr"),
+        )
+        return
+    for request in unknown:
+        user = request.username or "an unknown user"
+        yield _not_approved(request, f"{user} is not an inspected node of the inventory")
+    if not unknown:
+        yield Ok()
 
 
 def _not_approved(request: ServingRequest, why: str) -> Found:

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
     is_settled,
     kubelet_has_run_long,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -32,6 +33,8 @@ def _mirror_pods(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only, with the commands. Finalizers are never removed.
     """
     facts, kubelet = facts_of(node, ControllersFacts), facts_of(node, KubeletFacts)
+    if why := why_unlisted(cluster, "nodes"):
+        return CouldNotTell(why)
     if not is_settled(cluster) or not kubelet_has_run_long(node):
         return NotApplicable(
             "the control plane or the kubelet was started only minutes ago, or not all nodes are Ready"
@@ -39,7 +42,8 @@ def _mirror_pods(node: Node, cluster: Cluster) -> Verdict:
     if facts.pods_of != kubelet.node_name:
         return NotApplicable("the node is not named by its host name or --hostname-override")
     if facts.pods is None:
-        return CouldNotTell("the pods of this node in kube-system could not be listed")
+        why = facts.unread.get("pods") or facts.api_error
+        return CouldNotTell(f"the pods of this node in kube-system could not be listed: {why}")
     began = {each.name: each.started for each in facts.controllers}
     began["kube-apiserver"] = node.apiserver.started if node.apiserver is not None else 0
     static = {pod.pod for pod in kubelet.pods}

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import Heartbeats, heartbeats, unread
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     called,
     certified,
@@ -116,8 +117,8 @@ def node_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if not names:
         yield NotApplicable("its node name is unknown (kubelet.node_name_taken)")
         return
-    if beats is None:
-        yield CouldNotTell(unread(cluster))
+    if beats is None or why_unlisted(cluster, "nodes"):
+        yield CouldNotTell(unread(cluster) if beats is None else why_unlisted(cluster, "nodes"))
         return
     lost = {
         there.name: was

@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases i
     unread,
     who_answers,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     briefly,
     expected_down,
@@ -122,6 +123,8 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
             settling=True,
             refs=("O01",),
         )
+    if claimed is None and (why := why_unlisted(cluster, "nodes")):
+        return CouldNotTell(why)
     if claimed is None or claimed.ready == "True":
         return Ok()
     gets_network = cluster.would("network_config", node.name) or cluster.would("network_pod", node.name)
@@ -138,6 +141,8 @@ def _last_error(node: Node) -> tuple[str, ...]:
 @once
 def _nameless(cluster: Cluster) -> Verdict:
     """Only the inventory name of a host outside --limit is known. If no node has it, it may be any unclaimed node."""
+    if why := why_unlisted(cluster, "nodes"):
+        return CouldNotTell(why)
     beats = heartbeats(cluster) or Heartbeats({}, {})
     rest = [name for name in beats.names if not called(name, cluster)]
     ill = [name for name in rest if not beats.is_healthy(name)]
@@ -216,7 +221,7 @@ def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     for name in gone:
         there = left.get(name)
         if there is None:
-            yield Ok() if beats.listed else CouldNotTell("the Node objects could not be listed")
+            yield Ok() if beats.listed else CouldNotTell(why_unlisted(cluster, "nodes") or unread(cluster))
             continue
         yield Found(
             "warning",
@@ -239,13 +244,10 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     Repair: reported only, with the command for a machine that is known to be off. Finalizers are never removed.
     """
     handled = {there.name for there in left_objects(cluster).values()}
-    lost = [
-        n
-        for n in facts_of(node, ControllersFacts).nodes
-        if n.terminating and n.ready == "Unknown" and n.name not in handled
-    ]
+    facts = facts_of(node, ControllersFacts)
+    lost = [n for n in facts.nodes if n.terminating and n.ready == "Unknown" and n.name not in handled]
     if not lost:
-        yield Ok()
+        yield CouldNotTell(why) if (why := why_unlisted(cluster, "nodes") or _pods_unread(facts)) else Ok()
     for there in lost:
         host = next(iter(called(there.name, cluster)), None)
         names = {*there.addresses, host.name if host else ""}
@@ -262,6 +264,19 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             (*_hanging("attached volumes", there.volumes), f"start the machine; only if it is off for ever: {way}"),
             refs=("O02", "O03"),
         )
+
+
+def _pods_unread(facts: ControllersFacts) -> str:
+    """The probe asks for the pods of twenty nodes that are not Ready."""
+    if why := facts.unread.get("hanging"):
+        return f"the pods of nodes that are not Ready could not be listed: {why}"
+    down = [n for n in facts.nodes if n.ready != "True"]
+    asked = sum(n.pods is not None for n in down)
+    return (
+        f"only the pods of {asked} of the {len(down)} nodes that are not Ready were read"
+        if 0 < asked < len(down)
+        else ""
+    )
 
 
 def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:

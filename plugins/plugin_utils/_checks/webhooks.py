@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks
     answered_again,
     hooks,
     unanswered,
+    why_unknown,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
@@ -50,9 +51,9 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     """
     dead = unanswered(cluster)
     if any(each.closed and each.ready is None for each in hooks(cluster)) and not dead:
-        return CouldNotTell("the services of admission webhooks could not be read")
+        return CouldNotTell(why_unknown(cluster, "services") or "the services of admission webhooks could not be read")
     if not dead:
-        return Ok()
+        return _nothing(cluster)
     blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
     began = [at for each in dead if (at := each.ca_expires if each.ready else each.since)]
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
@@ -76,6 +77,12 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
+def _nothing(cluster: Cluster, *lists: str) -> Verdict:
+    """Nothing was found: that is ok only if the webhooks and these lists were read."""
+    why = why_unknown(cluster, *lists)
+    return CouldNotTell(why) if why else Ok()
+
+
 def _blocked(node: Node) -> tuple[Blocked, ...]:
     return facts_of(node, RbacFacts).blocked
 
@@ -90,7 +97,7 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
     known = {each.name for each in unanswered(cluster)} | {each.name for each in hooks(cluster) if not each.closed}
     found = [each for each in _blocked(node) if each.gate == "policy" or each.name not in known]
     if not found:
-        return Ok()
+        return _nothing(cluster, "blocked")
     gates = tuple(dict.fromkeys(f"{each.gate} {each.name}" for each in found))
     since = age(min((each.since for each in found if each.since), default=None), cluster.now)
     return Found(
@@ -130,7 +137,7 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
     """
     back = answered_again(cluster)
     if not back:
-        return Ok()
+        return _nothing(cluster, *(["services"] if any(each.ignored for each in hooks(cluster)) else []))
     names = tuple(each.name for each in back)
     return Found(
         "warning",
@@ -149,7 +156,7 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
     back = answered_again(cluster)
     waiting = [each for each in hooks(cluster) if each.ignored and not each.closed and each not in back]
     if not waiting:
-        return Ok()
+        return _nothing(cluster)
     return Found(
         "warning",
         f"objects are accepted unchecked, because the admission webhooks {some(tuple(each.name for each in waiting))} are ignored",

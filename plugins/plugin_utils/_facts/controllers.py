@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import (
@@ -13,13 +13,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connecti
     unreached,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import ServingRequest, read_requests
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.lists import Listed, read_lists, why_unread
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import Line, last_log_lines, lines, moment
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, unit_of
 
 __all__ = ["Controller", "ControllersFacts", "Lease", "NodeObject", "Workload", "after_renewal", "parse", "rewritten"]
 
-_CODE = re.compile(r"^@code=(\d+)$", re.MULTILINE)
 _REFUSAL = re.compile(r"[Ff]orbidden|Unauthorized|x509|tls: |certificate|connection refused|i/o timeout|no such host")
 _WHY = {
     "not_listening": "not listening",
@@ -30,6 +30,7 @@ _WHY = {
 _OWN_TOOL = re.compile(
     r"curl: (\((2|4|51|58|60|77|83)\)|option )"
 )  # the request could not be made, or no CA is trusted
+_LISTS = {"nodes": 1, "workloads": 2, "pods": 1, "proxy": 1, "requests": 1, "hanging": 1}  # outputs; lists in each
 _REFUSED = {401: "rejects", 403: "denies all requests with"}
 
 
@@ -130,6 +131,9 @@ class ControllersFacts:
         str, ...
     ] = ()  # addresses of nodes whose kubelet's port this one tried, as their API server uses it
     kubelets_unreached: tuple[Unreached, ...] = ()  # those of them to which it could not connect
+    # Why a list that was asked for is unread, by its name in _LISTS. hanging: pods and volumes of nodes that are not Ready.
+    unread: dict[str, str] = field(default_factory=dict)
+    leases_ago: int = 0  # seconds between the request for the leases and the end of the inspection
 
     def controller(self, name: str) -> Controller | None:
         """kube-controller-manager or kube-scheduler."""
@@ -145,8 +149,8 @@ def parse(section: Section) -> ControllersFacts:
     if "api" not in section.values:
         raise ValueError(f"the inspection took too long ({section.state})")
     answers, error = _answered(section)
-    nodes = _text(section, "nodes")
-    scope = section.value("scope", "all")
+    lists = {name: read_lists(_text(section, name), count) for name, count in _LISTS.items()}
+    (nodes, *__), scope = lists["nodes"], section.value("scope", "all")
     has_all = answers and scope == "all"
     failed = unreached(section)
     return ControllersFacts(
@@ -154,23 +158,36 @@ def parse(section: Section) -> ControllersFacts:
         api_answers=answers,
         api_error=error,
         leases=tuple(_leases(_text(section, "leases"))) if answers else (),
-        nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), _text(section, "hanging"))
-        if answers
-        else (),
+        nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), lists["hanging"]) if answers else (),
         scope=scope,
-        nodes_listed=True if has_all and _CODE.findall(nodes) == ["200"] else None,
+        nodes_listed=True if has_all and not nodes.why else None,
         requests=read_requests(_text(section, "requests")) if has_all else None,
-        workloads=_workloads(_text(section, "workloads")) if answers else None,
+        workloads=_workloads(lists["workloads"]) if answers else None,
         kubelet_error=_text(section, "api_errors").strip(),
         pods_of=section.value("pods_of"),
-        pods=_pods(_text(section, "pods")),
+        pods=_pods(lists["pods"][0]),
         now=section.number("now"),
         kubelet_started=section.number("kubelet_started"),
         proxy_server=section.value("proxy_server"),
         unreached=tuple(to for to in failed if to.port != KUBELET_PORT),
         kubelets=tuple(section.value("kubelets").split()),
         kubelets_unreached=tuple(to for to in failed if to.port == KUBELET_PORT),
+        unread=_unread(section, lists) if answers or _is_let_in(section, answers) else {},
+        leases_ago=section.number("leases_ago"),
     )
+
+
+def _is_let_in(section: Section, answers: bool | None) -> bool:
+    """Whether neither the credential nor the node's own tools are why the leases are unread."""
+    return answers is False and not any(each.code in _REFUSED for each in read_lists(_text(section, "leases")))
+
+
+def _unread(section: Section, lists: dict[str, list[Listed]]) -> dict[str, str]:
+    leases = why_unread(read_lists(_text(section, "leases")))  # without them nothing else is kept
+    whys = {name: leases or why_unread(each) for name, each in lists.items() if name in section.outputs}
+    if not leases and lists["proxy"][0].code == 404:
+        del whys["proxy"]
+    return {name: why for name, why in whys.items() if why}
 
 
 def rewritten(facts: ControllersFacts, paths: Collection[str]) -> ControllersFacts:
@@ -200,17 +217,15 @@ def _answered(section: Section) -> tuple[bool | None, str]:
     if state != "asked" or "leases" not in section.outputs:
         return (False if state in ("not_listening", "asking") else None), _WHY.get(state, state)
     text = _text(section, "leases")
-    codes = [int(code) for code in _CODE.findall(text)]
-    if codes and all(code == 200 for code in codes):
+    failed = next((each for each in read_lists(text) if each.why), None)
+    if failed is None:
         return True, ""
-    code = next((c for c in codes if c != 200), 0)
-    curl = next((line for line in text.splitlines() if line.startswith("curl: ")), "")
+    code = failed.code
     if code in _REFUSED and ("@anonymous" in text.splitlines() or section.value("nss") == "yes"):
         return None, _unshown(section, code)
     if code in _REFUSED:
         return False, f"it {_REFUSED[code]} {section.value('credential')} (HTTP {code})"
-    own = _OWN_TOOL.match(curl)
-    return (None if own else False), curl or f"it answers with HTTP {code}"
+    return (None if _OWN_TOOL.match(failed.said) else False), failed.why
 
 
 def _unshown(section: Section, code: int) -> str:
@@ -264,11 +279,11 @@ def _leases(text: str) -> list[Lease]:
     return found
 
 
-def _nodes(text: str) -> list[NodeObject]:
+def _nodes(listed: Listed) -> list[NodeObject]:
     found = []
-    for line in text.splitlines():
+    for line in listed.lines:
         parts = line.split()
-        if len(parts) >= 3 and not line.startswith(("@", "curl: ")):
+        if len(parts) >= 3:
             name, status, roles, *places = parts
             addresses = tuple(p for p in places if re.fullmatch(r"[0-9a-fA-F.:]+", p))
             version = next((p for p in places if re.match(r"v\d+\.\d+", p)), "")
@@ -276,10 +291,10 @@ def _nodes(text: str) -> list[NodeObject]:
     return found
 
 
-def _workloads(text: str) -> tuple[Workload, ...] | None:
-    if _CODE.findall(text) != ["200", "200"]:
+def _workloads(lists: list[Listed]) -> tuple[Workload, ...] | None:
+    if why_unread(lists):
         return None
-    rows = [line.split() for line in text.splitlines() if not line.startswith("@")]
+    rows = [line.split() for each in lists for line in each.lines]
     return tuple(
         Workload(row[0], row[1], int(row[2]), int(row[3]))
         for row in rows
@@ -287,18 +302,15 @@ def _workloads(text: str) -> tuple[Workload, ...] | None:
     )
 
 
-def _pods(text: str) -> dict[str, str] | None:
-    if _CODE.findall(text) != ["200"]:
-        return None
-    return {row[0]: row[1] for line in text.splitlines() if len(row := line.split()) == 2}
+def _pods(listed: Listed) -> dict[str, str] | None:
+    return None if listed.why else {row[0]: row[1] for line in listed.lines if len(row := line.split()) == 2}
 
 
-def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: str) -> tuple[NodeObject, ...]:
+def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: list[Listed]) -> tuple[NodeObject, ...]:
     rows = [line.split("\t") for line in (output.text if output else "").splitlines() if line.startswith("@ready\t")]
     reasons = {row[1]: row for row in rows if len(row) == 6}
-    codes = _CODE.findall(hanging)
-    if codes and all(code == "200" for code in codes):
-        found = [line.split() for line in hanging.splitlines()]
+    if not why_unread(hanging):
+        found = [line.split() for each in hanging for line in each.lines]
         pods, volumes, ending = (
             [row[1:] for row in found if len(row) == 3 and row[0] == what] for what in ("pod", "volume", "terminating")
         )

@@ -5,17 +5,16 @@ from __future__ import annotations
 import base64
 import binascii
 import json
-import re
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.lists import read_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import moment
 
 __all__ = ["SIGNER", "ServingRequest", "read_request", "read_requests"]
 
 SIGNER = "kubernetes.io/kubelet-serving"
-_CODE = re.compile(r"^@code=(\d+)$", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -35,17 +34,13 @@ class ServingRequest:
 
 
 def read_requests(text: str) -> tuple[ServingRequest, ...] | None:
-    """Newest first; None if the API server did not report it. text: what kr_requests of api.sh prints."""
-    codes = _CODE.findall(text)
-    if not codes or codes[-1] != "200":
+    """Newest first; None unless all were read. text: what kr_rows prints of them, behind @version= unless that is v1."""
+    listed = read_lists(text)[-1]
+    if listed.why:
         return None
-    api, found = "v1", []
-    for line in text.splitlines():
-        if line.startswith("@version="):
-            api = line.partition("=")[2]
-        elif line.startswith('{"metadata":') and (one := read_request(line, api)) is not None:
-            found.append(one)
-    return tuple(sorted(found, key=lambda r: (str(r.created), r.name), reverse=True))
+    api = "v1beta1" if "@version=v1beta1" in listed.lines else "v1"
+    found = (read_request(line, api) for line in listed.lines if line.startswith('{"metadata":'))
+    return tuple(sorted(filter(None, found), key=lambda r: (str(r.created), r.name), reverse=True))
 
 
 def read_request(line: str, api: str) -> ServingRequest | None:

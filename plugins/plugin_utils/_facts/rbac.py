@@ -5,11 +5,13 @@ from __future__ import annotations
 import base64
 import json
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import fingerprints
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.lists import Listed, read_lists, why_unread
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import known, names_holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import (
@@ -90,6 +92,8 @@ class RbacFacts:
     terminating: tuple[str, ...] = ()  # namespaces that are being deleted
     oldest: datetime | None = None  # when the first of the objects was created; None: only names are known
     skipped: bool = False  # another control plane node was to read them
+    # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked.
+    unread: dict[str, str] = field(default_factory=dict)
 
     @property
     def enforced(self) -> bool:
@@ -108,95 +112,90 @@ def parse(section: Section) -> RbacFacts:
     else:
         values = {}
     refused = section.all("refused")
-    why = "" if state == "asked" else "; ".join([_WHY.get(state, state), *refused])
+    failure = section.value("unanswered").removeprefix("@code=000 ").replace("@code=", "HTTP ")
+    first = f"kube-apiserver did not send the roles: {failure}" if failure else _WHY.get(state, state)
+    why = "" if state == "asked" else "; ".join([first, *refused])
     return RbacFacts(refused=refused, modes=modes, why=why, skipped=state == "skipped", **values)
 
 
-def _answers(text: str) -> list[tuple[int, str]]:
-    """(HTTP code, body) of each question, in order."""
-    found: list[tuple[int, str]] = []
-    body: list[str] = []
-    for line in text.splitlines():
-        if line.startswith("@code="):
-            found.append((int(line[6:] or 0), "\n".join(body)))
-            body = []
-        else:
-            body.append(line)
-    return found
+def _lists(section: Section, name: str, count: int) -> list[Listed]:
+    return read_lists(section.outputs[name].text if name in section.outputs else "", count)
 
 
 def _by_api(section: Section) -> dict[str, Any]:
-    answers = _answers(section.outputs["objects"].text if "objects" in section.outputs else "")
-    answers, tables, configurations = answers[:8], answers[8:11], answers[11:]
-    if len(answers) != 8 or len(tables) != 3 or any(code != 200 for code, __ in (*answers[:6], *tables[:2])):
-        codes = ", ".join(str(code) for code, __ in (*answers, *tables))
-        raise ValueError(f"not all requests succeeded (HTTP {codes or 'no answer'})")
+    """The order of the lists is that of kr_rbac_objects."""
+    lists = _lists(section, "objects", 15)
+    roles, maps, configurations = lists[:6], lists[8:10], lists[11:13]
+    auth, version, apis, spaces, events = (lists[place] for place in (6, 7, 10, 13, 14))
+    if why := why_unread((*roles, *maps)):
+        raise ValueError(f"not all requests succeeded ({why})")
     objects: dict[str, RbacObject] = {}
     created: list[str] = []
     kinds = (_KINDS[0], _KINDS[1], _KINDS[2], _KINDS[2], _KINDS[3], _KINDS[3])
-    for kind, (__, body) in zip(kinds, answers, strict=False):
-        for item in _objects(body):
+    for kind, listed in zip(kinds, roles, strict=True):
+        for item in _objects(listed):
             key = f"{kind} {_name(item['metadata'])}"
             created.append(str(item["metadata"].get("creationTimestamp") or ""))
             if known(key) or names_holder(item):
                 objects[key] = _object(item)
     names = [
         f"{namespace}/{row[0]}"
-        for namespace, (__, body) in zip(("kube-system", "kube-public"), tables, strict=False)
-        for row in _rows(body)
+        for namespace, listed in zip(("kube-system", "kube-public"), maps, strict=True)
+        for row in _rows(listed)
     ]
-    said = section.outputs["endpoints"].text if "endpoints" in section.outputs else ""
-    ready = endpoints(section.all("webhook_service"), _answers(said))
+    services = section.all("webhook_service")
+    backends = _lists(section, "endpoints", 2 * len(services)) if services else []
+    ready = endpoints(services, [(each.code, list(_entries(each))) for each in backends])
     hooks = [
         each
-        for plural, (code, body) in zip(_WEBHOOKS, configurations, strict=False)
-        for each in (webhooks(plural, _objects(body), ready) if code == 200 else ())
+        for plural, listed in zip(_WEBHOOKS, configurations, strict=True)
+        for each in webhooks(plural, _objects(listed), ready)
     ]
-    code, body = answers[6]
+    failures = list(_objects(events))
+    workloads = _lists(section, "workloads", 2) if failures else []
+    unread = {
+        "auth_config": auth.why if auth.code != 404 else "",
+        "aggregated": apis.why,
+        "webhooks": why_unread(configurations),
+        "services": why_unread(each for each in backends if each.code != 404),
+        "blocked": why_unread((events, *workloads)),
+    }
     return {
         "source": "api",
-        "webhooks": tuple(hooks),
-        "blocked": blocked(
-            (e for code, body in configurations[3:4] if code == 200 for e in _objects(body)), _workloads(section)
-        ),
-        "terminating": tuple(
-            row[0]
-            for code, body in configurations[2:3]
-            if code == 200
-            for row in _rows(body)
-            if row[1] == "Terminating"
-        ),
+        "webhooks": () if unread["webhooks"] else tuple(hooks),
+        "blocked": blocked(failures, _workloads(workloads)),
+        "terminating": tuple(row[0] for row in _rows(spaces) if row[1] == "Terminating"),
         "objects": objects,
         "config_maps": tuple(names),
         "oldest": datetime.fromisoformat(first.replace("Z", "+00:00"))
         if (first := min(filter(None, created), default=""))
         else None,
-        "auth_config": _auth_config(_objects(body)[0].get("data") or {}) if code == 200 else None,
-        "version": str(json.loads(answers[7][1])["gitVersion"]).removeprefix("v") if answers[7][0] == 200 else "",
-        "aggregated": tuple(
-            AggregatedApi(row[0], row[1], row[2])
-            for row in (_rows(tables[2][1]) if tables[2][0] == 200 else [])
-            if row[1] != "Local"
-        ),
+        "auth_config": None if auth.why else _auth_config(next(_objects(auth)).get("data") or {}),
+        "version": "" if version.why else str(json.loads("".join(version.lines))["gitVersion"]).removeprefix("v"),
+        "aggregated": tuple(AggregatedApi(row[0], row[1], row[2]) for row in _rows(apis) if row[1] != "Local"),
+        "unread": {name: why for name, why in unread.items() if why},
     }
 
 
-def _workloads(section: Section) -> dict[str, tuple[int, int]]:
-    answers = _answers(section.outputs["workloads"].text if "workloads" in section.outputs else "")
+def _workloads(lists: list[Listed]) -> dict[str, tuple[int, int]]:
     return {
         f"{kind}/{row[0]}": (int(row[1]), int(row[2]))
-        for kind, (code, body) in zip(("ReplicaSet", "DaemonSet"), answers, strict=False)
-        for row in (_rows(body) if code == 200 else ())
+        for kind, listed in zip(("ReplicaSet", "DaemonSet"), lists, strict=False)
+        for row in _rows(listed)
     }
 
 
-def _objects(body: str) -> list[dict[str, Any]]:
-    """Those in an answer: a table's, a list's, or the one that it is."""
-    answer = json.loads(body)
-    if answer.get("kind") == "Table":
-        return [row["object"] for row in answer.get("rows") or []]
-    found: list[dict[str, Any]] = answer.get("items", [answer])
-    return found
+def _entries(listed: Listed) -> Iterator[dict[str, Any]]:
+    """One at a time: there may be thousands. A line is a row or an item, or a whole list of them."""
+    for line in listed.lines:
+        entry = json.loads(line)
+        key = next((key for key in ("rows", "items", "kvs") if key in entry), "")
+        yield from (entry[key] or ()) if key else (entry,)
+
+
+def _objects(listed: Listed) -> Iterator[dict[str, Any]]:
+    """Those in the rows of a table, the items of a list, or the one that was asked for."""
+    return (entry["object"] if "cells" in entry else entry for entry in _entries(listed))
 
 
 def _name(meta: dict[str, Any]) -> str:
@@ -215,8 +214,8 @@ def _object(item: dict[str, Any]) -> RbacObject:
     return RbacObject(json.dumps(meaning, sort_keys=True), notes.get(_AUTOUPDATE) != "false", untouched)
 
 
-def _rows(body: str) -> list[list[str]]:
-    return [[str(cell) for cell in row["cells"]] for row in json.loads(body).get("rows") or []]
+def _rows(listed: Listed) -> list[list[str]]:
+    return [[str(cell) for cell in entry["cells"]] for entry in _entries(listed) if "cells" in entry]
 
 
 def _auth_config(data: dict[str, str]) -> AuthConfig:
@@ -245,14 +244,14 @@ def _is_list(text: str) -> bool:
 
 
 def _by_etcd(text: str) -> dict[str, Any]:
-    answers = _answers(text)
-    if not answers or any(code != 200 for code, __ in answers):
+    lists = read_lists(text, 8)
+    if why_unread(lists):
         return {}
     objects: dict[str, RbacObject] = {}
     config_maps = []
-    for __, body in answers:
-        for item in json.loads(body).get("kvs") or []:
-            found = _KEY.search(base64.b64decode(item["key"]).decode("utf-8", errors="replace"))
+    for listed in lists:
+        for item in _entries(listed):
+            found = _KEY.search(base64.b64decode(item.get("key", "")).decode("utf-8", errors="replace"))
             if not found:
                 continue
             kind, name = _OF_RESOURCE[found.group(1)], found.group(2)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -132,15 +131,16 @@ def _opted_in(selector: Mapping[str, Any]) -> bool:
     return any(key != name or "kube-system" not in values for key, values in labels.items())
 
 
-def endpoints(services: Sequence[str], answers: Sequence[tuple[int, str]]) -> dict[str, Backend]:
-    """By service; answers: for each one its Endpoints, then the Service itself.
+def endpoints(
+    services: Sequence[str], answers: Sequence[tuple[int, Sequence[Mapping[str, Any]]]]
+) -> dict[str, Backend]:
+    """By service; answers: for each one the HTTP code and the rows of its Endpoints, then of the Service itself.
 
     Without those of which nothing is known: a time limit, an error of the API server, or a Service that needs no Endpoints (ExternalName).
     """
     found = {}
-    for service, (code, body), (of_service, __) in zip(services, answers[::2], answers[1::2], strict=False):
+    for service, (code, rows), (of_service, __) in zip(services, answers[::2], answers[1::2], strict=False):
         if code == 200:
-            rows = json.loads(body).get("rows") or ()
             metas = [(row.get("object") or {}).get("metadata") or {} for row in rows]
             times = (moment(str(each.get("time"))) for meta in metas for each in meta.get("managedFields") or ())
             ready = any(str(row["cells"][1]) not in ("", "<none>") for row in rows)

@@ -309,86 +309,18 @@ kr_as() {
   }
 }
 
-# kr_lease_lines: of LeaseLists on stdin, one lease a line: NAMESPACE NAME HOLDER RENEWED (- if not said);
-# code and error lines of kr_get pass; @anonymous if the API server saw no certificate.
-kr_lease_lines() {
-  tr '{' '\n' | awk '
-    function word(key) {
-      if (!match($0, "\"" key "\":\"[^\"]*\"")) return "-"
-      key = substr($0, RSTART + length(key) + 4, RLENGTH - length(key) - 5)
-      return key == "" ? "-" : key
-    }
-    /^@code=|^curl: / { print; next }
-    /system:anonymous/ { print "@anonymous" }
-    /^"name":"/ { space = word("namespace"); name = word("name"); next }
-    /^"(holderIdentity|leaseDurationSeconds|acquireTime|renewTime)"/ {
-      print space, name, word("holderIdentity"), word("renewTime")
-    }'
-}
-
-# kr_node_lines: of a Table of nodes on stdin: NAME STATUS ROLES [INTERNAL-IP [EXTERNAL-IP]].
-kr_node_lines() {
-  kr_row='^"cells":\["\([^"]*\)","\([^"]*\)","\([^"]*\)"' kr_ip='[0-9a-fA-F.:]'
-  tr '{' '\n' | sed -n -e '/^@code=/p' -e '/^curl: /p' \
-    -e "s/$kr_row,\"[^\"]*\",\"[^\"]*\",\"\($kr_ip\{1,\}\)\",\"\($kr_ip*\).*/\1 \2 \3 \4 \5/p" -e t \
-    -e "s/$kr_row.*/\1 \2 \3/p"
-}
-
-# kr_leases KUBECONFIG CA SECONDS https://ADDRESS:PORT. One question at a time: the key
-# can be read from its pipe only once.
-kr_leases() {
-  for kr_space in kube-node-lease kube-system; do
-    kr_as "$1" "$2" "$3" "$4/apis/coordination.k8s.io/v1/namespaces/$kr_space/leases?pretty=0"
-  done | kr_lease_lines
-}
-
-# kr_nodes KUBECONFIG CA SECONDS https://ADDRESS:PORT
-kr_nodes() {
-  kr_as "$1" "$2" "$3" "$4/api/v1/nodes?pretty=0&includeObject=None" \
-    -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io' | kr_node_lines
-}
-
-# kr_requests KUBECONFIG CA SECONDS https://ADDRESS:PORT: what kubelets ask to be signed as their serving
-# certificates and nobody has approved or denied: each as one line of JSON, of each who asks the three newest (all of
-# a day are there); @version= the API's.
-kr_requests() {
-  for kr_v in v1 v1beta1; do
-    kr_list=$4/apis/certificates.k8s.io/$kr_v/certificatesigningrequests
-    echo "@version=$kr_v"
-    kr_as "$1" "$2" "$3" "$kr_list?pretty=0&fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving" |
-      kr_request_lines || return 0
-  done
-}
-
-# kr_request_lines: of such a list on stdin; code and error lines of kr_get pass. True if that version is not there.
-kr_request_lines() {
-  awk '{ gsub(/\{"metadata":\{"name":"/, "\n&"); print }' | awk '
-    function word(key) {
-      if (!match($0, "\"" key "\":\"[^\"]*\"")) return ""
-      return substr($0, RSTART + length(key) + 4, RLENGTH - length(key) - 5)
-    }
-    /^@code=404/ { gone = 1 }
-    /^@code=|^curl: / { print; next }
-    !/^\{"metadata":\{"name":"/ || !/"status":\{\}/ || length($0) > 32768 { next }
-    {
-      who = word("username"); at = word("creationTimestamp")
-      for (i = 1; i <= 3; i++) if (!((who, i) in line) || at > when[who, i]) break
-      if (i > 3) next
-      for (j = 3; j > i; j--) if ((who, j - 1) in line) {
-        line[who, j] = line[who, j - 1]; when[who, j] = when[who, j - 1]
-      }
-      line[who, i] = $0; when[who, i] = at
-    }
-    END { for (each in line) print line[each]; exit !gone }'
-}
-
 # kr_root RESOURCE: path below which its group's preferred version is served, at KR_URL with KR_CONF (empty: nowhere).
+# False, with the reason instead, if the API server did not say.
 kr_root() {
   case $1 in
     *.*) ;;
     *) echo /api/v1; return ;;
   esac
   # shellcheck disable=SC2153 # the caller's
-  kr_as "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL/apis/${1#*.}?pretty=0" |
-    sed -n 's|.*"preferredVersion":{"groupVersion":"\([^"]*\)".*|/apis/\1|p'
+  kr_group=$(kr_as "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL/apis/${1#*.}?pretty=0")
+  case $kr_group in *@code=404) return 0 ;; esac
+  printf '%s\n' "$kr_group" | sed -n 's|.*"preferredVersion":{"groupVersion":"\([^"]*\)".*|/apis/\1|p' |
+    grep . && return
+  echo "its API group could not be read (HTTP ${kr_group##*@code=})"
+  return 1
 }

@@ -37,9 +37,8 @@ kr_probe_events() {
 }
 
 kr_probe_lines() {
-  # shellcheck disable=SC2153 # of api.sh
-  kr_as "$kr_conf" "$KR_ARG_CA" 3 \
-    "$KR_URL/api/v1/namespaces/kube-system/events?pretty=0&limit=500&fieldSelector=reason%3DUnhealthy" |
+  KR_LIST_SECONDS=3 kr_list "$kr_conf" 3 \
+    "/api/v1/namespaces/kube-system/events?includeObject=Object&fieldSelector=reason%3DUnhealthy" |
     tr '{' '\n' | awk '
       /"kind":"Pod"/ { pod = $0; sub(/.*"name":"/, "", pod); sub(/".*/, "", pod) }
       /"reason":"Unhealthy"/ || /"message":"[A-Z][a-z]* probe failed/ {

@@ -21,77 +21,93 @@ kr_rbac_api() {
     [ -s "$kr_c" ] || continue
     [ "$kr_c" = "${KR_USER_OF:-}" ] || kr_user "$kr_c"
     # shellcheck disable=SC2016 # said when asked
-    kr_try 'kr_rbac_objects "$kr_c"'
-    # Everybody may ask for the version.
-    kr_first=@code=200
+    kr_try 'kr_rbac_objects "$kr_c" 2>&1 >&6' 6>&1
     case $KR_SAID in
-      *@code=[!2]*) kr_first=$(printf '%s\n' "$KR_SAID" | grep -E '^(@code=|curl: )' | head -n 1) ;;
+      @code=200*) ;;
+      *@code=40[13]* | 'curl: (5'[68]')'* | 'curl: (35)'*) kr_val refused "$kr_c: ${KR_SAID%%"$NL"*}"; continue ;;
+      *)
+        kr_val unanswered "${KR_SAID%%"$NL"*}" # another credential would not help
+        return 1 ;;
     esac
-    if [ "$kr_first" != @code=200 ]; then kr_val refused "$kr_c: $kr_first"; continue; fi
     kr_val api asked
     kr_val credential "$kr_c"
-    printf '%s' "$KR_SAID" | kr_blob objects
-    case $KR_SAID in *'"service":{"namespace":'*) kr_rbac_webhooks ;; esac
-    case $KR_SAID in *'"FailedCreate"'*) kr_rbac_workloads ;; esac
+    case $KR_SAID in *"$NL@service "*) kr_rbac_webhooks ;; esac
+    case $KR_SAID in *"$NL@failed"*) kr_rbac_workloads ;; esac
     return 0
   done
   return 1
 }
 
-# kr_rbac_objects KUBECONFIG: all in one connection, as tables: of the ConfigMaps and of the APIs that other servers
-# serve they have only names and states, of the others the objects are in them.
+# kr_rbac_objects KUBECONFIG: of the ConfigMaps and of the APIs that other servers serve only names and states, of the
+# others the objects.
 kr_rbac_objects() {
-  kr_group=$KR_URL/apis/rbac.authorization.k8s.io/v1 kr_space=$KR_URL/api/v1/namespaces
-  kr_all='pretty=0&includeObject=Object'
-  kr_as "$1" "$KR_ARG_CA" 3 "$kr_group/clusterroles?$kr_all" "$kr_group/clusterrolebindings?$kr_all" \
+  kr_group=/apis/rbac.authorization.k8s.io/v1 kr_space=/api/v1/namespaces kr_all=includeObject=Object
+  kr_list "$1" 9 "$kr_group/clusterroles?$kr_all" "$kr_group/clusterrolebindings?$kr_all" \
     "$kr_group/namespaces/kube-system/roles?$kr_all" "$kr_group/namespaces/kube-public/roles?$kr_all" \
     "$kr_group/namespaces/kube-system/rolebindings?$kr_all" "$kr_group/namespaces/kube-public/rolebindings?$kr_all" \
-    "$kr_space/kube-system/configmaps/extension-apiserver-authentication?$kr_all" "$KR_URL/version?pretty=0" \
-    "$kr_space/kube-system/configmaps?pretty=0&includeObject=None" \
-    "$kr_space/kube-public/configmaps?pretty=0&includeObject=None" \
-    "$KR_URL/apis/apiregistration.k8s.io/v1/apiservices?pretty=0&includeObject=None" \
-    "$KR_URL/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?$kr_all" \
-    "$KR_URL/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?$kr_all" \
-    "$KR_URL/api/v1/namespaces?pretty=0&includeObject=None" \
-    "$kr_space/kube-system/events?$kr_all&fieldSelector=reason%3DFailedCreate" \
-    -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
+    "$kr_space/kube-system/configmaps/extension-apiserver-authentication?$kr_all" /version \
+    "$kr_space/kube-system/configmaps?includeObject=None" "$kr_space/kube-public/configmaps?includeObject=None" \
+    "/apis/apiregistration.k8s.io/v1/apiservices?includeObject=None" \
+    "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?$kr_all" \
+    "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?$kr_all" \
+    "$kr_space?includeObject=None" "$kr_space/kube-system/events?$kr_all&fieldSelector=reason%3DFailedCreate" |
+    awk "$KR_RBAC_TOLD" | kr_blob objects
 }
 
-# kr_rbac_webhooks: of the services that admission webhooks name, at most sixty, whether a pod stands behind them, and
-# whether they exist. The answers come in the order of the names.
+# All lines pass. On stderr what the node itself goes on with: how the first list ended, the services that admission
+# webhooks name (at most sixty), and "@failed" if a pod could not be created.
+# shellcheck disable=SC2016 # fields of awk
+KR_RBAC_TOLD='
+  function tell(text) { print text >"/dev/stderr" }
+  { print }
+  /^@code=/ { if (!list++) tell($0 (/=40[13]/ ? "" : why)); next }
+  /^curl: / { if (!list) tell($0); next }
+  /^@why=/ { why = " " substr($0, 6); next }
+  list == 11 || list == 12 {
+    for (n = split($0, part, /"service":[{]"namespace":"/); n > 1; n--) {
+      if (!match(part[n], /^[a-z0-9-]+","name":"[a-z0-9-]+/)) continue
+      name = substr(part[n], 1, RLENGTH); sub(/".*"/, "/", name)
+      if (!(name in seen) && services++ < 60) tell("@service " name)
+      seen[name]
+    }
+  }
+  list == 14 && /"FailedCreate"/ && !failed++ { tell("@failed") }'
+
+# kr_rbac_webhooks: of these services whether a pod stands behind them, and whether they exist.
 kr_rbac_webhooks() {
   set --
-  for kr_n in $(printf '%s' "$KR_SAID" | tr '{' '\n' |
-    sed -n 's/^"namespace":"\([a-z0-9-]*\)","name":"\([a-z0-9-]*\)".*/\1\/\2/p' | sort -u | head -n 60); do
+  kr_rest=$KR_SAID
+  while [ "$kr_rest" != "${kr_rest#*"$NL@service "}" ]; do
+    kr_rest=${kr_rest#*"$NL@service "}
+    kr_n=${kr_rest%%"$NL"*}
     kr_val webhook_service "$kr_n"
-    set -- "$@" "$KR_URL/api/v1/namespaces/${kr_n%/*}/endpoints/${kr_n#*/}?pretty=0&includeObject=Metadata" \
-      "$KR_URL/api/v1/namespaces/${kr_n%/*}/services/${kr_n#*/}?pretty=0&includeObject=None"
+    set -- "$@" "/api/v1/namespaces/${kr_n%/*}/endpoints/${kr_n#*/}?includeObject=Metadata" \
+      "/api/v1/namespaces/${kr_n%/*}/services/${kr_n#*/}?includeObject=None"
   done
-  [ $# -eq 0 ] || kr_out endpoints kr_as "$kr_c" "$KR_ARG_CA" 3 "$@" \
-    -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
+  (KR_LIST_SECONDS=15 && kr_out endpoints kr_list "$kr_c" 9 "$@")
 }
 
 # kr_rbac_workloads: whether those that failed to create a pod within the last hour still lack it.
-kr_rbac_workloads() {
-  kr_apps=$KR_URL/apis/apps/v1/namespaces/kube-system
-  kr_out workloads kr_as "$kr_c" "$KR_ARG_CA" 3 "$kr_apps/replicasets?pretty=0&includeObject=None" \
-    "$kr_apps/daemonsets?pretty=0&includeObject=None" \
-    -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
-}
+kr_rbac_workloads() (
+  kr_apps=/apis/apps/v1/namespaces/kube-system KR_LIST_SECONDS=15
+  kr_out workloads kr_list "$kr_c" 9 "$kr_apps/replicasets?includeObject=None" "$kr_apps/daemonsets?includeObject=None"
+)
 
 # kr_rbac_keys: what etcd's own member here has below these prefixes, with a quorum or without; only keys leave it.
 kr_rbac_keys() {
   kr_etcd_reach || return 0
   kr_pick "$APISERVER_TEXT" etcd-prefix /registry
   kr_prefix=$KR_PICK
-  for kr_kind in clusterroles clusterrolebindings roles/kube-system roles/kube-public rolebindings/kube-system \
-    rolebindings/kube-public configmaps/kube-system configmaps/kube-public; do
-    kr_from=$(printf %s "$kr_prefix/$kr_kind/" | base64 | tr -d '\n')
-    kr_to=$(printf %s "$kr_prefix/${kr_kind}0" | base64 | tr -d '\n') # 0 comes right after the slash
-    kr_said=$(kr_limit 4 curl -sS -m $((3 * KR_FACTOR)) --noproxy '*' --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" \
-      --key "$kr_etcd_key" -w '\n@code=%{http_code}\n' "$kr_etcd_url/v3/kv/range" \
-      -d "{\"key\":\"$kr_from\",\"range_end\":\"$kr_to\",\"keys_only\":true,\"serializable\":true}" 2>&1)
-    printf '%s\n' "$kr_said"
-    case $kr_said in *@code=200*) ;; *) break ;; esac # after one timeout, avoid waiting eight times
-  done | kr_blob keys
+  KR_LIST_SECONDS=30 kr_pages kr_key_page 6 clusterroles clusterrolebindings roles/kube-system roles/kube-public \
+    rolebindings/kube-system rolebindings/kube-public configmaps/kube-system configmaps/kube-public | kr_blob keys
+}
+
+# kr_key_page SECONDS ROWS LAST-KEY KIND…: for kr_pages, of the first kind alone.
+kr_key_page() {
+  if [ -n "$3" ]; then kr_from=$({ printf %s "$3" | base64 -d; printf '\0'; } | base64 | tr -d '\n')
+  else kr_from=$(printf %s "$kr_prefix/$4/" | base64 | tr -d '\n'); fi
+  kr_to=$(printf %s "$kr_prefix/${4}0" | base64 | tr -d '\n') # 0 comes right after the slash
+  kr_curl "$1" --stderr - --cacert "$kr_etcd_ca" --cert "$kr_etcd_cert" --key "$kr_etcd_key" \
+    "$kr_etcd_url/v3/kv/range" \
+    -d "{\"key\":\"$kr_from\",\"range_end\":\"$kr_to\",\"limit\":\"$2\",\"keys_only\":true,\"serializable\":true}"
 }

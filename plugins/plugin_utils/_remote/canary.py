@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 
 __all__ = ["run_canary"]
 
-_API = "api.sh x509.sh admin.sh canary_pod.sh"
+_API = "api.sh x509.sh admin.sh list.sh canary_pod.sh"
 _START = 150  # seconds; after an outage, a kubelet waits for up to a minute before it watches pods again
 _REACH = 45  # seconds, for the Service and for DNS
 # Of these the node or its container runtime is the cause. Any other status is a decision, for example that the node is full.

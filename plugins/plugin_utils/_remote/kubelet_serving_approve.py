@@ -47,7 +47,9 @@ class _Pending:
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """If the kubelet has no pending CSR, it is restarted to create one."""
     args, title = step.args, step.title
-    asked = _ask(work, args, title)
+    asked = _ask(work, args, title, name=str(args.get("request", "")))
+    if asked.request is None and args.get("request"):  # the kubelet may have made another one since
+        asked = _ask(work, args, title)
     request, line = asked.request, asked.line
     if request is None:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_restart.sh", _args_of(args)), title)
@@ -68,9 +70,10 @@ def _ask_again(work: StepBase, args: dict[str, Any], title: str, seen: Collectio
     return asked.request, asked.line
 
 
-def _ask(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str] = ()) -> _Pending:
-    sent = {**args["api"], "node_name": args["node_name"]}
-    answer = work.pipe("api.sh x509.sh admin.sh kubelet_serving_ask.sh", sent, at=args["asker"])
+def _ask(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
+    """name: only that CSR is read, not all."""
+    sent = {**args["api"], "node_name": args["node_name"], "name": name}
+    answer = work.pipe("api.sh x509.sh admin.sh list.sh rows.sh kubelet_serving_ask.sh", sent, at=args["asker"])
     if why := work.outcome(answer, title).failed:
         raise PartFailed(why)
     api = answer.values.get("api", "v1")

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controll
     outdated,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, names_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -65,6 +66,8 @@ def _too_early(cluster: Cluster) -> str:
     leader = beats.component(_MANAGER)
     if leader is not None and leader.fresh:
         return ""  # there is another leader: this one becomes a standby again
+    if why := why_unlisted(cluster, "nodes"):
+        return f"it is unknown which nodes are healthy: {why}; {LATER}"
     reachable = [n for n in cluster.nodes if n.reachable]
     pulses = [beats.node(n) for n in reachable]
     # And those that were not inspected (--limit, or not in the inventory), as long as they are Ready.

@@ -9,6 +9,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import NO_RESTART, plan_start
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.lists import need_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
     Planned,
@@ -18,7 +19,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import (
+    expected,
+    newest_right,
+    waiting_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -62,6 +67,7 @@ def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
 def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Approve its newest CSR if it only contains the node's own names. If there is none, the kubelet is restarted to create one."""
     kubelet, expects, master = facts_of(node, KubeletFacts), expected(node, cluster), _reading_master(node, cluster)
+    need_lists(cluster, "requests", "nodes")  # an address of another node must not be approved
     if master is None:  # the node's addresses are unknown, too
         raise Refuse(f"CSRs could not be read from any kube-apiserver; {LATER}")
     if isinstance(expects, str):
@@ -70,8 +76,10 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         raise Refuse(f"the kubelet is not healthy, so it does not request a certificate; {LATER}")
     _check_start(node, cluster, "the kubelet may have to be restarted to create a new CSR, but could not start again")
     pki = master.pki
+    newest = newest_right(waiting_of(expects.node, cluster), expects, None, cluster.now, ())
     args = {
         "node_name": expects.node,
+        "request": newest.name if newest is not None else "",
         "names": list(expects.names),
         "addresses": list(expects.addresses),
         "began": node.controllers.kubelet_started if node.controllers else 0,

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.lists import need_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     LATER,
@@ -22,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     REFERENCE_PLUGINS,
     has_network_pods,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import unanswered
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import unanswered, why_unknown
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -53,6 +54,9 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     for name in sorted({"kube-controller-manager", "kube-scheduler"} - unelected(cluster)):
         if (pulse := beats.component(name)) is None or not pulse.fresh:
             raise Refuse(f"{name} has no leader, so a deleted pod would not be replaced; {LATER}")
+    need_lists(cluster, "workloads")
+    if why := why_unknown(cluster, "services"):
+        raise Refuse(f"it is unknown whether a deleted pod would be replaced: {why}")
     if hook := next((each for each in unanswered(cluster) if {"pods", "*", "*/*"} & set(each.resources)), None):
         raise Refuse(f"the admission webhook {hook.name} does not answer, so a deleted pod may not be replaced")
     master = serving(cluster)[0]
@@ -95,6 +99,7 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     (path, network), own = files.pop(), facts_of(node, KubeletFacts).needs.network_config
     if own not in ("", path):
         raise Refuse(f"the other nodes use {path}: move {own} out of its directory")
+    need_lists(cluster, "nodes")
     beats = heartbeats(cluster)
     if beats is None or len(beats.nodes) > sum(n.kubelet is not None for n in cluster.nodes):
         raise Refuse(

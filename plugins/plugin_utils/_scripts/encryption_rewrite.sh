@@ -6,7 +6,9 @@
 
 # kr_rewrite RESOURCE NAMESPACE NAME: empty if done, or gone meanwhile; else why not.
 kr_rewrite() {
-  if [ "$1" != "$KR_KNOWN" ]; then KR_KNOWN=$1 KR_ROOT=$(kr_root "$1"); fi
+  if [ "$1" != "$KR_KNOWN" ]; then
+    KR_KNOWN=$1 KR_ROOT=$(kr_root "$1") || { echo "$KR_ROOT"; return; }
+  fi
   [ -n "$KR_ROOT" ] || { echo "no API serves $1"; return; }
   kr_at=$KR_URL$KR_ROOT/${1%%.*}/$3
   [ "$2" = - ] || kr_at=$KR_URL$KR_ROOT/namespaces/$2/${1%%.*}/$3

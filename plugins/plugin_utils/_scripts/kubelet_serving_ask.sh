@@ -1,16 +1,22 @@
 # shellcheck shell=sh
-# On a master: the pending serving CSRs of this node's kubelet.
+# On a master: the pending serving CSRs of the kubelet KR_ARG_NODE_NAME. If KR_ARG_NAME is set, only that one is read:
+# the API server cannot select them by who asks, and there may be many thousands. Needs admin.sh, list.sh and rows.sh.
+# shellcheck disable=SC2034 # for list.sh
+KR_LIST_SECONDS=180
 kr_admin
-kr_lines=$(kr_requests "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL")
-case $kr_lines in
-  *@code=200*) ;;
-  *)
-    kr_said=$(printf '%s\n' "$kr_lines" | grep -E '^(@code=|curl: )' | tail -n 1)
-    kr_fail "certificate signing requests could not be read from $KR_URL: $kr_said" ;;
+for kr_version in v1 v1beta1; do # before 1.19 there is only the beta
+  kr_at=/apis/certificates.k8s.io/$kr_version/certificatesigningrequests${KR_ARG_NAME:+/$KR_ARG_NAME}
+  kr_lines=$(kr_list "$KR_CONF" 15 "$kr_at$KR_SERVING" |
+    grep -F -e "\"username\":\"system:node:$KR_ARG_NODE_NAME\"" -e @code= -e @why= -e 'curl: ' | kr_rows request)
+  case $kr_lines in *@code=404) ;; *) break ;; esac
+done
+case ${KR_ARG_NAME:+named}:$kr_lines in
+  *@code=200 | named:*@code=404) ;;
+  *) kr_fail "certificate signing requests could not be read from $KR_URL: $(kr_list_failure "$kr_lines")" ;;
 esac
-kr_value api "$(printf '%s\n' "$kr_lines" | sed -n 's/^@version=//p' | tail -n 1)"
+kr_value api "$kr_version"
 kr_i=0
-printf '%s\n' "$kr_lines" | grep -F "\"username\":\"system:node:$KR_ARG_NODE_NAME\"" | while read -r kr_line; do
+printf '%s\n' "$kr_lines" | grep '^{' | while read -r kr_line; do
   kr_i=$((kr_i + 1))
   kr_value "request_$kr_i" "$(printf '%s' "$kr_line" | base64 | tr -d '\n')"
 done

@@ -13,6 +13,7 @@
 # KR_ARG_ADDONS: API paths of Deployments and DaemonSets that must have a ready pod then.
 # KR_ARG_MORE: it is called again if that was not long enough, so that nothing is written yet.
 # KR_ARG_STUCK: a finding that does not resolve by itself and explains what is waited for, or empty.
+# Needs api.sh, list.sh and rows.sh.
 # All: KR_ARG_HEALTHZ, where kubelet says that it is healthy (ADDRESS:PORT), or empty.
 KR_SEEN=
 KR_CONF=
@@ -31,7 +32,7 @@ kr_not_fresh() {
     }
     $1 == "@now" { second = 1; next }
     $1 == "@wanted" { w[++n] = $2; next }
-    NF == 4 { key = $1 "/" $2; if (second) renewed[key] = $4; else before[key] = $4 }
+    NF >= 4 && !/^@|^curl: / { key = $1 "/" $2; if (second) renewed[key] = $4; else before[key] = $4 }
     END {
       for (i = 1; i <= n; i++) {
         r = renewed[w[i]]
@@ -48,13 +49,19 @@ kr_wanted() {
   for kr_n in $KR_ARG_NODES; do printf '@wanted kube-node-lease/%s\n' "$kr_n"; done
 }
 
+# kr_leases KUBECONFIG
+kr_leases() {
+  kr_list "$1" 9 "$KR_LEASES_OF/kube-node-lease/leases?includeObject=Object" \
+    "$KR_LEASES_OF/kube-system/leases?includeObject=Object" | kr_rows lease lease
+}
+
 # kr_read: the lease lines, read with the first admin kubeconfig that is accepted (KR_CONF).
 kr_read() {
   for kr_c in $KR_ARG_CONFS; do
     [ -s "$kr_c" ] || continue
     KR_CONF=$kr_c
     # shellcheck disable=SC2016 # said when asked
-    kr_try 'kr_leases "$kr_c" "$KR_ARG_CA" 3 "$KR_URL"'
+    kr_try 'kr_leases "$kr_c"'
     KR_LEASES=$KR_SAID
     case $KR_LEASES in *@code=401* | *@code=403*) ;; *) break ;; esac
   done
@@ -74,15 +81,15 @@ kr_look() {
   kr_ready_at 3 "$KR_URL" || { KR_WAITS="its kube-apiserver to be ready ($(kr_code_in "$KR_SAID"))"; return; }
   kr_read
   [ -n "$KR_CONF" ] || return 0 # there is none, and none will come: only other nodes can wait for the leases
-  case $KR_LEASES in
-    *@code=200*@code=200*) ;;
-    *) KR_WAITS="the leases to be readable from its kube-apiserver ($(kr_code_in "$KR_LEASES"))"; return ;;
-  esac
+  kr_why=$(kr_list_failure "$KR_LEASES")
+  [ -z "$kr_why" ] || { KR_WAITS="the leases to be readable from its kube-apiserver ($kr_why)"; return; }
   [ -n "$KR_SEEN" ] || KR_SEEN=$KR_LEASES
   kr_old=$({ kr_wanted; printf '%s\n@now\n%s\n' "$KR_SEEN" "$KR_LEASES"; } | kr_not_fresh)
   if [ -n "$kr_old" ]; then KR_WAITS="these leases to be renewed: ${kr_old% }"; return; fi
   [ -n "$KR_ARG_LEADERS" ] || return 0
-  kr_table=$(kr_nodes "$KR_CONF" "$KR_ARG_CA" 3 "$KR_URL")
+  kr_table=$(kr_list "$KR_CONF" 9 "/api/v1/nodes?includeObject=None" | kr_rows node)
+  kr_why=$(kr_list_failure "$kr_table")
+  [ -z "$kr_why" ] || { KR_WAITS="the nodes to be readable from its kube-apiserver ($kr_why)"; return; }
   kr_old=$({ kr_wanted; printf '%s\n' "$kr_table"; } | awk '
     $1 == "@wanted" { if (sub(/^kube-node-lease\//, "", $2)) w[++n] = $2; next }
     $2 ~ /^Ready(,|$)/ { ready[$1] = 1 }
@@ -150,25 +157,15 @@ kr_read_back() (
   esac
 )
 
-# kr_list RESOURCE: empty if all of it can be read, page by page; contents only pass through a pipe.
-kr_list() {
-  kr_at=$(kr_root "$1")
+# kr_readable RESOURCE: empty if all of it can be read. For a table the API server decrypts each object, and sends none.
+kr_readable() (
+  kr_at=$(kr_root "$1") || { echo "list of $1: $kr_at"; return; }
   [ -n "$kr_at" ] || return 0 # a configuration may name what no API serves
-  kr_at=$KR_URL$kr_at/${1%%.*}
-  kr_more=
-  while :; do
-    kr_got=$(kr_as "$KR_CONF" "$KR_ARG_CA" 30 "$kr_at?pretty=0&limit=500$kr_more" | tr '{' '\n' | tr ',' '\n' |
-      grep -E '^("continue":"|"message":"|@code=|curl: )')
-    case $kr_got in
-      *@code=200*) ;;
-      *@code=404*) return 0 ;;
-      *) echo "list of $1: $(printf '%s' "$kr_got" | tr '\n' ' ' | cut -c1-300)"; return ;;
-    esac
-    kr_next=$(printf '%s\n' "$kr_got" | sed -n 's/^"continue":"\([^"]*\)".*/\1/p')
-    [ -n "$kr_next" ] || return 0
-    kr_more="&continue=$kr_next"
-  done
-}
+  # shellcheck disable=SC2034 # for list.sh
+  KR_LIST_SECONDS=500
+  kr_got=$(kr_list "$KR_CONF" 30 "$kr_at/${1%%.*}?includeObject=None" | grep -v '^{')
+  case $kr_got in *@code=200 | *@code=404) ;; *) echo "list of $1: $(kr_list_failure "$kr_got")" ;; esac
+)
 
 # kr_works NAME: empty if the controller-manager takes up a Deployment of no replicas, else what failed.
 kr_works() {
@@ -208,7 +205,7 @@ kr_prove() {
   KR_ARG_PEERS=$kr_peers
   for kr_covered in $KR_ARG_COVERED; do
     [ -z "$KR_NO" ] || break
-    KR_NO=$(kr_list "$kr_covered")
+    KR_NO=$(kr_readable "$kr_covered")
     if [ -z "$KR_NO" ] && [ "$kr_covered" = secrets ]; then
       kr_want=$(printf %s "$KR_RUN" | base64 | tr -d '\n')
       kr_weigh "" "$(kr_canary "$1" v1 secrets Secret stringData run "$kr_want")"

@@ -18,6 +18,7 @@ __all__ = [
     "kubelet_has_run_long",
     "lacks_proxy",
     "restorable",
+    "without_workload",
 ]
 
 # Equivalent add-ons; kubeadm's ConfigMap may be left over. A cache or an autoscaler is not a name server.
@@ -73,14 +74,20 @@ def _network_is(cluster: Cluster, plugin: re.Pattern[str]) -> bool:
     return any(plugin.search(n.kubelet.needs.network_config) for n in cluster.nodes if n.kubelet is not None)
 
 
+def without_workload(node: Node) -> list[str]:
+    """The add-ons of kubeadm for which this node lists no workload, nor one in their place; none if it could not list them."""
+    workloads = node.controllers.workloads if node.controllers is not None else None
+    if workloads is None:
+        return []
+    return [name for name, others in _IN_PLACE_OF.items() if not any(others.search(each.name) for each in workloads)]
+
+
 def deleted(node: Node, cluster: Cluster) -> list[str]:
     """The add-ons of kubeadm of which only the ConfigMap or a role is left, by the workloads that this node lists."""
-    workloads = (node.controllers.workloads if node.controllers is not None else None) or ()
     return [
         name
-        for name, others in _IN_PLACE_OF.items()
+        for name in without_workload(node)
         if (_has_map(name, cluster) or (_has_role(name, cluster) and not _has_calico(name, cluster)))
-        and not any(others.search(each.name) for each in workloads)
         and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
     ]
 

@@ -157,4 +157,5 @@ def _age(lease: Lease, reported_by: Node, cluster: Cluster) -> float | None:
     if skew is None and reported_by.controllers is not None and reported_by.controllers.now:
         return reported_by.controllers.now - lease.renewed.timestamp()
     seen = reported_by.seen("controllers") or cluster.now
-    return seen.timestamp() - (lease.renewed.timestamp() - (skew or 0.0))
+    ago = reported_by.controllers.leases_ago if reported_by.controllers is not None else 0
+    return seen.timestamp() - ago - (lease.renewed.timestamp() - (skew or 0.0))

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.former_names import NODE_PREFIX
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import Heartbeats, heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
@@ -248,6 +249,8 @@ def _contradicted(node: Node, kubelet: KubeletFacts, name: str, cluster: Cluster
     if older and name not in certified(kubelet):
         sources = ", ".join((*kubelet.name_sources, *older))
         return f"the name of this node is ambiguous: {sources}; correct the wrong one first"
+    if why := why_unlisted(cluster, "nodes"):
+        return f"it is unknown whether another node has the name {name}: {why}"
     beats = heartbeats(cluster)
     objects = beats.nodes if beats is not None else {}
     others = [o.name for o in objects_near(node, cluster) if o.name != name and holds(node, *o.addresses)]

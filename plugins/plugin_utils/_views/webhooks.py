@@ -6,13 +6,29 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
-__all__ = ["answered_again", "hooks", "unanswered"]
+__all__ = ["answered_again", "hooks", "unanswered", "why_unknown"]
+
+_WHAT = {
+    "webhooks": "admission webhooks",
+    "services": "the services of admission webhooks",
+    "blocked": "the pods that kube-system failed to create",
+}
 
 
 def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
     """All whose server is a service of the cluster."""
     node = reporting_master(cluster)
     return node.rbac.webhooks if node is not None and node.rbac is not None else ()
+
+
+def why_unknown(cluster: Cluster, *more: str) -> str:
+    """Why hooks() says nothing, or these other lists of RbacFacts.unread are unknown; empty: all were read."""
+    node = reporting_master(cluster)
+    if node is not None and node.rbac is not None and node.rbac.source == "api":
+        name = next((name for name in ("webhooks", *more) if name in node.rbac.unread), "")
+        return f"{_WHAT[name]} could not be read: {node.rbac.unread[name]}" if name else ""
+    whys = (m.rbac.why if m.rbac is not None else m.sections.get("rbac", "") for m in cluster.masters)
+    return f"{_WHAT['webhooks']} could not be read: {'; '.join(sorted(set(filter(None, whys)))) or 'no answer'}"
 
 
 def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:

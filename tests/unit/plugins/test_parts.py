@@ -110,6 +110,25 @@ def test_a_serving_certificate_is_asked_for_approved_and_proven(waits: bool) -> 
     assert work.asked == [("kubelet_serving_ask", "m2"), *again, *approved]
 
 
+def test_only_the_request_that_the_plan_names_is_read_while_it_is_there() -> None:
+    def approved(there: str) -> list[str]:
+        names: list[str] = []
+
+        def node(script: str, args: dict[str, Any], host: str) -> str:
+            if script != "kubelet_serving_ask":
+                return ""
+            names.append(args["name"])
+            return f"@value request_0 {line_of(there)}\n@done\n" if args["name"] in ("", there) else "@done\n"
+
+        args = {"node_name": "w1", "names": ["w1"], "addresses": ["10.77.0.21"], "asker": "m2", "api": {}, "began": 0}
+        step = planned("kubelet_serving_approve", {**args, "request": "csr-a"})
+        list(kubelet_serving_approve.apply(Work(node, "w1"), step))
+        return names
+
+    assert approved("csr-a") == ["csr-a"]
+    assert approved("csr-b") == ["csr-a", ""]
+
+
 KEYS = {"m1": b"0" * 32, "m2": b"0" * 32, "m3": b"1" * 32}
 PATH = "/etc/kubernetes/secrets.conf"
 

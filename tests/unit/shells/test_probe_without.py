@@ -34,6 +34,8 @@ _REPORTED = ("tool", "tools", "api", "openssl")  # whose value counts, and not o
 class Handler(BaseHTTPRequestHandler):
     """Says yes to everything."""
 
+    protocol_version = "HTTP/1.1"  # as an API server, it keeps the connection
+
     def log_message(self, format: str, *args: Any) -> None:
         """Quiet."""
 

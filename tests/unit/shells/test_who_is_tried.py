@@ -128,12 +128,14 @@ def test_a_running_kubelets_api_server_is_tried(shell: list[str]) -> None:
     )
 
 
+TOLD = "kr_rows nodes:node proxy:proxy 2>&1 >/dev/null"
+
+
 def _answers(*nodes: str) -> str:
-    """What kr_objects said, as far as it is read for this."""
-    rows = ",".join(f'{{"cells":["n","{n}","os","5.1","containerd://1"],"object":null}}' for n in nodes)
+    """What kr_list printed, as far as it is read for this."""
+    rows = "".join(f'{{"cells":["n","{n}","os","5.1","containerd://1"],"object":null}}\n' for n in nodes)
     config = '{"data":{"kubeconfig.conf":"clusters:\\n- cluster:\\n    server: https://api:8443\\n  name: default"}}'
-    said = ("{}", "{}", f'{{"rows":[{rows}]}}', "{}", "{}", "{}", config)
-    return "\n".join(f"{each}\n@code=200" for each in said)
+    return f"{rows}@code=200\n{config}\n@code=200\n"
 
 
 def _node(address: str, status: str = "Ready") -> str:
@@ -158,7 +160,7 @@ def test_one_control_plane_node_tries_the_kubelets(
     (tmp_path / "said").write_text(_answers(_node("10.0.0.9", "NotReady"), *ready))
     script = f"""kr_proxy_server() {{ echo "proxy $kr_name"; }}
     kr_kubelets() {{ echo "kubelets $*"; }}
-    KR_SET_CLUSTER={cluster} APISERVER_TEXT='{flags}' KR_SAID=$(cat {tmp_path}/said)
+    KR_SET_CLUSTER={cluster} APISERVER_TEXT='{flags}' KR_SAID=$({TOLD} <{tmp_path}/said)
     kr_servers"""
     lines = probe_output(shell, script).splitlines()
     assert lines[0] == "proxy api:8443"
@@ -168,7 +170,7 @@ def test_one_control_plane_node_tries_the_kubelets(
 def test_of_many_nodes_fifty_are_tried(shell: list[str], tmp_path: Path) -> None:
     (tmp_path / "said").write_text(_answers(*(_node(f"10.0.{i // 250}.{i % 250}") for i in range(1000))))
     script = f"""kr_proxy_server() {{ :; }}; kr_kubelets() {{ echo $# "$1"; }}
-    APISERVER_TEXT=--kubelet-preferred-address-types=InternalIP KR_SAID=$(cat {tmp_path}/said)
+    APISERVER_TEXT=--kubelet-preferred-address-types=InternalIP KR_SAID=$({TOLD} <{tmp_path}/said)
     kr_servers"""
     assert probe_output(shell, script) == "50 10.0.0.0\n"
 

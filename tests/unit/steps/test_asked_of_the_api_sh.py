@@ -175,16 +175,22 @@ def request(name: str, node: str, status: str = "{}") -> str:
 def test_only_a_nodes_own_requests_are_read(machine: Machine) -> None:
     items = [request("a", "w1"), request("b", "w10"), request("c", "w1", '{"conditions":[{"type":"Denied"}]}')]
     machine.answers({f"GET {REQUESTS}": [(200, f'{{"kind":"List","items":[{",".join(items)}]}}')]})
-    answer = machine.run(f"{ADMIN} kubelet_serving_ask.sh", node_name="w1")
+    answer = machine.run(f"{ADMIN} list.sh rows.sh kubelet_serving_ask.sh", node_name="w1")
     assert answer.done, answer.failure
     assert answer.values["api"] == "v1"
     read = [base64.b64decode(text).decode() for name, text in answer.values.items() if name.startswith("request_")]
     assert [text[: len('{"metadata":{"name":"a"')] for text in read] == ['{"metadata":{"name":"a"']
 
 
+def test_a_named_request_is_read_without_the_others(machine: Machine) -> None:
+    machine.answers({f"GET {REQUESTS}/a": [(200, f'{{"rows":[{{"cells":[],"object":{request("a", "w1")}}}]}}')]})
+    answer = machine.run(f"{ADMIN} list.sh rows.sh kubelet_serving_ask.sh", node_name="w1", name="a")
+    assert (sorted(answer.values), machine.asked("GET /apis")) == (["api", "request_1"], [f"GET {REQUESTS}/a "])
+
+
 def test_requests_that_may_not_be_read_are_not_none(machine: Machine) -> None:
     machine.answers({f"GET {REQUESTS}": [(403, "{}")]})
-    answer = machine.run(f"{ADMIN} kubelet_serving_ask.sh", node_name="w1")
+    answer = machine.run(f"{ADMIN} list.sh rows.sh kubelet_serving_ask.sh", node_name="w1")
     assert "certificate signing requests could not be read from https://10.0.0.1:6443: @code=403" in answer.failure
 
 

@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.canary import _pod, run_canary
 
 SPACE = "/api/v1/namespaces/kube-system"
-CREATE = "api.sh x509.sh admin.sh canary_pod.sh"
+CREATE = "api.sh x509.sh admin.sh list.sh canary_pod.sh"
 
 
 def pod(status: str, node: str = "w1") -> list[object]:
@@ -56,6 +56,15 @@ def test_the_pod_and_its_latest_warning_are_read(
     assert not (tmp_path / "vault").exists()
     wanted = {} if refused else {"pod": pod("ContainerCreating"), "warning": warning("New")}
     assert {key: json.loads(value) for key, value in answer.values.items()} == wanted
+
+
+@pytest.mark.parametrize("path", ["/api/v1/nodes/w1", f"{SPACE}/services"])
+def test_what_is_unread_is_not_taken_for_absent(shell: list[str], tmp_path: Path, path: str) -> None:
+    machine = Machine(tmp_path, shell)
+    machine.answers({"GET /api/v1/nodes/w1": table(["w1", "Ready"]), f"POST {SPACE}/pods": [(201, "{}")]})
+    machine.answers({f"GET {path}": [(200, '{"rows":[')]})
+    answer = machine.run(CREATE, AT_ONCE, do="create", name="c", node="w1", pod="{}", seconds=1)
+    assert (answer.refused or ("",))[0] == "unread"
 
 
 @pytest.mark.parametrize(("value", "default", "node"), [(1000, False, None), (-1, False, "w1"), (1000, True, "w1")])

@@ -80,15 +80,15 @@ def test_while_pods_may_be_starting_nothing_is_said() -> None:
 
 
 def test_the_tables_of_the_api_server_are_read(shell: list[str]) -> None:
-    said = """{"rows":[{"cells":["coredns","1/2",2,1,"12d","coredns","r.example/coredns:1","k8s-app=kube-dns"],"object":null}]}
+    said = """{"cells":["coredns","1/2",2,1,"12d","coredns","r.example/coredns:1","k8s-app=kube-dns"],"object":null}
 @code=200
-{"rows":[{"cells":["kube-proxy",4,4,3,4,3,"kubernetes.io/os=linux","12d","kube-proxy","r.example/p:1","a=b"],"object":null}]}
+{"cells":["kube-proxy",4,4,3,4,3,"kubernetes.io/os=linux","12d","kube-proxy","r.example/p:1","a=b"],"object":null}
+@code=200
+{"cells":["etcd-m1","1/1","Running","1 (5d ago)"]}
+{"cells":["kube-scheduler-m1","0/1","Terminating",0]}
 @code=200"""
-    before = "\n".join(["{}\n@code=200"] * 3)
-    said += """
-{"rows":[{"cells":["etcd-m1","1/1","Running","1 (5d ago)"]},{"cells":["kube-scheduler-m1","0/1","Terminating",0]}]}
-@code=200"""
-    script = f"""printf '%s\\n' '{before}\n{said}' | awk -v edge="$KR_EDGE" "$KR_OBJECTS"; kr_val api asked"""
+    kinds = "leases:lease workloads:Deployment workloads:DaemonSet pods:pod"
+    script = f"""printf '%s\\n' @code=200 '{said}' | kr_rows {kinds}; kr_val api asked"""
     section = probe_section(shell, script)
     assert controllers.parse(section).workloads == (
         Workload("Deployment", "coredns", 1, 2),

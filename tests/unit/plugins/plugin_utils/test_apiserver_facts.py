@@ -155,21 +155,24 @@ def test_a_time_with_an_offset_becomes_utc() -> None:
 
 
 def run(shell: list[str], call: str, stdin: str) -> str:
-    text = f". {sh_file('api.sh')}; {call}"
+    """stdin: what the API server answers."""
+    files = "; ".join(f". {sh_file(name)}" for name in ("api.sh", "list.sh", "rows.sh", "controllers.sh"))
+    asking = "KR_FACTOR=1; kr_progress() { :; }; exec 9<&0; kr_as() { cat <&9; }"
+    text = f"{files}; KR_URL=https://a:1 KR_ARG_CA=ca; {asking}; {call}"
     return subprocess.run(
         [*shell, "-c", text], input=stdin, capture_output=True, text=True, check=True, timeout=30
     ).stdout
 
 
 def test_leases_and_nodes_are_read_out_of_json_by_every_shell(shell: list[str]) -> None:
-    assert run(shell, "kr_lease_lines", LEASES).splitlines() == [
+    assert run(shell, "kr_list conf 9 /leases | kr_rows lease", LEASES).splitlines() == [
         "kube-node-lease m1 m1 2026-11-20T23:59:38.210175Z",
         "kube-node-lease w1 - -",
         "@code=200",
     ]
-    assert run(shell, "kr_node_lines", TABLE).splitlines() == [
-        "m1 Ready control-plane",
-        "w1 NotReady,SchedulingDisabled \\u003cnone\\u003e",
+    assert run(shell, "kr_list conf 9 /nodes | kr_rows node", TABLE).splitlines() == [
+        "m1 Ready control-plane v1.36.3",
+        "w1 NotReady,SchedulingDisabled \\u003cnone\\u003e v1.36.3",
         "@code=200",
     ]
 
@@ -200,10 +203,10 @@ NODE = (
 
 
 def test_why_nodes_are_not_ready_is_asked_in_one_go_and_only_of_those(shell: list[str]) -> None:
-    table = "m1 Ready control-plane\nw1 NotReady,SchedulingDisabled <none>\nw2 Unknown <none>\n@code=200\n"
-    asked = f"""kr_as() {{ shift 3; echo "$@" >&2; cat; }}
-    . {sh_file("controllers.sh")}
-    kr_conditions conf ca 3 https://a:1 '{table}'"""
+    cells = (("m1", "Ready"), ("w1", "NotReady,SchedulingDisabled"), ("w2", "Unknown"))
+    table = "".join(f'{{"cells":["{name}","{status}","<none>"]}}\n' for name, status in cells)
+    asked = f"""KR_SAID=$(echo '{table}@code=200' | kr_rows nodes:node 2>&1 >/dev/null); kr_told down
+    kr_conditions conf $KR_TOLD | grep -vx @code=200"""
     output = run(shell, asked, NODE % ("w1", "False") + NODE % ("w2", "Unknown"))
     why = "2026-11-20T20:00:00Z\tcontainer runtime network not ready:  cni  plugin not initialized"
     assert output.splitlines() == [

@@ -340,12 +340,11 @@ def test_files_of_before_tell_names(tmp_path: Path) -> None:
 
 def test_the_addresses_of_node_objects_come_with_them(shell: list[str]) -> None:
     rows = (
-        '{"columnDefinitions":[],"rows":[{"cells":["m1","Ready","control-plane","5d","v1.36.3","10.77.0.11","\\u003cnone\\u003e",'
-        '"Debian","6.1"],"object":null},{"cells":["w1","Ready","\\u003cnone\\u003e","5d","v1.36.3","fd00::1","192.0.2.7","D"],"x":1},'
-        '{"cells":["old","Ready","\\u003cnone\\u003e","5d","v1.36.3","\\u003cnone\\u003e","\\u003cnone\\u003e"]}]}\n@code=200\n'
+        '{"cells":["m1","Ready","control-plane","5d","v1.36.3","10.77.0.11","\\u003cnone\\u003e","Debian","6.1"],"object":null}\n'
+        '{"cells":["w1","Ready","\\u003cnone\\u003e","5d","v1.36.3","fd00::1","192.0.2.7","D"],"x":1}\n'
+        '{"cells":["old","Ready","\\u003cnone\\u003e","5d","v1.36.3","\\u003cnone\\u003e","\\u003cnone\\u003e"]}\n@code=200\n'
     )
-    api = sh_file("api.sh").read_text()
-    argv = [*shell, "-c", f"{api}\nkr_node_lines"]
+    argv = [*shell, "-c", f"{sh_file('rows.sh').read_text()}\nkr_rows node"]
     text = subprocess.run(argv, input=rows, capture_output=True, text=True, check=True).stdout
     section = Section("controllers", "ok", values={"api": "asked"})
     section.outputs = {"leases": Output(0, "@code=200\n"), "nodes": Output(0, text)}

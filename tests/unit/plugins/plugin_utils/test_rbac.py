@@ -214,6 +214,10 @@ def test_only_names_where_only_etcd_answers() -> None:
         "rbac.autoupdate_off",
         "apiserver.extension_auth_config",
         "apiserver.aggregated_api_down",
+        "apiserver.webhook_unavailable",
+        "apiserver.admission_failing",
+        "apiserver.webhook_ignored",
+        "apiserver.webhook_bypassed",
     }
 
 
@@ -294,7 +298,7 @@ def test_keys_of_etcd_are_names() -> None:
         "rbac",
         "ok",
         values={"api": "not_listening"},
-        outputs={"keys": Output(0, json.dumps({"kvs": kvs}) + "\n@code=200\n")},
+        outputs={"keys": Output(0, json.dumps({"kvs": kvs}) + "\n@code=200\n" * 8)},
     )
     facts = parse(section)
     assert (facts.source, list(facts.objects)) == ("etcd", ["ClusterRole cluster-admin"])

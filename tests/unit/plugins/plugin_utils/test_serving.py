@@ -297,6 +297,12 @@ def test_unexpected_requests_are_reported_with_their_node_or_the_first_master() 
     assert set(found(limited)) == {("serving_csr_unexpected", "w1")}
 
 
+def test_many_requests_of_unknown_nodes_are_one_finding() -> None:
+    cluster = cluster_of(*(asked(name=f"csr-{i}", username=f"system:node:x{i}") for i in range(20)))
+    (finding,) = judge(cluster, ("kubelet",))[0]
+    assert (finding.code, finding.summary[:20]) == ("kubelet.serving_csr_unknown_node", "at least 20 requests")
+
+
 def test_it_is_unknown_where_no_api_server_answers() -> None:
     _, outcomes = judge(cluster_of(reported=False), ("kubelet",))
     states = {(o.code, o.host): o.state for o in outcomes}

@@ -167,18 +167,18 @@ def _item(name: str, at: str = "2026-11-20T21:57:00Z", user: str = "system:node:
 
 
 def _list(*items: dict[str, Any]) -> str:
-    head = {"kind": "CertificateSigningRequestList", "apiVersion": "certificates.k8s.io/v1", "metadata": {}}
-    return json.dumps({**head, "items": items}, separators=(",", ":")) + "\n@code=200\n"
+    """As kr_list prints it."""
+    return "".join(json.dumps(item, separators=(",", ":")) + "\n" for item in items) + "@code=200\n"
 
 
 def test_the_node_sends_what_waits_and_the_controller_reads_it(shell: list[str]) -> None:
     approved = _item("done", conditions=[{"type": "Approved"}])
     minutes = [_item(f"w1-{i}", f"2026-11-20T21:{i:02}:00Z") for i in (10, 50, 30, 20, 40)]
     text = _list(approved, *minutes, _item("other", user="system:node:w2"))
-    api = sh_file("api.sh").read_text()
+    api = sh_file("rows.sh").read_text()
 
     def run(text: str) -> str:
-        argv = [*shell, "-c", f"{api}\nkr_request_lines || :"]
+        argv = [*shell, "-c", f"{api}\nkr_rows request"]
         return subprocess.run(argv, input=text, capture_output=True, text=True, check=True).stdout
 
     read = read_requests("@version=v1\n" + run(text))

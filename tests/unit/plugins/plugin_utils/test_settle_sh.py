@@ -233,7 +233,9 @@ class Api:
             **more,
         }
         head = [f"{key}='{value}'" for key, value in values.items()]
-        parts = [sh_text(name) for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", script)]
+        parts = [
+            sh_text(name) for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", "list.sh", "rows.sh", script)
+        ]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.folder)
         ran = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=False, timeout=60)
         return Answer(ran.returncode, ran.stdout, ran.stderr)

@@ -44,8 +44,8 @@ def configured(
         "cells": ["kyverno-svc", ready, "1y"],
         "object": {"metadata": {"name": "kyverno-svc", "managedFields": [{"time": "2026-01-02T03:04:05Z"}]}},
     }
-    answer = (200, json.dumps({"kind": "Table", "rows": [row]})) if ready else (404, '{"kind":"Status"}')
-    there = endpoints(["kyverno/kyverno-svc"], [(code, "") if code else answer, (answer[0], "")])
+    answer = (200, [row]) if ready else (404, [])
+    there = endpoints(["kyverno/kyverno-svc"], [(code, []) if code else answer, (answer[0], [])])
     found = webhooks("validatingwebhookconfigurations", [{"metadata": meta, "webhooks": [outside, hook]}], there)
     subject = captured("current", "healthy")
     nodes = [
@@ -101,7 +101,7 @@ def test_it_is_not_forgotten_while_it_is_ignored() -> None:
 
 
 def test_a_service_without_an_endpoints_object_is_not_dead() -> None:
-    assert endpoints(["a/external-name"], [(404, "{}"), (200, "{}")]) == {}
+    assert endpoints(["a/external-name"], [(404, []), (200, [])]) == {}
 
 
 def test_a_selector_that_only_lets_pods_opt_out_blocks_the_cluster() -> None:
