@@ -231,6 +231,8 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     facts = node.rbac
     if facts is None or facts.source != "api":
         return CouldNotTell(f"it could not be read: {facts.why if facts else 'not inspected'}")
+    if why := facts.unread.get("auth_config"):
+        return CouldNotTell(f"it could not be read: {why}")
     config = facts.auth_config
     where = "ConfigMap kube-system/extension-apiserver-authentication"
     if config is None:
@@ -276,6 +278,8 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
     facts = node.rbac
     if facts is None or facts.source != "api":
         return CouldNotTell("APIServices could not be read")
+    if why := facts.unread.get("aggregated"):
+        return CouldNotTell(f"APIServices could not be read: {why}")
     down = [api for api in facts.aggregated if api.available != "True"]
     if not down:
         return Ok()
