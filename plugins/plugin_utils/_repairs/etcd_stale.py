@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import own_args, peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.lists import need_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,
@@ -32,6 +33,7 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     count = view.quorum(cluster)
     if not entries:
         raise Refuse("the etcd member list no longer has such an entry")
+    need_lists(cluster, "nodes")
     gone = _gone(cluster)
     if homes := {each.name for m in entries if m.id not in gone for each in nodes_at(m, cluster)}:
         raise Refuse(
