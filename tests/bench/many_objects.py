@@ -9,6 +9,7 @@ from __future__ import annotations
 import argparse
 import json
 import os
+import re
 import statistics
 import tempfile
 import threading
@@ -31,6 +32,7 @@ class Measured:
     """One size."""
 
     seconds: float
+    node_seconds: float  # processor time of one probe on m1, which other load on the machine changes least
     node_mb: float
     controller_mb: float
     blind: tuple[str, ...]  # vital checks without a result
@@ -79,13 +81,26 @@ def measure(lab: str, runs: int, folder: Path) -> Measured:
     diagnose = [BIN / "ansible-playbook", "-i", folder / "inventory.yml", "playbooks/diagnose.yml"]
     done = [watched([*diagnose, "-e", f"kuberevive_report_dir={folder}"], mark, env={_MARK: mark}) for _ in range(runs)]
     (folder / "terminal.txt").write_text(done[-1][2], encoding="utf-8")
-    probe = [ROOT / "lab/lab", "exec", "--name", lab, "m1", "--", "env", f"{_MARK}=m1-{mark}", "sh", "-s"]
+    probe = [
+        ROOT / "lab/lab",
+        "exec",
+        "--name",
+        lab,
+        "m1",
+        "--",
+        "env",
+        f"{_MARK}=m1-{mark}",
+        "sh",
+        "-c",
+        "sh -s; times",
+    ]
     __, node_mb, answer = watched(probe, f"m1-{mark}", assemble(LIMITS))
     if not node_mb or "out nodes" not in answer:
         raise SystemExit("the probe was not seen running on m1")
+    worked = sum(60 * float(m) + float(s) for m, s in re.findall(r"(\d+)m([\d.]+)s", answer.splitlines()[-1]))
     unknown = json.loads((folder / "report.json").read_text(encoding="utf-8"))["could_not_tell"]
     blind = tuple(f"{each['code']}@{each['host']}" for each in unknown if each["vital"])
-    return Measured(statistics.median(each[0] for each in done), node_mb, max(each[1] for each in done), blind)
+    return Measured(statistics.median(each[0] for each in done), worked, node_mb, max(each[1] for each in done), blind)
 
 
 def main() -> int:
@@ -98,8 +113,10 @@ def main() -> int:
     options = parser.parse_args()
     lab, name = ROOT / "lab/lab", ("--name", options.name)
     found: list[Measured] = []
-    print("| Nodes | ClusterRoles | CSRs | diagnosis | node | controller | vital checks without a result |")
-    print("|---|---|---|---|---|---|---|")
+    print(
+        "| Nodes | ClusterRoles | CSRs | diagnosis | CPU on the node | its memory | controller | vital checks without a result |"
+    )
+    print("|---|---|---|---|---|---|---|---|")
     with tempfile.TemporaryDirectory() as scratch:
         try:
             run([lab, "up", *name, "--profile", options.profile, "--masters", 1, "--workers", 1])
@@ -107,15 +124,17 @@ def main() -> int:
                 ballast = ("--nodes", nodes, "--cluster-roles", roles, "--csrs", requests)
                 run([lab, "ballast", *name, *ballast])
                 found.append(one := measure(options.name, options.runs, (options.keep or Path(scratch)) / str(nodes)))
-                figures = f"{one.seconds:.1f} s | {one.node_mb:.0f} MB | {one.controller_mb:.0f} MB"
+                figures = f"{one.seconds:.1f} s | {one.node_seconds:.1f} s | {one.node_mb:.0f} MB | {one.controller_mb:.0f} MB"
                 print(f"| {nodes} | {roles} | {requests} | {figures} | {', '.join(one.blind) or 'none'} |", flush=True)
         finally:
             run([lab, "down", *name], check=False)
     small, large = found
     growth, linear = large.seconds / small.seconds, SIZES[1][0] / SIZES[0][0]
     print(f"\n{linear:.0f} times the objects take {growth:.1f} times as long ({options.runs} runs each)")
+    work = large.node_seconds / small.node_seconds
+    print(f"and {work:.1f} times the processor time on the node")
     fits = large.node_mb <= _NODE_MB and large.controller_mb <= _CONTROLLER_MB
-    return 0 if growth <= linear and fits and not large.blind else 1
+    return 0 if max(growth, work) <= linear and fits and not large.blind else 1
 
 
 if __name__ == "__main__":
