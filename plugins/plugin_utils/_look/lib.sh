@@ -50,7 +50,12 @@ kr_text() { printf '%s out %s\n%s\n%s rc %s\n' "$KR_EDGE" "$1" "$2" "$KR_EDGE" "
 
 # kr_blob NAME <TEXT: a long one, packed if the node can.
 kr_blob() {
-  kr_have gzip || { kr_out "$1" cat; return; }
+  if ! kr_have gzip; then # not by kr_out, which gives its command no input
+    printf '%s out %s\n' "$KR_EDGE" "$1"
+    cat
+    printf '\n%s rc 0\n' "$KR_EDGE"
+    return
+  fi
   printf '%s packed %s\n' "$KR_EDGE" "$1"
   gzip -1c | base64
   printf '%s\n' "$KR_EDGE"

@@ -193,3 +193,8 @@ def test_the_keys_of_etcd_are_paged_too(shell: list[str], tmp_path: Path, is_cut
     assert (facts.source, list(facts.objects)) == (
         ("", []) if is_cut else ("etcd", ["ClusterRole admin", "ClusterRole view"])
     )
+
+
+def test_a_node_without_gzip_sends_its_lists_as_they_are(shell: list[str]) -> None:
+    section = probe_section(shell, "kr_have() { false; }; printf @code=200 | kr_blob objects")
+    assert section.outputs["objects"].text == "@code=200"
