@@ -108,11 +108,14 @@ def test_no_cut_adds_a_repair_or_hides_a_fault(situation: str, layer: str, serve
     # One page of each list (of four, if there is nothing to hide);
     # every second cut comes behind a brace, where the rest looks most like a whole answer.
     last = {page.split()[0]: page for page in draw.sample(sorted(pages), len(pages))}
-    for page in list(last.values())[: 4 if situation == "healthy" else None]:
+    chosen = list(last.values())[: 4 if situation == "healthy" else None]
+    # The few lists of the controllers get both kinds of cut, the many of rbac one each.
+    cuts = [(page, kind) for page in chosen for kind in ((draw.random() < 0.5,) if layer == "rbac" else (True, False))]
+    for page, is_noticed in cuts:
         body = capture(situation)["pages"][page][1].encode().rstrip()
         braces = [place + 1 for place, byte in enumerate(body[:-1]) if byte == ord("}")]
         place = draw.choice(braces) if braces and draw.random() < 0.5 else draw.randrange(len(body))
-        how = (page, place, draw.random() < 0.5)
+        how = (page, place, is_noticed)
         cluster, __ = replayed(situation, layer, draw.choice(shells), server, cut(*how))
         assert steps(cluster) <= planned, how
         assert found(cluster) <= known, how
