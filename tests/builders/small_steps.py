@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import shlex
 import subprocess
-from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -78,9 +77,9 @@ class Machine:
         for name in ("vault", "run", "shm"):
             (self.root / name).write_text("")
 
-    def run(self, scripts: str, output: str = "", /, feed: Iterable[bytes] | None = None, **args: Any) -> Answer:
-        """said: sh between the last script and those before it."""
-        if feed is not None:
+    def run(self, scripts: str, output: str = "", /, **args: Any) -> Answer:
+        """said: sh between the last script and those before it. feed, among args: the data that follows the script."""
+        if (feed := args.pop("feed", None)) is not None:
             (self.root / "fed").write_bytes(b"".join(feed))
             output += f"\nexec 5<{self.root}/fed; rm {self.root}/fed"
         api = {"address": "10.0.0.1", "port": "6443", "ca": "/ca.crt", "cert": "", "key": "", "ca_key": ""}

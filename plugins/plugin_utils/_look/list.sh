@@ -6,8 +6,6 @@
 # @code=200. That line comes only after the last page, and only if each page was whole and curl had no error. Otherwise
 # it is curl's message or "@why=…", "@anonymous" if the API server saw no certificate, and @code= with the HTTP code
 # (000 if there is none that explains it). The rows before that are true, but not all.
-NL='
-'
 KR_PAGE_ROWS=500
 KR_LIST_SECONDS=60 # for all lists of one call: pages without end must not cost the node its whole answer
 KR_BUSY_SECONDS=30 # that are waited for one page, as Retry-After says

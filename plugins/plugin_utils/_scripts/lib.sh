@@ -5,6 +5,9 @@ PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
 LC_ALL=C
 export PATH LC_ALL
 umask 077
+# shellcheck disable=SC2034 # also for the files that are shared with the probe
+NL='
+'
 # The best first. One per line, because some scripts split words only there.
 KR_BACKUP_ROOTS='/var/lib/kuberevive
 /run/kuberevive

@@ -182,8 +182,6 @@ kr_undo() {
 
 kr_kubelet_decided() { ! kr_own_process kubelet || kr_kubelet_healthy "$KR_ARG_HEALTHZ"; }
 
-NL='
-'
 case $KR_ARG_DO in
   list) kr_runs </dev/null ;;
   tell) kr_describe_run </dev/null ;;

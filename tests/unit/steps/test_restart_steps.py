@@ -14,6 +14,7 @@ import pytest
 from builders.confined import confined
 from builders.sh_files import sh_text
 from builders.shells import SHELLS
+from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 
@@ -228,3 +229,12 @@ def test_the_backoff_is_reset_once(place: Path) -> None:
     assert (again.done, again.changed) == (True, False)
     assert again.lines == ["the kubelet has already been restarted"]
     assert (place / "asked").read_text(encoding="utf-8") == "asked\n"
+
+
+def test_a_step_finds_the_log_of_a_pod(shell: list[str], tmp_path: Path) -> None:
+    """Without it, a component that the API server rejects would count as accepted."""
+    log = tmp_path / f"pods/kube-system_kube-scheduler-m1_{'a' * 32}/kube-scheduler/3.log"
+    log.parent.mkdir(parents=True)
+    log.touch()
+    machine = Machine(tmp_path, shell, places={"/var/log/pods": tmp_path / "pods"})
+    assert machine.run("api.sh journal.sh", 'kr_pod_log kube-scheduler; kr_note "$KR_LOG"; exit').lines == [str(log)]
