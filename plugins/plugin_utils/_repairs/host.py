@@ -39,6 +39,7 @@ __all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "runtime_runs"]
 # Enough that the kubelet neither evicts pods (10 %) nor collects images (15 %).
 _TARGET_SHARE = 0.15
 _TARGET_BYTES = 2 * 1024**3
+_ETCD_LOG = 512 * 1024**2  # bytes, as in etcd_member.sh
 _BACKUPS = "/var/lib/kuberevive"
 _INODES_SHARE = 0.10
 _STOPPED = ("inactive", "failed")
@@ -87,14 +88,14 @@ def _target(disk: Disk) -> int:
 
 
 def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
-    """Bytes that the replacement of a lost etcd member will need there: its database, or on a peer a snapshot and twice that to spare."""
+    """Bytes that the replacement of a lost etcd member will need there: its database and log, or on a peer a snapshot and twice that to spare."""
     masters = cluster.masters if node.is_master else ()
     lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
     if not lost or node.etcd is None:
         return 0
     size = max(m.etcd.db_size for m in masters if m.etcd is not None)
     if node.name in lost:
-        return size if disk == disk_with(node, node.etcd.data_dir) else 0
+        return size + _ETCD_LOG if disk == disk_with(node, node.etcd.data_dir) else 0
     return 3 * size if disk == disk_with(node, _BACKUPS) else 0
 
 

@@ -90,6 +90,9 @@ kr_db=$((${KR_ARG_DB_SIZE:-0} / 1024))
 [ "$kr_db" -gt 0 ] || kr_refuse no_size "the size of the database of the member at $KR_ARG_PEER_ENDPOINT is unknown"
 kr_all=$(kr_df "$kr_v" 2)
 kr_stay=$((${kr_all:-0} / 10 > 2 * kr_db ? ${kr_all:-0} / 10 : 2 * kr_db))
+# Below 15 %, the kubelet deletes images and evicts pods, unless it is set up otherwise: as on a disk that is there now.
+kr_mark=$((${kr_all:-0} * 15 / 100)) kr_idle=$(kr_df "$kr_v" 4)
+[ "${kr_idle:-0}" -lt "$kr_mark" ] || [ "$kr_stay" -ge "$kr_mark" ] || kr_stay=$kr_mark
 kr_room "$kr_v" "$kr_db" "$kr_stay" "an etcd snapshot" \
   "or save one on another disk of $(uname -n), and within ten minutes run again with -e kuberevive_fresh_snapshot=PATH"
 kr_s=$kr_v/etcd-snapshot.db KR_REASONS=

@@ -173,6 +173,8 @@ SNAPSHOT = {f"peer_{word}": "x" for word in ("endpoint", "ca", "cert", "key")}
         ("8000000 1 2110000 74%", 2 << 30, "2048 MiB in"),  # 10 MiB would be left for etcd's own log
         ("8000000 1 6000000 25%", 2 << 30, "4096 MiB must stay free"),
         ("100000000 1 11000000 89%", 2 << 30, "9766 MiB must stay free"),
+        ("100000000 1 16000000 84%", 2 << 30, "14649 MiB must stay free"),  # the kubelet would delete images
+        ("100000000 1 14000000 86%", 2 << 30, ""),
         ("100000000 1 90000000 9%", 0, "the size of the database of the member at"),
     ],
 )

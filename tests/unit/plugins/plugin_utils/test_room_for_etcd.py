@@ -22,7 +22,7 @@ def wanted(situation, host, size):
 
 @pytest.mark.parametrize(
     ("situation", "host", "gib"),
-    [("power-loss", "m2", 23), ("power-loss", "m1", 39), ("power-loss", "w1", 15), ("healthy", "m1", 15)],
+    [("power-loss", "m2", 23.5), ("power-loss", "m1", 39), ("power-loss", "w1", 15), ("healthy", "m1", 15)],
     ids=["the lost member", "its peer", "a worker", "no member is lost"],
 )
 def test_the_target_has_room_for_a_database_of_8_gib(situation, host, gib):
