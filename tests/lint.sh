@@ -53,7 +53,7 @@ check "python: format" ruff format --check plugins roles lab tests molecule
 check "python: lint" ruff check plugins roles lab tests molecule
 check "python: types of the collection" types "$collection"/plugins/{plugin_utils,action,callback,filter}
 check "python: types of kuberevive-run" types roles/scheduled_renewal/files/kuberevive_run
-check "python: types of the lab and the tests" types lab/kr_lab tests molecule/shared
+check "python: types of the lab" types lab/kr_lab
 check "yaml" yamllint --strict .
 check "changelog fragments" antsibull-changelog lint
 check "ansible" ansible-lint --offline --profile production

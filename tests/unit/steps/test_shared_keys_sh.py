@@ -45,7 +45,7 @@ class Nodes(StepBase):
     def __init__(self, machine: Machine) -> None:
         self.machine, self.host, self.printed = machine, "m2", ""
 
-    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
+    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Any = None) -> Answer:
         answer = self.machine.run(script, **{name: _flat(value) for name, value in args.items()})
         self.printed += str(vars(answer))
         return answer
