@@ -35,6 +35,7 @@ class Work(StepBase):
         """One script on one host."""
         name, where = script.rsplit(maxsplit=1)[-1].removesuffix(".sh"), at or self.host
         self.asked.append((name, where))
+        args = args if feed is None else {**args, "feed": b"".join(feed)}
         return Answer(0, self.answers(name, args, where) or "@done\n", "")
 
     def streams(self, at: str) -> bool:

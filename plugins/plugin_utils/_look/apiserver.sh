@@ -37,7 +37,7 @@ kr_probe_events() {
 }
 
 kr_probe_lines() {
-  KR_LIST_SECONDS=3 kr_list "$kr_conf" 3 \
+  kr_lists_within 3 kr_list "$kr_conf" 3 \
     "/api/v1/namespaces/kube-system/events?includeObject=Object&fieldSelector=reason%3DUnhealthy" |
     tr '{' '\n' | awk '
       /"kind":"Pod"/ { pod = $0; sub(/.*"name":"/, "", pod); sub(/".*/, "", pod) }

@@ -176,7 +176,7 @@ kr_conditions() {
     shift
     kr_kinds="$kr_kinds ready"
   done
-  KR_LIST_SECONDS=15 kr_list "$kr_asked" 9 "$@" | kr_rows "$kr_kinds"
+  kr_lists_within 15 kr_list "$kr_asked" 9 "$@" | kr_rows "$kr_kinds"
 }
 
 # kr_hanging KUBECONFIG NODE…: the volumes of all nodes, and the pods of these. The cache of the API server knows pods
@@ -189,6 +189,6 @@ kr_hanging() {
     shift
     kr_kinds="$kr_kinds bound"
   done
-  KR_LIST_SECONDS=15 kr_list "$kr_asked" 9 "/apis/storage.k8s.io/v1/volumeattachments?includeObject=None" "$@" |
+  kr_lists_within 15 kr_list "$kr_asked" 9 "/apis/storage.k8s.io/v1/volumeattachments?includeObject=None" "$@" |
     kr_rows "$kr_kinds"
 }

@@ -18,6 +18,13 @@ kr_list() {
   kr_pages kr_api_pages "$@"
 }
 
+# kr_lists_within SECONDS COMMAND…: kr_list or kr_pages with another time for all lists.
+kr_lists_within() (
+  KR_LIST_SECONDS=$1
+  shift
+  "$@"
+)
+
 # kr_list_failure TEXT: of what kr_list has printed, why the first list that is unread is so, in one line.
 kr_list_failure() {
   printf '%s\n' "$1" | awk '
@@ -176,18 +183,18 @@ KR_PAGE='
     else if (starts && text ~ /^HTTP\//) head = 1
     else plain = plain text
   }
-  function answer(code,   whole, listed, token, why, i) {
+  function answer(code,   whole, listed, onward, why, i) {
     if (error ~ /^curl: \(28\)/) stop("late", "-", error "\n@code=000")
     if (error != "") stop(code == "000" && error !~ /^curl: \(5[256]\)/ ? "none" : "cut", "-", error "\n@code=000")
     whole = began && !depth && !quoted && !broken
     listed = rows || outer ~ /"(rows|items)": *(\[\]|null)/
-    token = whole && (listed || code == "410") ? value(outer, "continue") : ""
+    onward = whole && (listed || code == "410") ? value(outer, "continue") : ""
     if (code == "200") {
       if (!whole) stop("cut", "-", "@why=the answer is cut off, or is not JSON\n@code=000")
       for (i = 1; i <= rows; i++) print row[i]
       if (!listed) print outer
-      if (rows && outer ~ /"more": *true/) token = value(row[rows], "key") # etcd
-      if (token != "") stop("more", token, "@why=the next page is the same one again\n@code=000")
+      if (rows && outer ~ /"more": *true/) onward = value(row[rows], "key") # etcd
+      if (onward != "") stop("more", onward, "@why=the next page is the same one again\n@code=000")
       print "@code=200"
     } else {
       why = began ? value(outer, "message") : plain
@@ -196,7 +203,7 @@ KR_PAGE='
       why = why "@code=" code
       # The revision of the first page is gone. With this token the rest comes as it is now: what exists all the time is
       # still listed exactly once.
-      if (code == "410" && token != "") stop("more", token, why)
+      if (code == "410" && onward != "") stop("more", onward, why)
       if (code == "429") stop("busy", wait > 0 ? wait : 1, why)
       print why
     }

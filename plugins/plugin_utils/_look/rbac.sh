@@ -98,7 +98,7 @@ kr_rbac_keys() {
   kr_etcd_reach || return 0
   kr_pick "$APISERVER_TEXT" etcd-prefix /registry
   kr_prefix=$KR_PICK
-  KR_LIST_SECONDS=30 kr_pages kr_key_page 6 clusterroles clusterrolebindings roles/kube-system roles/kube-public \
+  kr_lists_within 30 kr_pages kr_key_page 6 clusterroles clusterrolebindings roles/kube-system roles/kube-public \
     rolebindings/kube-system rolebindings/kube-public configmaps/kube-system configmaps/kube-public | kr_blob keys
 }
 

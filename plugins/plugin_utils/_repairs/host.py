@@ -64,7 +64,7 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
             where = ", ".join(big) or "no large files were found within the time limit of the probe"
             left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
             continue
-        target = _target(disk) + _for_etcd(node, cluster, disk)
+        target = max(_target(disk), int(disk.size * _TARGET_SHARE) + _for_etcd(node, cluster, disk))
         missing = max(target - disk.free, 0) if lacks[0] else size
         estimates[disk.mount] = [min(size, missing), files]
         about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
@@ -88,7 +88,7 @@ def _target(disk: Disk) -> int:
 
 
 def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
-    """Bytes that the replacement of a lost etcd member will need there: its database and log, or on a peer a snapshot and twice that to spare."""
+    """Bytes that the replacement of a lost etcd member needs there: its database and log; on a peer a snapshot, and twice that to spare."""
     masters = cluster.masters if node.is_master else ()
     lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
     if not lost or node.etcd is None:

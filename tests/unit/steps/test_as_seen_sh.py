@@ -76,7 +76,7 @@ def test_the_first_script_of_a_step_asks(
 ) -> None:
     texts: list[str] = []
 
-    def ask(_: object, text: str, __: int) -> dict[str, Any]:
+    def ask(_: object, text: str, __: int, **streams: object) -> dict[str, Any]:
         texts.append(text)
         return {"rc": 0, "stdout": said}
 

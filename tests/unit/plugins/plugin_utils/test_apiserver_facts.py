@@ -157,7 +157,7 @@ def test_a_time_with_an_offset_becomes_utc() -> None:
 def run(shell: list[str], call: str, stdin: str) -> str:
     """stdin: what the API server answers."""
     files = "; ".join(f". {sh_file(name)}" for name in ("api.sh", "list.sh", "rows.sh", "controllers.sh"))
-    asking = "KR_FACTOR=1; kr_progress() { :; }; exec 9<&0; kr_as() { cat <&9; }"
+    asking = "NL='\n' KR_FACTOR=1; kr_progress() { :; }; exec 9<&0; kr_as() { cat <&9; }"
     text = f"{files}; KR_URL=https://a:1 KR_ARG_CA=ca; {asking}; {call}"
     return subprocess.run(
         [*shell, "-c", text], input=stdin, capture_output=True, text=True, check=True, timeout=30

@@ -21,7 +21,7 @@ def reconstructed(last: str, clones: tuple[str, ...] = (), **files: str) -> list
 
     def answers(script: str, args: dict[str, Any], host: str) -> str:
         if args["do"] == "take":
-            written.append(base64.b64decode(args["data"]).decode())
+            written.append(args["feed"].decode())
         return f"@value piece {base64.b64encode(files.get(host, last).encode()).decode()}\n@done\n"
 
     step = planned(

@@ -62,6 +62,7 @@ YES_OR_NO = {
     "ProbeAnswer.kubelet": "the probe's mark is only missing where its answer is cut off",
     "RbacFacts.skipped": "it says that nobody asked",
     "RbacObject.autoupdate": "an annotation",
+    "RbacObject.untouched": "where that is unknown, its rules are compared",
     "RuntimeFacts.config_secret": _FILE,
     "RuntimeFacts.live_restore": "no restart is made where it was not said",
     "RuntimeFacts.shim_runs": f"/proc needs no tool, and {_REPORTED}",
