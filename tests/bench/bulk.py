@@ -89,7 +89,8 @@ class Bench:
         def plain() -> None:
             self.on("m1", f"{_ETCDCTL} snapshot save /var/tmp/plain.db")
 
-        return self.in_turn(runs, {"snapshot": ours, "gateway": without_etcdctl, "etcdctl": plain})
+        took = self.in_turn(runs, {"etcdctl": plain, "snapshot": ours})
+        return took | self.in_turn(1, {"gateway": without_etcdctl})  # once: it takes minutes
 
     def copies(self, runs: int) -> Times:
         """500 MiB from m1 to m2, with the checksum at the source, as images and etcd data go."""
