@@ -133,7 +133,8 @@ class Bench:
         """Seconds from the start of the playbook, which is then left to finish, and must succeed."""
 
         def row() -> str:
-            return "".join(re.findall(r".*, m2, .*", self.on("m1", f"{_ETCDCTL} member list")))
+            listed = self.on("m1", f"{_ETCDCTL} member list || :")  # it fails now and then while members change
+            return "".join(re.findall(r".*, m2, .*", listed))
 
         old, votes_at, is_over = row(), list[float](), threading.Event()
 
@@ -148,7 +149,7 @@ class Bench:
             playbook(self.inventory, "repair_etcd_member.yml", self.folder)
         finally:
             is_over.set()
-        return votes_at[0] - began
+        return (votes_at or [time.monotonic()])[0] - began
 
     @contextmanager
     def memory(self, peaks: list[int]) -> Iterator[None]:
@@ -168,6 +169,7 @@ def main() -> None:
     """Each size on the same lab, the smallest first."""
     runs, sizes = int(sys.argv[1]), sorted(map(int, sys.argv[3:])) or [200, 2048]
     rows, peaks, of_size = list[str](), list[int](), dict[int, Times]()
+    lab("down")  # one of an earlier bench may have other settings
     lab("up", "--profile", sys.argv[2])
     with tempfile.TemporaryDirectory() as folder:
         for size in sizes:

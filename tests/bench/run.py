@@ -13,6 +13,7 @@ output    what our callback and the reports cost ÷ a diagnosis of 100 pretended
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in the controller's processor time; needs no lab
 quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py. Only by name: it takes an hour
 bulk      snapshots, copies and a member replacement at 200 MiB and 2 GiB ÷ etcdctl, ssh and a script: see bulk.py
+objects   diagnose with 5,000 Nodes, 3,000 ClusterRoles and 20,000 CSRs ÷ with a tenth of them: see many_objects.py
 encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null; peak memory on both sides
 The 100 hosts are aliases of the lab's four nodes, each with an SSH connection of its own. Prints a Markdown table.
 """
@@ -301,6 +302,14 @@ def script(name: str, folder: Path, runs: int, profile: str, words: Sequence[str
     return []
 
 
+def objects(folder: Path, runs: int, profile: str) -> list[str]:
+    """It has a smaller lab, and options of its own."""
+    lab("down")
+    argv: list[str | Path] = [BIN / "python", HERE / "many_objects.py", "--runs", str(runs), "--profile", profile]
+    subprocess.run(argv, env={**os.environ, **_BUILDERS}, check=True)
+    return []
+
+
 def print_table(rows: Sequence[str]) -> None:
     """Of rows that line() has made."""
     print("\n| what | ours | yardstick | ratio | runs |\n|---|---|---|---|---|", *rows, sep="\n")
@@ -318,6 +327,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "renewal": partial(script, "repairs.py", words=["renewal"]),
     "quorum": partial(script, "quorum.py"),
     "encryption": encryption,
+    "objects": objects,
     "bulk": partial(script, "bulk.py"),
 }
 

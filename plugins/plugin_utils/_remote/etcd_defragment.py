@@ -79,7 +79,7 @@ def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
 
 
 def _defragment(etcd: EtcdClient, name: str, url: list[str], own: dict[str, Any] | None) -> Part:
-    """own: peer_args of its node; None: it is on none that was inspected."""
+    """own: peer_args of its node; None: that was not inspected, or --limit excludes it."""
     status = _status(etcd, url)
     if status is None:
         return did(False, f"etcd member {name} does not answer, and was not defragmented")

@@ -48,7 +48,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     args = {
         **peer_args(readers[0]),
         "room": room,
-        "members": {facts.status.member_id: peer_args(each) for each, facts in known if facts.status is not None},
+        "members": {  # on whose nodes the kubelet may be suspended
+            facts.status.member_id: peer_args(each)
+            for each, facts in known
+            if facts.status is not None and not each.outside
+        },
         "raise": _RAISE in cluster.allow,
         "quota": min((facts.quota for __, facts in known if facts.status is not None), default=0),
         "manifests": [

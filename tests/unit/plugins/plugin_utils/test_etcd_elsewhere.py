@@ -120,6 +120,12 @@ def test_an_alarm_that_stops_all_writes_is_reported_once() -> None:
     assert len(findings[0].evidence) == 3
 
 
+def test_no_kubelet_is_suspended_on_a_node_that_the_limit_excludes() -> None:
+    whole = cluster(*(facts(i, status=status(i, errors=("memberID:42 alarm:NOSPACE ",))) for i in (1, 2, 3)))
+    (step,) = decide(replace(whole, nodes=tuple(replace(n, outside=n.name == "m3") for n in whole.nodes)))[1]
+    assert [own["peer"] for own in step.args["members"].values()] == ["m1", "m2"]
+
+
 def test_members_whose_data_differs_are_named_and_nothing_is_done() -> None:
     """They answer "corrupt cluster" to every request, which was called a quorum that is not reached."""
     raised = ("memberID:2 alarm:CORRUPT ",)
