@@ -1,6 +1,6 @@
 says: |
   etcd.no_space on a disk so slow that a defragmentation takes longer than the liveness probe of etcd allows. The process is paused
-  most of the time while it writes its new database. (Only in a lab with `ballast --database 300`.)
+  twice for 80 seconds while it writes its new database. (Only in a lab with `ballast --database 300`.)
 nodes: [m1]
 steps:
   - sh: |
@@ -14,11 +14,11 @@ steps:
       until "/proc/$new/root/usr/local/bin/etcdctl" --cacert ca.crt --cert server.crt --key server.key put /junk </run/junk 2>&1 |
           grep -q 'space exceeded'; do :; done
       cat >/run/slow-disk <<'END'
-      defragments() { set -- /var/lib/etcd/member/snap/db.tmp*; [ -e "$1" ]; }
-      until defragments; do sleep 0.05; done
-      for _ in $(seq 32); do
-          pkill -STOP -x etcd; sleep 5; kill -CONT "$(pgrep -x etcd)"; sleep 0.01
-          defragments || exit 0
-      done
+      size() { stat -c %s /var/lib/etcd/member/snap/db.tmp* 2>/dev/null; }
+      pause() { kill -STOP "$(cat /run/etcd-before)"; sleep 80; kill -CONT "$(cat /run/etcd-before)"; }
+      until size >/dev/null; do sleep 0.02; done
+      pause
+      until [ "$(size || echo 99999999)" -gt 50000000 ]; do sleep 0.02; done
+      pause
       END
       systemd-run --quiet --collect sh /run/slow-disk
