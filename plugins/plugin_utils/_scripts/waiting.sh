@@ -74,7 +74,8 @@ kr_bulk_on() {
   set -- "$!"
   wait "$KR_BULK" 2>/dev/null
   set -- "$1" "$?"
-  if [ "$2" -ne 137 ]; then kill "$1" 2>/dev/null; return "$2"; fi
+  # Not TERM: a subshell of bash that has only just begun would run the step's trap on EXIT.
+  if [ "$2" -ne 137 ]; then { kill -KILL "$1"; wait "$1"; } 2>/dev/null; return "$2"; fi
   wait "$1" && return "$2"
 }
 

@@ -89,3 +89,10 @@ def test_the_progress_of_a_member_is_its_largest_database_and_its_memory(shell, 
         etcd.communicate(b"\n")
     assert (int(values["stored"]), int(values["pid"])) == (3 << 30, etcd.pid)
     assert int(values["loaded"]) in (96 << 20, 112 << 20)
+
+
+def test_the_clean_up_of_a_step_runs_only_at_its_end(shell, tmp_path):
+    """A subshell of bash that gets TERM right after its start runs the trap on EXIT of its parent."""
+    traps = f"trap 'echo cleaned >>{tmp_path}/trap' EXIT; kr_trap_signals"
+    answer = run(shell, tmp_path, f"{traps}\nfor _ in $(seq 300); do kr_bulk quick 1 :; done")
+    assert ((tmp_path / "trap").read_text(), answer.rest) == ("cleaned\n", [])
