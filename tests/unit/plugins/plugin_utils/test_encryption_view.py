@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from builders.judged import judge
-from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet, parsed_runtime
+from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet, parsed_rbac, parsed_runtime
 from builders.plans import tried
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
@@ -21,7 +21,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     Rule,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Status
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -354,7 +353,7 @@ def test_where_a_resource_lies_in_etcd() -> None:
 def test_an_api_server_that_may_have_the_only_copy_of_a_key_is_not_restarted() -> None:
     """Its file was replaced under it, and nobody else knows the key of some records: with the process that key would be gone."""
     fresh = FileFact(PATH, "ok", 300, "600", "root:root", mtime=5000)
-    lost = replace(master(3, rules(B), file=fresh), rbac=RbacFacts(source="api", version="1.36.3"))
+    lost = replace(master(3, rules(B), file=fresh), rbac=parsed_rbac(source="api", version="1.36.3"))
     nodes = (master(1, rules(A)), master(2, rules(A)), lost)
     closed = proof({A: 40}, rules(A), rules(A), rules(B), closed_count=7)
     for known, refused in ((closed, True), (replace(closed, closed_count=0), False), (None, True)):
