@@ -42,7 +42,7 @@ dist: setup
 test: setup
 	tests/run.sh
 
-# SHARD=2/4: the second quarter of the scenarios; SHARD=missing: see docs/scenarios.md. What passed on the same tree is not played again.
+# SHARD=2/4: the second quarter of the scenarios; SHARD=missing: see docs/testing.md. What passed on the same tree is not played again.
 test-all: setup
 	KUBEREVIVE_SHARD=$(SHARD) tests/run.sh --all
 

@@ -74,6 +74,6 @@
     - pki.cert_not_yet_valid
     - pki.cert_untrusted
     - rbac.bootstrap_rules_missing
-- reason: A torn power cut has left it, and it was repaired there (docs/damage.md). Unit tests judge the log of that member.
+- reason: A torn power cut has left it, and it was repaired there (docs/testing.md). Unit tests judge the log of that member.
   codes:
     - etcd.data_inconsistent

@@ -1,1 +1,1 @@
-"""Random faults, and a random event while they are repaired: docs/chaos.md."""
+"""Random faults, and a random event while they are repaired: docs/testing.md."""

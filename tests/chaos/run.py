@@ -1,4 +1,4 @@
-"""Plays seeds, and writes each result into the table of docs/chaos.md. A seed that is there is not played again.
+"""Plays seeds, and adds each result to tests/results/chaos.csv. A seed that is there is not played again.
 
 PYTHONPATH=lab:tests .venv/bin/python -m chaos.run SEED …
 """
@@ -6,7 +6,7 @@ PYTHONPATH=lab:tests .venv/bin/python -m chaos.run SEED …
 from __future__ import annotations
 
 import argparse
-import re
+import csv
 import subprocess
 import time
 from dataclasses import dataclass, replace
@@ -19,9 +19,9 @@ from scenarios.recovery import KEPT, asked_for, ends_well, is_kept, on_a_lab, re
 from scenarios.runs import lab, play
 from scenarios.story import ROOT, Story, all_stories
 
-__all__ = ["Outcome", "played", "recorded"]
+__all__ = ["Outcome", "played", "record", "recorded"]
 
-_TABLE = ROOT / "docs" / "chaos.md"
+_TABLE = ROOT / "tests" / "results" / "chaos.csv"
 _SETTLE = 15  # seconds until the operator is there
 _STOPS_ETCD = ("etcd.quorum_restore=", "etcd.snapshot_restore=")  # consents; see "etcd quorum" in docs/safety.md
 
@@ -45,17 +45,22 @@ class Outcome:
         """Whether all goals are met."""
         return ends_well(self.result, self.is_data_kept) and self.are_keys_kept and self.quorum in ("kept", "restored")
 
-    def row(self) -> str:
-        """In Markdown."""
+    def row(self) -> dict[str, str]:
+        """By the columns of the table, in their order."""
         drawn = self.drawn
-        faults = ", ".join(f"`{each}`{' (partly)' if each in self.partly else ''}" for each in drawn.faults)
         where = "" if drawn.event.endswith("killed") else f": {drawn.node}"
-        event = f"{drawn.event}{where}, {self.when}"
-        consents, left = (", ".join(f"`{each}`" for each in words) for words in (self.consents, self.left))
-        data, secrets = KEPT[self.is_data_kept], KEPT[self.are_keys_kept]
-        result = f"{self.result}: {left}" if left else self.result
-        cells = (drawn.seed, drawn.profile, faults, event, consents or "–", result, data, secrets, self.quorum)
-        return f"| {' | '.join(map(str, cells))} |"
+        return {
+            "seed": str(drawn.seed),
+            "profile": drawn.profile,
+            "faults": ", ".join(f"{each} (partly)" if each in self.partly else each for each in drawn.faults),
+            "event": f"{drawn.event}{where}, {self.when}",
+            "consents": ", ".join(self.consents),
+            "result": self.result,
+            "left": ", ".join(self.left),
+            "data": KEPT[self.is_data_kept],
+            "keys": KEPT[self.are_keys_kept],
+            "quorum": self.quorum,
+        }
 
 
 def played(seed: int, keep: bool = False) -> Outcome:
@@ -112,9 +117,14 @@ def _named(drawn: Draw) -> set[str]:
 
 def recorded() -> list[int]:
     """The seeds in the table."""
-    return [
-        int(seed) for seed in re.findall(r"^\| (\d+) \| [a-z]+ \| `", _TABLE.read_text(encoding="utf-8"), re.MULTILINE)
-    ]
+    with _TABLE.open(encoding="utf-8", newline="") as table:
+        return [int(row["seed"]) for row in csv.DictReader(table)]
+
+
+def record(outcome: Outcome) -> None:
+    """Add its row to the table."""
+    with _TABLE.open("a", encoding="utf-8", newline="") as table:
+        csv.writer(table, lineterminator="\n").writerow(outcome.row().values())
 
 
 def _main() -> None:
@@ -127,10 +137,9 @@ def _main() -> None:
     for seed in given.seeds:
         if seed not in recorded():
             print(draw(seed), flush=True)
-            row = played(seed, given.keep).row()
-            print(row, flush=True)
-            with _TABLE.open("a", encoding="utf-8") as table:
-                table.write(f"{row}\n")
+            outcome = played(seed, given.keep)
+            print(outcome.row(), flush=True)
+            record(outcome)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.files [--profile legacy] [--lab NAME] [--no-repair] [PATTERN …]
 
 Every damage is diagnosed. One of the three of each file is repaired by recover-power-loss.yml, and the test undoes the others. The
-components keep running meanwhile, so the finding cannot come from their logs. Prints the table of docs/damage.md.
+components keep running meanwhile, so the finding cannot come from their logs. Prints a table; docs/testing.md explains it.
 """
 
 from __future__ import annotations

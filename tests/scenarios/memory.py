@@ -35,7 +35,7 @@ def remember(story: Story, seconds: float) -> None:
 
 
 def shard(stories: list[Story], wanted: str) -> list[Story]:
-    """The part that "2/4" means: each goes to one part, however they are called. "missing": see docs/scenarios.md."""
+    """The part that "2/4" means: each goes to one part, however they are called. "missing": see docs/testing.md."""
     if wanted == "missing":
         done = recorded_as_passed()
         return [story for story in stories if story.name not in done]

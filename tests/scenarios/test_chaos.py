@@ -1,4 +1,4 @@
-"""Random faults whose repair is interrupted (docs/chaos.md), each on a lab of its own."""
+"""Random faults whose repair is interrupted (docs/testing.md), each on a lab of its own."""
 
 from __future__ import annotations
 

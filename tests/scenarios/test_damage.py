@@ -1,4 +1,4 @@
-"""What nobody has chosen: each file of a control plane node damaged in turn, power cuts on disks that lie (docs/damage.md).
+"""What nobody has chosen: each file of a control plane node damaged in turn, power cuts on disks that lie (docs/testing.md).
 
 Only in make test-all, in its first shard, each on a lab of its own.
 """

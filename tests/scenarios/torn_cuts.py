@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not repeat its damage.
-Prints the table of docs/damage.md.
+Prints a table; docs/testing.md explains it.
 """
 
 from __future__ import annotations

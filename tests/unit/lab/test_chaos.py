@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import csv
+import shutil
 from pathlib import Path
 
 import pytest
@@ -10,6 +12,7 @@ from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from chaos import draw as drawing
+from chaos import run as running
 from chaos.draw import EVENTS, LEFT_OUT, draw
 from chaos.events import Clock
 from chaos.watch import Sample, quorum_of
@@ -82,3 +85,17 @@ def test_the_event_comes_at_its_moment_or_after_the_last_repair(tmp_path: Path) 
     (play,) = yaml.safe_load((ROOT / "playbooks/verify.yml").read_text())
     (tmp_path / "output.txt").write_text(f"PLAY [{play['name']}] ***")
     assert (late.is_time(), late.when) == (True, "after the last repair")
+
+
+def test_an_outcome_is_added_below_the_columns_of_the_table(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    table = Path(shutil.copy(running._TABLE, tmp_path))
+    monkeypatch.setattr(running, "_TABLE", table)
+    before = running.recorded()
+    drawn = drawing.Draw(9001, "current", ("host.swap_on", "host.clock_wrong"), "reboot", "m2", 1.0)
+    outcome = running.Outcome(drawn, ("host.swap_on",), "at 1.0 s", (), "refused", ("a.b@m2",), None, True, "kept")
+    running.record(outcome)
+    assert running.recorded() == [*before, 9001]
+    with table.open(encoding="utf-8", newline="") as text:
+        last = list(csv.DictReader(text))[-1]
+    assert last == outcome.row()
+    assert (last["faults"], last["data"]) == ("host.swap_on (partly), host.clock_wrong", "not readable")

@@ -37,8 +37,8 @@ def test_what_passed_is_known_until_it_changes(monkeypatch: pytest.MonkeyPatch, 
 
 @pytest.fixture
 def table(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Path:
-    path = tmp_path / "scenarios.md"
-    path.write_text("| scenario | result |\n|---|---|\n", encoding="utf-8")
+    path = tmp_path / "scenarios.csv"
+    path.write_text("scenario,result,date,commit,seconds\n", encoding="utf-8")
     monkeypatch.setattr(results, "_TABLE", path)
     return path
 
@@ -49,8 +49,8 @@ def test_a_scenario_is_missing_unless_its_last_result_is_a_pass(table: Path) -> 
         results.record(story.name, "0123abcd", 12.3, has_passed=has_passed)
     assert memory.shard(STORIES[:3], "missing") == [broken, unplayed]
     assert memory.shard(STORIES, "1/1") == STORIES
-    first_cells = [line.split("|")[1].strip(" `") for line in table.read_text(encoding="utf-8").splitlines()]
-    assert first_cells == ["scenario", "---", fixed.name, broken.name]
+    first_cells = [line.split(",")[0] for line in table.read_text(encoding="utf-8").splitlines()]
+    assert first_cells == ["scenario", fixed.name, broken.name]
 
 
 @pytest.mark.parametrize(("scenarios", "rc", "counts"), [("all", 0, True), ("all", 1, False), ("", 0, False)])
