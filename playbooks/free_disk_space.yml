@@ -1,5 +1,6 @@
 ---
-# Frees space on full disks by removing rotated logs, caches and the like. Also disables swap and starts disabled services.
+# Frees space on full disks by removing rotated logs, caches and the like. Also disables swap and starts disabled services,
+# and repairs the rest of a host: IP forwarding, damaged units, and with consent its firewall and a lost address.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 

@@ -1,5 +1,6 @@
 ---
 # Recreates deleted default roles and bindings. Symptom: all pods are Running, but nothing is scheduled or updated.
+# Also repairs admission webhooks, controllers, CoreDNS, kube-proxy, Node objects and the network plugin.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 

@@ -1,5 +1,5 @@
 ---
-# Repairs kubelets that do not run: credentials, configuration, start.
+# Repairs kubelets that do not run: credentials, configuration, start. Also restores static pod manifests and missing images.
 - name: Diagnose every node and plan the repairs
   ansible.builtin.import_playbook: kuberevive.cluster.plan
 

@@ -1,5 +1,6 @@
 ---
-# Undoes what a run changed on the nodes, one node at a time: -e kuberevive_run=ID, as runs.yml lists it. --check only lists the changes.
+# Undoes a renewal of certificates, and the repairs that kuberevive_undo names, one node at a time (docs/undo.md).
+# -e kuberevive_run=ID, as runs.yml lists it. --check only lists the changes.
 - name: Check the inventory
   hosts: "{{ 'localhost' if ansible_limit is not defined else 'all' }}" # --limit removes localhost
   connection: local

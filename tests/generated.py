@@ -5,14 +5,12 @@
 
 from __future__ import annotations
 
-import re
 import tempfile
 import textwrap
-from collections.abc import Iterable
 from pathlib import Path
 
+import generated_docs
 from builders.captured import captured
-from builders.check_sources import modules
 from builders.judged import judge
 from builders.situations import crowd, refusing
 from builders.without import without
@@ -20,17 +18,15 @@ from builders.without import without
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
 __all__ = ["files"]
 
 ROOT = Path(__file__).resolve().parents[1]
-_LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _MODULE = '''#!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
@@ -90,12 +86,7 @@ def files() -> dict[Path, str]:
     made[routing] = f"{head}plugin_routing:\n  action:\n" + "".join(
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
-    for name, tables in (("catalogue", _findings()), ("safety", {"consents": _consents()})):
-        path = ROOT / "docs" / f"{name}.md"
-        text = path.read_text(encoding="utf-8")
-        for table, rows in tables.items():
-            text = _between(text, table, rows)
-        made[path] = text
+    made |= generated_docs.pages()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
         made |= _report(f"{profile}-{situation}.txt", captured(profile, situation))
         made |= _report(f"{profile}-{situation}.json", captured(profile, situation))
@@ -146,46 +137,6 @@ def _item(text: str, indent: str) -> str:
 def _option(name: str, option: registry.Option) -> str:
     lines = [f"  {name}:", "    description:", _item(option.doc, "      "), f"    type: {option.kind}"]
     return "\n".join([*lines, *(["    elements: str"] if option.kind == "list" else [])])
-
-
-def _findings() -> dict[str, str]:
-    """Layer -> the rows of its table, in the order of the files."""
-    rows: dict[str, list[str]] = {}
-    reported = [
-        ("host", "host.unreachable", engine._unreachable.__doc__, "c"),
-        ("host", "host.distribution", engine._foreign.__doc__, "c"),
-    ]
-    for check in sorted(engine.CHECKS, key=engine._rank):
-        output = modules()[check.function.__module__].severities(check.function.__name__)
-        letters = "/".join(sorted({_LETTERS[word] for word in output}, key="cwi".index))
-        parts = re.split(r"\n\n\s*`([a-z_.]+)`: ", check.function.__doc__ or "")
-        codes = zip([check.code, *parts[1::2]], parts[::2], strict=True)
-        reported += [(check.layer, code, doc, letters) for code, doc in codes]
-    for layer, code, doc, letters in reported:
-        means, _, repair = " ".join((doc or "").split()).partition(" Repair: ")
-        prefix = code.partition(".")[0]
-        rows.setdefault(prefix if prefix in LAYERS else layer, []).append(
-            f"| `{code}` | {letters} | {means.removesuffix('.')} | {repair.removesuffix('.')} |"
-        )
-    return {layer: _table(("code", "", "what it means", "repair"), lines) for layer, lines in rows.items()}
-
-
-def _consents() -> str:
-    return _table(("name", "what yes means"), [f"| `{name}` | {means} |" for name, means in sorted(CONSENTS.items())])
-
-
-def _table(head: Iterable[str], rows: Iterable[str]) -> str:
-    parts = list(head)
-    return "\n".join([f"| {' | '.join(parts)} |".replace("|  |", "| |"), "|---" * len(parts) + "|", *rows])
-
-
-def _between(text: str, name: str, rows: str) -> str:
-    """The text with the table behind that mark, up to the next empty line."""
-    mark = f"<!-- generated: {name} -->\n"
-    before, found, after = text.partition(mark)
-    if not found:
-        raise ValueError(f"there is no place for the table {name}")
-    return f"{before}{mark}{rows}\n\n{after.partition(chr(10) * 2)[2]}".rstrip("\n") + "\n"
 
 
 if __name__ == "__main__":

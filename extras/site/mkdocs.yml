@@ -26,10 +26,9 @@ nav:
       - certificate-report.md
       - scheduled.md
       - safety.md
+      - undo.md
       - limits.md
       - catalogue.md
-      - damage.md
-      - chaos.md
       - comparison.md
       - faq.md
   - Playbooks: playbooks/
@@ -38,5 +37,5 @@ nav:
       - architecture.md
       - adding-a-fault.md
       - lab.md
-      - scenarios.md
+      - testing.md
       - benchmarks.md

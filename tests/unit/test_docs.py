@@ -2,18 +2,28 @@
 
 from __future__ import annotations
 
+import csv
+import json
 import os
 import re
 import subprocess
 import sys
+from collections import Counter
 from pathlib import Path
 
+import generated_docs
 import pytest
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Change, undo_of
 
 ROOT = Path(__file__).resolve().parents[2]
 RUNBOOKS = sorted(path for path in (ROOT / "docs" / "runbooks").glob("*.md") if path.name != "index.md")
 PARTS = ["What you see", "What it is", "What to run", "What happens", "How to undo it"]
-_CODE = re.compile(r"`((?:host|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node)\.[a-z_]+)`")
+_CODE = re.compile(r"`((?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node|addon)\.[a-z_]+)`")
+
+registry.load()
 
 
 def test_the_website_is_built_without_a_warning(tmp_path: Path) -> None:
@@ -42,5 +52,58 @@ def test_a_runbook_names_what_exists(path: Path) -> None:
     assert len(playbooks) > 1
     assert [name for name in playbooks if not (ROOT / name).exists()] == []
     catalogue = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8")  # generated from the checks
-    assert set(_CODE.findall(text)) - set(_CODE.findall(catalogue)) == set()
+    assert set(_CODE.findall(text)) - set(_CODE.findall(catalogue)) - set(CONSENTS) == set()
     assert f"({path.name})" in (path.parent / "index.md").read_text(encoding="utf-8")
+
+
+def _repairs_of(text: str) -> list[str]:
+    return " ".join(re.findall(r"<!-- generated: undo (.*) -->", text)).split()
+
+
+def _phases_of(playbook: str) -> set[str]:
+    text = (ROOT / "playbooks" / f"{playbook.replace('-', '_')}.yml").read_text(encoding="utf-8")
+    imported = re.findall(r"import_playbook: kuberevive\.cluster\.(\w+)", text)
+    return set(re.findall(r"groups\['kr_(\w+)'\]", text)).union(*map(_phases_of, imported))
+
+
+@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
+def test_the_playbooks_of_a_runbook_make_its_repairs(path: Path) -> None:
+    text = path.read_text(encoding="utf-8")
+    phases = set().union(*map(_phases_of, re.findall(r"playbooks/([\w-]+)\.yml", text)))
+    assert [name for name in _repairs_of(text) if registry.KINDS[name].phase not in phases] == []
+
+
+@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
+def test_only_the_generated_part_of_a_runbook_prints_an_undo(path: Path) -> None:
+    written = re.sub(r"<!-- generated.*?<!-- end -->", "", path.read_text(encoding="utf-8"), flags=re.DOTALL)
+    assert "kuberevive_run=" not in written
+
+
+@pytest.mark.parametrize("kind", sorted(set(registry.KINDS) - {"etcd_quorum_restore"}))  # that one: all nodes together
+def test_an_undo_is_printed_only_if_it_undoes_the_repair(kind: str) -> None:
+    text = generated_docs.filled(f"<!-- generated: undo {kind} -->\n<!-- end -->")
+    changes = [Change(kind, "enable kubelet")]
+    if "kuberevive_run=" in text:
+        named = [name for option in re.findall(r"-e '(.*)'", text) for name in json.loads(option)["kuberevive_undo"]]
+        assert undo_of(changes, {}, named).kinds == (kind,)
+    else:
+        assert undo_of(changes, {}, ["all"]).kinds == ()
+
+
+@pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
+def test_a_generated_part_has_an_end(path: Path) -> None:
+    """Without one, it would never be filled."""
+    text = path.read_text(encoding="utf-8")
+    assert text.count("<!-- generated") == text.count("<!-- end -->")
+
+
+def test_the_figures_of_interrupted_repairs_are_those_of_the_recorded_runs() -> None:
+    with (ROOT / "tests" / "results" / "chaos.csv").open(encoding="utf-8", newline="") as table:
+        runs = list(csv.DictReader(table))
+    result, data, keys, quorum = (Counter(run[name] for run in runs) for name in ("result", "data", "keys", "quorum"))
+    page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
+    assert set(result) == {"healthy", "refused"}
+    assert f"of {len(runs)} runs, {result['healthy']} ended healthy and {result['refused']} refused" in page
+    assert f"| {data['kept']} kept; {data['not readable']} not readable" in page
+    assert f"| {keys['kept']} kept |" in page
+    assert f"| {quorum['kept']} kept; {quorum['restored']} restored" in page

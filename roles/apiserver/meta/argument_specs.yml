@@ -17,7 +17,7 @@ argument_specs:
       - Inspects the control plane nodes, tries every known key on the records, and runs the due repairs of encryption at rest.
     options:
       kuberevive_allow:
-        description: Names of repairs that cannot be undone and are allowed anyway.
+        description: Names of the consents that you give.
         type: list
         elements: str
         default: []

@@ -7,7 +7,7 @@ argument_specs:
       - Inspects the control plane nodes and runs the due RBAC repairs.
     options:
       kuberevive_allow:
-        description: Names of repairs that cannot be undone and are allowed anyway.
+        description: Names of the consents that you give.
         type: list
         elements: str
         default: []

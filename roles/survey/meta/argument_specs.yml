@@ -5,7 +5,7 @@ argument_specs:
     author: The Kuberevive engineers
     options: &survey_options
       kuberevive_allow:
-        description: Names of repairs that cannot be undone and are allowed anyway.
+        description: Names of the consents that you give.
         type: list
         elements: str
         default: []
@@ -76,7 +76,7 @@ argument_specs:
     author: The Kuberevive engineers
     options:
       kuberevive_allow:
-        description: Names of repairs that cannot be undone and are allowed anyway. Not used here, since nothing is repaired.
+        description: Names of the consents that you give. Not used here, since nothing is repaired.
         type: list
         elements: str
         default: []

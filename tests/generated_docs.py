@@ -1,0 +1,145 @@
+"""The parts of the manual that follow from the code: the tables of findings and consents, and what rollback.yml undoes.
+
+A page marks such a part with `<!-- generated: NAME ARGUMENT … -->` and `<!-- end -->`. `make generated` fills it.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterable
+from functools import cache
+from pathlib import Path
+
+from builders.check_sources import modules
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import StepKind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import title_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
+
+__all__ = ["filled", "pages", "undone_when"]
+
+_DOCS = Path(__file__).resolve().parents[1] / "docs"
+_PART = re.compile(r"(<!-- generated: ([^>]+) -->\n)(?:(?!<!-- generated).)*?(<!-- end -->)", re.DOTALL)
+_LETTERS = {"critical": "c", "warning": "w", "info": "i"}
+_UNDO = {"always": "yes", "if_named": "if named", "never": "no", "needless": "not needed"}
+_RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says "never"; all of them together can
+_ROLLBACK = "ansible-playbook -i inventory/my.yml playbooks/rollback.yml -e kuberevive_run=RUN"
+
+
+def pages() -> dict[Path, str]:
+    """Each page that has a generated part, as it is to be."""
+    texts = {path: path.read_text(encoding="utf-8") for path in sorted(_DOCS.rglob("*.md"))}
+    return {path: filled(text) for path, text in texts.items() if _PART.search(text)}
+
+
+def filled(text: str) -> str:
+    """The page with all its generated parts up to date."""
+    registry.load()
+    engine.load()
+
+    def part(found: re.Match[str]) -> str:
+        name, *arguments = found[2].split()
+        return f"{found[1]}\n{_PARTS[name](*arguments)}\n\n{found[3]}"
+
+    return _PART.sub(part, text)
+
+
+def undone_when(kind: StepKind) -> str:
+    """One of always, if_named, never and needless: when rollback.yml undoes this repair."""
+    return "if_named" if kind.kind == _RESTORE else kind.undo.when
+
+
+def _findings(layer: str) -> str:
+    return _table(("code", "", "what it means", "repair", "undo"), _rows_of_findings()[layer])
+
+
+@cache
+def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
+    """By layer, in the order of the files."""
+    rows: dict[str, list[tuple[str, ...]]] = {}
+    reported = [
+        ("host", "host.unreachable", engine._unreachable.__doc__, "c"),
+        ("host", "host.distribution", engine._foreign.__doc__, "c"),
+    ]
+    for check in sorted(engine.CHECKS, key=engine._rank):
+        output = modules()[check.function.__module__].severities(check.function.__name__)
+        letters = "/".join(sorted({_LETTERS[word] for word in output}, key="cwi".index))
+        parts = re.split(r"\n\n\s*`([a-z_.]+)`: ", check.function.__doc__ or "")
+        codes = zip([check.code, *parts[1::2]], parts[::2], strict=True)
+        reported += [(check.layer, code, doc, letters) for code, doc in codes]
+    for layer, code, doc, letters in reported:
+        means, _, repair = " ".join((doc or "").split()).partition(" Repair: ")
+        prefix = code.partition(".")[0]
+        rows.setdefault(prefix if prefix in LAYERS else layer, []).append(
+            (f"`{code}`", letters, means.removesuffix("."), repair.removesuffix("."), _undo_of_finding(code))
+        )
+    return rows
+
+
+def _undo_of_finding(code: str) -> str:
+    """One word if it holds for all repairs of this finding, else one for each."""
+    kinds = (kind for kind in registry.KINDS.values() if any(case.code == code for case in kind.cases))
+    words = {kind.kind: _UNDO[undone_when(kind)] for kind in kinds}
+    if len(set(words.values())) > 1:
+        return "; ".join(f"`{name}`: {word}" for name, word in sorted(words.items()))
+    return next(iter(words.values()), "–")
+
+
+def _consents() -> str:
+    return _table(("name", "what yes means"), [(f"`{name}`", means) for name, means in sorted(CONSENTS.items())])
+
+
+def _undo(*names: str) -> str:
+    """For a runbook: what becomes of its repairs, and the command, if that undoes any of them."""
+    kinds = [registry.KINDS[name] for name in names]
+    table = _table(("repair", "undone by [rollback](../undo.md)?"), [(_title(kind), _answer(kind)) for kind in kinds])
+    if not {undone_when(kind) for kind in kinds} & {"always", "if_named"}:
+        return table
+    named = [kind.kind for kind in kinds if undone_when(kind) == "if_named"]
+    option = f" \\\n  -e '{json.dumps({'kuberevive_undo': named})}'" if named else ""
+    return f"{table}\n\n```sh\n{_ROLLBACK}{option}\n```"
+
+
+def _answer(kind: StepKind) -> str:
+    return {
+        "always": "Yes.",
+        "if_named": f"Only if you name it, because {_why(kind)}.",
+        "never": f"No: {_why(kind)}.",
+        "needless": "There is nothing to undo: it only starts or stops something.",
+    }[undone_when(kind)]
+
+
+def _why(kind: StepKind) -> str:
+    return "all changes since the restore would be lost" if kind.kind == _RESTORE else kind.undo.why
+
+
+def _repairs(when: str) -> str:
+    """All repairs that are undone in this case."""
+    kinds = [kind for _, kind in sorted(registry.KINDS.items()) if undone_when(kind) == when]
+    count = f"{len(kinds)} of the {len(registry.KINDS)} repairs:"
+    if when in ("always", "needless"):
+        return f"{count} {', '.join(f'`{kind.kind}`' for kind in kinds)}."
+    head = ("repair", "why not" if when == "never" else "why not by default")
+    return f"{count}\n\n{_table(head, [(_title(kind), _why(kind)) for kind in kinds])}"
+
+
+def _title(kind: StepKind) -> str:
+    title = re.sub(r"C\(([^)]+)\)", r"`\1`", title_of(kind.kind))
+    return f"`{kind.kind}`: {title}"
+
+
+def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:
+    first, *others = (f"| {' | '.join(cells)} |" for cells in (head, *rows))
+    return "\n".join([first.replace("|  |", "| |"), "|---" * len(head) + "|", *others])
+
+
+_PARTS: dict[str, Callable[..., str]] = {
+    "consents": _consents,
+    "findings": _findings,
+    "repairs": _repairs,
+    "undo": _undo,
+}
