@@ -11,6 +11,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: inventory
+        rolespec_validate: false
 
 - name: Report the certificates of every node
   hosts: masters:workers

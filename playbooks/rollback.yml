@@ -10,6 +10,7 @@
       ansible.builtin.import_role:
         name: kuberevive.cluster.survey
         tasks_from: inventory
+        rolespec_validate: false
 
 - name: List what can be undone
   hosts: masters:workers

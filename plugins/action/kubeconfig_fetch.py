@@ -12,6 +12,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 import yaml
+from ansible import context
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
@@ -19,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import own_url
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import another, mention, of_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -38,7 +40,8 @@ class ActionModule(StepBase):
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         if not self._task.args["path"]:
-            raise AnsibleError("Specify where to write the kubeconfig: -e kuberevive_kubeconfig=~/.kube/production")
+            way = another(of_options(context.CLIARGS), "fetch-kubeconfig", kuberevive_kubeconfig="~/.kube/production")
+            raise AnsibleError(f"Specify where to write the kubeconfig: {' '.join(way)}")
         path = Path(str(self._task.args["path"])).expanduser()
         names = variables.get("groups", {}).get("masters", ())
         masters = [node for name in names if (node := self.store.node(name)) is not None and node.reachable]
@@ -93,9 +96,7 @@ class ActionModule(StepBase):
             for client in load_pems(decoded(str((user.get("user") or {}).get("client-certificate-data", "")))):
                 if client.not_valid_after_utc <= datetime.now(timezone.utc):
                     ended = f"{client.not_valid_after_utc:%Y-%m-%d %H:%M} UTC"
-                    raise KeyringError(
-                        f"its certificate expired at {ended}: run playbooks/renew-certificates.yml first"
-                    )
+                    raise KeyringError(f"its certificate expired at {ended}: run {mention('renew-certificates')} first")
         found: dict[str, Any] = config
         return found
 

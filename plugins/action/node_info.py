@@ -10,6 +10,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import EXPECTED_DOWN, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
 
@@ -31,7 +32,7 @@ class ActionModule(ActionBase):
         asked = tuple(s for s in LAYERS if s in (args.get("sections") or LAYERS))
         others = _other_masters(host, variables) if boolean(args.get("control_plane", False)) else []
         max_age = float(args.get("max_age") or 0)
-        if host in expected_down({EXPECTED_DOWN: self._templar.template(variables.get(EXPECTED_DOWN) or [])}):
+        if host in expected_down({EXPECTED_DOWN: setting(self._templar, variables, EXPECTED_DOWN)}):
             if others:
                 look(self, others, variables, asked, max_age)
             return {

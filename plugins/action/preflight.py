@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible import constants as C
 from ansible import context
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
@@ -18,7 +19,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight 
     outside,
     problems,
     unordered,
+    unreadable,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import (
+    VARIABLES,
+    misspelt,
+    setting,
+    typed,
+)
+
+# A path may be a template of what only its own host or a later task knows.
+_CHECKED = tuple(name for name, kind in VARIABLES.items() if kind != "text")
 
 
 class ActionModule(ActionBase):
@@ -26,7 +37,7 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("allow",))
+    _VALID_ARGS = frozenset(("allow", "variables_only"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Touches no node."""
@@ -34,16 +45,25 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         groups, hosts = variables.get("groups", {}), variables.get("hostvars", {})
         own: dict[str, dict[str, Any]] = {}
+        names = set(variables)
         for host in dict.fromkeys([*groups.get("masters", []), *groups.get("workers", [])]):
             given = hosts[host]
-            own[host] = {name: given[name] for name in OF_THE_RUN if name in given}
-        inside = variables.get("ansible_play_hosts_all") or []
-        limit = str(context.CLIARGS.get("subset") or "")
-        found = problems(groups, self._task.args.get("allow", []), core_version, own)
-        found += outside(groups, inside, limit) if not found else []
-        found += unordered(str(C.DEFAULT_STRATEGY))
-        for line in left_behind():
-            Display().display(line.text, color=colour_of(line.tone))
+            own[host] = {name: given[name] for name in (*OF_THE_RUN, *_CHECKED) if name in given}
+            names.update(given)
+        # Those of the play are not among the variables of a host.
+        of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
+        found = unreadable([of_play, *own.values()])
+        allow = self._task.args.get("allow", [])
+        if not found and not boolean(self._task.args.get("variables_only", False)):
+            inside = variables.get("ansible_play_hosts_all") or []
+            limit = str(context.CLIARGS.get("subset") or "")
+            found = problems(groups, allow, core_version, own)
+            found += outside(groups, inside, limit) if not found else []
+            found += unordered(str(C.DEFAULT_STRATEGY))
+            for line in left_behind():
+                Display().display(line.text, color=colour_of(line.tone))
+        for sentence in misspelt(map(str, names)):
+            Display().warning(sentence)
         if found:
             return {**result, "failed": True, "problems": found, "msg": "Nothing was done: " + "; ".join(found)}
-        return {**result, "changed": False, "problems": []}
+        return {**result, "changed": False, "problems": [], "allow": typed("kuberevive_allow", allow) or []}

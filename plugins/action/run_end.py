@@ -10,6 +10,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import removal_consent, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
@@ -28,7 +29,7 @@ class ActionModule(StepBase):
         """Nothing if this run has no lock, changed nothing, and is not to remove anything."""
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
-        named = removals(self._templar.template(variables.get("kuberevive_allow") or []))
+        named = removals(setting(self._templar, variables, "kuberevive_allow") or [])
         try:
             lines, changed = self._prune(named)
         except (AnsibleError, StepRefused) as error:  # the next run removes them

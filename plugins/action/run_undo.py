@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import RUN_ID
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
 
@@ -33,7 +34,7 @@ class ActionModule(StepBase):
         named = [str(name) for name in self._task.args.get("also") or ()]
         if not re.fullmatch(RUN_ID, run):
             raise AnsibleError(
-                f"{run!r} is not a run: -e kuberevive_run=ID, with an id that playbooks/runs.yml lists, such as 20261220T031500Z-0a1b2c3d"
+                f"{run!r} is not a run: -e kuberevive_run=ID, with an id that {mention('runs')} lists, such as 20261220T031500Z-0a1b2c3d"
             )
         host = str(variables.get("inventory_hostname", ""))
         if not self._task.check_mode:

@@ -8,12 +8,18 @@ short_description: Check the inventory and the run's variables before any node i
 version_added: 1.0.0
 description:
   - Fails with one sentence for each problem.
+  - Warns of a variable whose name resembles one of this collection.
 options:
   allow:
     description: Names of what the operator consents to.
     type: list
     elements: str
     default: []
+  variables_only:
+    description: Whether the inventory is left unchecked, for a playbook that needs no groups.
+    type: bool
+    default: false
+    version_added: 1.1.0
 attributes:
   check_mode:
     description: Runs the same in check mode, because it changes nothing.
@@ -34,4 +40,10 @@ problems:
   elements: str
   returned: always
   sample: ["host m1 is in both groups, masters and workers: leave it in masters only"]
+allow:
+  description: The consents, as a list.
+  type: list
+  elements: str
+  returned: success
+  sample: [etcd.member_data_lost]
 """

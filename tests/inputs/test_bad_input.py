@@ -110,7 +110,7 @@ def test_an_inventory_that_is_not_there(tmp_path: Path) -> None:
             ["etcd.everything"],
             "kuberevive_allow contains the unknown name 'etcd.everything'; known names: addon.missing, ",
         ),
-        ("etcd.member_data_lost", "kuberevive_allow must be a list of names"),
+        (True, "kuberevive_allow must be a list of names"),
     ],
     ids=["unknown name", "no list"],
 )
@@ -305,11 +305,17 @@ def test_the_calendar_lies_beside_the_report_and_ends_nothing(
     assert data["counts"]["expired"] >= 35
 
 
-def test_a_calendar_that_cannot_be_made_changes_no_end(tmp_path: Path) -> None:
-    done, data = calendar_of(tmp_path, "diagnose", "-e", "kuberevive_renew_within=soon", **answers("power-loss"))
-    assert data is None
-    assert "[WARNING]: The certificate report was not written: kuberevive_renew_within" in done.stderr
-    assert (done.returncode, "critical findings: " in done.stdout) == (2, True)
+def test_values_as_people_type_them_and_a_misspelt_name(tmp_path: Path) -> None:
+    words = "kuberevive_expected_down=w1,w2 kuberevive_allow=etcd.quota_raise,addon.missing kuberevive_evidence=n"
+    words += " kuberevive_renew_within=2w kuberevive_settle_seconds=1m kuberevive_alow=x"
+    own = {**NOBODY, "kuberevive_keep_run": 3, "kuberevive_site": "north"}
+    hosts = inventory(tmp_path / "hosts.yml", masters={"m1": own}, workers={"w1": NOBODY, "w2": NOBODY})
+    done = play(hosts, "recover-power-loss", "-e", words)
+    assert "1 critical finding: host.unreachable on m1." in done.stdout
+    assert [line.split()[-1] for line in done.stderr.split("?") if "Did" in line] == [
+        "kuberevive_allow",
+        "kuberevive_keep_runs",
+    ]
 
 
 def test_a_schedule_without_a_control_machine(tmp_path: Path) -> None:

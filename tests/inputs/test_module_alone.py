@@ -80,7 +80,7 @@ def test_in_check_mode_it_says_what_it_would_do(tmp_path: Path) -> None:
     [
         (
             {"kuberevive.cluster.certs_renew": {"within": "soon"}},
-            "within must be a number of days, such as 60d, not 'soon'",
+            "within must be a number of days, not 'soon'",
         ),
         (
             {"kuberevive.cluster.swap_off": {"within": "60d"}},

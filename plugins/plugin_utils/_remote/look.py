@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import changed_by, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import is_asked_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
@@ -131,7 +132,7 @@ def _inspect(
 
 
 def _is_gone(action: Any, host: str, task_vars: Mapping[str, Any]) -> bool:
-    return gone_consent(host) in list(action._templar.template(task_vars.get("kuberevive_allow") or []))
+    return gone_consent(host) in (setting(action._templar, task_vars, "kuberevive_allow") or ())
 
 
 def _due(
@@ -183,7 +184,7 @@ def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> d
     masters = map(RunStore.of_this_run().node, _masters(task_vars))
     given = known_already(known.etcd if known else None, (node.etcd for node in masters if node and node.etcd))
     names = ("kuberevive_etcd_compare", "kuberevive_allow")
-    settings = {name: action._templar.template(task_vars[name]) for name in names if name in task_vars}
+    settings = {name: setting(action._templar, task_vars, name) for name in names}
     return {**given, "COMPARE": "yes" if is_asked_for(settings) else ""}
 
 

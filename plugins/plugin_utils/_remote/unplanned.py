@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from contextlib import nullcontext
 from typing import Any
 
@@ -14,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Node, Step
 
 __all__ = ["repair", "settings_of_task"]
@@ -27,7 +27,8 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     settings = settings_of_task(work, task_vars)
     host = str(task_vars["inventory_hostname"])
     groups = task_vars.get("groups", {})
-    if wrong := problems(groups, settings.get("kuberevive_allow") or [], str(task_vars["ansible_version"]["full"])):
+    core = str(task_vars["ansible_version"]["full"])
+    if wrong := problems(groups, settings.get("kuberevive_allow") or [], core, {host: settings}):
         raise AnsibleError(f"{kind.kind}: {'; '.join(wrong)}")
     store = RunStore.of_this_run()
     # Steps that are applied to one node at a time are planned after the previous node is finished.
@@ -91,13 +92,7 @@ def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
         raise AnsibleError(
             f"{kind.kind} has no option {', '.join(unknown)}; the options are {', '.join(sorted(known))}, and step for a planned step"
         )
-    return {known[name]: _days(kind, name, value) if name == "within" else value for name, value in args.items()}
-
-
-def _days(kind: StepKind, name: str, value: Any) -> int:
-    if found := re.fullmatch(r"(\d+) ?(?:d|days?)?", str(value)):
-        return int(found[1])
-    raise AnsibleError(f"{kind.kind}: {name} must be a number of days, such as 60d, not {value!r}")
+    return {known[name]: typed(known[name], value) for name, value in args.items()}
 
 
 def _shown(finding: Finding) -> dict[str, str]:

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict, would_be_repaired
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.run_lock import locked_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
@@ -72,7 +73,7 @@ def foreseen(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
     """The operator's kuberevive_* variables, as plain values."""
     names = [n for n in variables if n.startswith("kuberevive_")]
-    return {name: to_plain(templar.template(variables[name])) for name in names}
+    return {name: to_plain(setting(templar, variables, name)) for name in names}
 
 
 def cluster_of(

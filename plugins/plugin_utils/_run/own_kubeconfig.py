@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
     read_kubeconfig,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 __all__ = ["expired_kubeconfigs"]
@@ -28,7 +29,7 @@ def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str]) -> lis
     paths = (environment.get("KUBECONFIG") or "~/.kube/config").split(os.pathsep)
     return [
         f"{path} on this machine: the certificate of context {name} for this cluster expired at {ended:%Y-%m-%d %H:%M} UTC. "
-        "playbooks/fetch-kubeconfig.yml writes a new kubeconfig."
+        f"{mention('fetch-kubeconfig')} writes a new kubeconfig."
         for path in paths
         if path
         for name, authority, ended in _contexts(Path(path).expanduser())

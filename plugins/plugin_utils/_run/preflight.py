@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import (
@@ -11,7 +11,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consen
     removal_consent,
     removals,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR, factor_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import nearest, typed, wrong
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     EXPECTED_DOWN,
     briefly,
@@ -21,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     import cryptography
 
-__all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered"]
+__all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered", "unreadable"]
 
 OLDEST_CORE = (2, 16)
 _OLDEST_CRYPTOGRAPHY = (42,)  # ansible-core accepts any version
@@ -29,7 +31,7 @@ _VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?
 # Nothing reads these. Ignoring them would do the opposite of what the operator wants, or nothing.
 _INSTEAD = {
     "kuberevive_gone": "add host.gone=HOST to kuberevive_allow for each of these hosts",
-    "kuberevive_restore_undo": "run rollback.yml -e kuberevive_run=RUN, with a run that runs.yml lists",
+    "kuberevive_restore_undo": "run {rollback} -e kuberevive_run=RUN, with a run that {runs} lists",
 }
 # Run-wide variables: one host's value must not decide for the others.
 OF_THE_RUN = (
@@ -50,17 +52,25 @@ def problems(
     core: str,
     own: Mapping[str, Mapping[str, object]] | None = None,
 ) -> list[str]:
-    """One sentence for each problem: what, where, what to do. Empty: go on. own: OF_THE_RUN as each host has them."""
-    down = next(iter((own or {}).values()), {}).get(EXPECTED_DOWN) or []
+    """One sentence for each problem: what, where, what to do. Empty: go on. own: the variables of each host."""
+    if found := unreadable([{"kuberevive_allow": allow}, *(own or {}).values()]):
+        return found
+    names = typed("kuberevive_allow", allow) or []
+    read = {host: {name: typed(name, value) for name, value in given.items()} for host, given in (own or {}).items()}
+    down = next(iter(read.values()), {}).get(EXPECTED_DOWN) or []
     return [
         *_inventory(groups),
-        *_consents(allow, groups),
-        *_variables(own or {}),
-        *_factor(next(iter((own or {}).values()), {}).get(TIME_FACTOR, 1)),
-        *_down(down, groups, allow),
+        *_consents(names, groups),
+        *_variables(read),
+        *_down(down, groups, names),
         *_too_old("ansible-core", core, OLDEST_CORE),
         *_too_old("the Python package cryptography", cryptography.__version__, _OLDEST_CRYPTOGRAPHY),
     ]
+
+
+def unreadable(own: Iterable[Mapping[str, object]]) -> list[str]:
+    """Values that are not of their variable's kind, on any host."""
+    return list(dict.fromkeys(why for given in own for name, value in given.items() if (why := wrong(name, value))))
 
 
 def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limit: str) -> list[str]:
@@ -83,7 +93,8 @@ def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
     masters, workers = list(groups.get("masters", [])), list(groups.get("workers", []))
     if "masters" not in groups:
         found.append(
-            "the inventory has no group 'masters': add the control plane nodes to it (see inventory/hosts.yml)"
+            "the inventory has no group 'masters': add the control plane nodes to it, "
+            f"or let {mention('make-inventory')} write one"
         )
     elif not masters:
         found.append("the group 'masters' of the inventory is empty: add at least one control plane node to it")
@@ -93,34 +104,24 @@ def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
     return found
 
 
-def _factor(value: object) -> list[str]:
-    try:
-        factor_of(value)
-    except ValueError as error:
-        return [str(error)]
-    return []
-
-
-def _down(names: object, groups: Mapping[str, Collection[str]], allow: object) -> list[str]:
-    if not isinstance(names, list | tuple):
-        return [f'{EXPECTED_DOWN} must be a list of hosts, not {names!r}: -e \'{{"{EXPECTED_DOWN}": ["HOST"]}}\'']
-    if gone := [str(name) for name in names if isinstance(allow, list | tuple) and gone_consent(str(name)) in allow]:
+def _down(names: Collection[str], groups: Mapping[str, Collection[str]], allow: Collection[str]) -> list[str]:
+    if gone := [name for name in names if gone_consent(name) in allow]:
         return [f"{briefly(gone)} is in {EXPECTED_DOWN}, so host.gone would be ignored: remove it from one of the two"]
-    wrong = [str(name) for name in names if name not in groups.get("workers", ())]
-    return [f"{EXPECTED_DOWN} contains {briefly(wrong)}: name only hosts of the group 'workers'"] if wrong else []
+    others = [name for name in names if name not in groups.get("workers", ())]
+    return [f"{EXPECTED_DOWN} contains {briefly(others)}: name only hosts of the group 'workers'"] if others else []
 
 
-def _consents(allow: object, groups: Mapping[str, Collection[str]]) -> list[str]:
-    if not isinstance(allow, list | tuple):
-        return [f'kuberevive_allow must be a list of names, not {allow!r}: -e \'{{"kuberevive_allow": ["NAME"]}}\'']
+def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> list[str]:
     known = ", ".join(sorted(CONSENTS))
     forms = {name.partition("=")[0]: name for name in CONSENTS if "=" in name}
     found: list[str] = []
-    for name in map(str, allow):
+    for name in allow:
         word, __, value = name.partition("=")
         if forms.get(word) == removal_consent("RUN"):
             if not removals([name]):
-                found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a run that runs.yml lists")
+                found.append(
+                    f"kuberevive_allow contains {name!r}: write {forms[word]} with a run that {mention('runs')} lists"
+                )
             continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
@@ -128,7 +129,9 @@ def _consents(allow: object, groups: Mapping[str, Collection[str]]) -> list[str]
             which = " or ".join(map(repr, among))
             found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a host of the group {which}")
         elif word not in forms and name not in CONSENTS:
-            found.append(f"kuberevive_allow contains the unknown name {name!r}; known names: {known}")
+            meant = nearest(word, [each.partition("=")[0] for each in CONSENTS], 0.8)
+            advice = f"did you mean {forms.get(meant, meant)}?" if meant else f"known names: {known}"
+            found.append(f"kuberevive_allow contains the unknown name {name!r}; {advice}")
     return found
 
 
@@ -137,9 +140,10 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
     for name in OF_THE_RUN:
         hosts: dict[str, list[str]] = {}
         for host, values in own.items():
-            hosts.setdefault(f"{values[name]!r}" if values.get(name) else "not set", []).append(host)
+            hosts.setdefault(str(values[name]) if values.get(name) else "not set", []).append(host)
         if name in _INSTEAD and set(hosts) - {"not set"}:
-            found.append(f"{name} is not a variable of Kuberevive: {_INSTEAD[name]}")
+            way = _INSTEAD[name].format(rollback=mention("rollback"), runs=mention("runs"))
+            found.append(f"{name} is not a variable of Kuberevive: {way}")
         elif len(hosts) > 1:
             given = "; ".join(f"{briefly(those)}: {value}" for value, those in hosts.items())
             found.append(

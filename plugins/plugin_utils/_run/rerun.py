@@ -1,19 +1,22 @@
-"""The command with which the operator repeats a run. Pure except for checking which sibling playbooks exist."""
+"""The commands that a run prints, in the form that the operator called: kuberevive, a playbook's path, or its name in the collection."""
 
 from __future__ import annotations
 
 import json
 import os
+import re
 import shlex
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible import context
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
 
-__all__ = ["DEFAULT", "allowing", "of_options", "playbook_for"]
+__all__ = ["DEFAULT", "allowing", "another", "assignment", "mention", "of_options", "own_variables", "playbook_for"]
 
 _COLLECTION = "kuberevive.cluster."
 _REPAIR = "recover-power-loss.yml"
@@ -45,12 +48,15 @@ _WITH_VALUE = {
 _USUAL = {"connection": ("ssh", "smart"), "become_method": ("sudo",), "become_user": ("root",)}
 _FLAGS = {"become": "-b", "become_ask_pass": "-K", "ask_pass": "-k", "ask_vault_pass": "-J"}
 _SEVERAL = {"vault_ids": "--vault-id", "vault_password_files": "--vault-password-file"}
+_OWN_OPTIONS = {"kuberevive_allow": "--allow", "kuberevive_run": "--run", "kuberevive_kubeconfig": "--output"}
+_ANSIBLE = DEFAULT[0]
 
 
 def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
     """The run that repairs everything, on the same nodes. options: those of ansible-playbook, as it has parsed them."""
-    words = ["ansible-playbook"]
-    words += [f"-i {shlex.quote(_near(str(source)))}" for source in options.get("inventory") or ()]
+    called = call.current()
+    options = called.options if called else options
+    words = [f"-i {shlex.quote(_near(str(source)))}" for source in options.get("inventory") or ()]
     words += [
         f"{option} {shlex.quote(str(options[name]))}"
         for name, option in _WITH_VALUE.items()
@@ -58,11 +64,39 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
     ]
     words += [option for name, option in _FLAGS.items() if options.get(name)]
     words += [f"{o} {shlex.quote(str(each))}" for name, o in _SEVERAL.items() for each in options.get(name) or ()]
-    ours = (_ours(str(each)) for each in options.get("extra_vars") or ())
-    words += [f"-e {shlex.quote(each)}" for each in ours if each]
+    for given in map(str, options.get("extra_vars") or ()):
+        words += [f"-e {shlex.quote(each)}" for each in _ours(given)]
     books = options.get("args") or ()
+    if called:
+        name = "restore-etcd" if _restores(books[0]) else "recover"
+        again = (f"{called.program} {name}", *map(shlex.quote, called.addresses), *words)
+        return allowing(again, options["allow"]) if options.get("allow") else again
     books = DEFAULT[-1:] if isinstance(books, str) else books  # an ad hoc command has a pattern of hosts there
-    return (*words, *dict.fromkeys(shlex.quote(_repairing(str(book))) for book in books))
+    return (_ANSIBLE, *words, *dict.fromkeys(shlex.quote(_repairing(str(book))) for book in books))
+
+
+def another(again: Collection[str], playbook: str, **values: str | Collection[str]) -> tuple[str, ...]:
+    """Another of our playbooks on the same nodes, without the consents of this run.
+
+    again: from of_options. For example: another(again, "rollback", kuberevive_run=run).
+    """
+    first, *words = (word for word in again if not _sets(word, "kuberevive_allow"))
+    name = mention(playbook, again)
+    command = (first, *(word for word in words if word.startswith("-")), name) if first == _ANSIBLE else (name, *words)
+    return _with(command, values)
+
+
+def mention(playbook: str, again: Collection[str] = ()) -> str:
+    """How the operator calls one of our playbooks, such as "runs", without options: for a sentence."""
+    first, *words = again or of_options(context.CLIARGS)
+    if first != _ANSIBLE:
+        return f"{first.rpartition(' ')[0]} {call.subcommand(playbook)}"
+    book = next((Path(shlex.split(word)[0]) for word in words if not word.startswith("-")), Path(DEFAULT[-1]))
+    if book.name == _REPAIR or (_restores(book.name) and book.suffix == ".yml"):
+        if book.is_symlink() and not book.with_name(f"{playbook}.yml").exists():  # the root of a checkout has two links
+            book = Path(_near(str(book.resolve())))
+        return shlex.quote(str(book.with_name(f"{playbook}.yml")))
+    return _COLLECTION + playbook.replace("-", "_")
 
 
 def playbook_for(kind: str) -> str:
@@ -74,22 +108,56 @@ def playbook_for(kind: str) -> str:
 
 def allowing(command: Collection[str], names: Collection[str]) -> tuple[str, ...]:
     """The same, with consent to these repairs."""
-    value = json.dumps({"kuberevive_allow": sorted(names)})
-    return (*command, f"-e {shlex.quote(value)}")
+    return _with(command, {"kuberevive_allow": sorted(names)})
 
 
-def _ours(given: str) -> str:
+def assignment(name: str, value: str | Collection[str]) -> str:
+    """The argument of -e, as short as the value allows. Ansible would evaluate {{ }} in it, which may come from a node."""
+    items = [value] if isinstance(value, str) else list(value)
+    if all(re.fullmatch(r"[\w.:/=@+~-]+", each) for each in items):
+        return f"{name}={','.join(items)}"
+    text = json.dumps(value if isinstance(value, str) else items, ensure_ascii=False)
+    return f'{{"{name}": {"!unsafe " if "{" in text else ""}{text}}}'
+
+
+def own_variables(given: str) -> dict[str, Any]:
     """Only our own variables from one -e: the others may be passwords, even in the same argument."""
-    if given.startswith("@"):
-        return given
     try:
-        if given.startswith("{"):
-            kept = {k: v for k, v in yaml.safe_load(given).items() if str(k).startswith("kuberevive_")}
-            return json.dumps(kept) if kept else ""
-        pairs = [word.partition("=") for word in shlex.split(given)]
+        pairs = (word.partition("=")[::2] for word in shlex.split("" if given.startswith("{") else given))
+        found = yaml.safe_load(given).items() if given.startswith("{") else pairs
     except (ValueError, AttributeError, yaml.YAMLError):
-        return ""  # Ansible may understand more than this does
-    return " ".join(f"{name}={shlex.quote(value)}" for name, __, value in pairs if name.startswith("kuberevive_"))
+        return {}  # Ansible may understand more than this does
+    return {name: value for name, value in found if str(name).startswith("kuberevive_")}
+
+
+def _with(command: Collection[str], values: Mapping[str, str | Collection[str]]) -> tuple[str, ...]:
+    """The command with these variables in place of their earlier values."""
+    words = [word for word in command if not any(_sets(word, name) for name in values)]
+    for name, value in values.items():
+        given = assignment(name, value)
+        if words[0] != _ANSIBLE and name in _OWN_OPTIONS and not given.startswith("{"):
+            words.append(f"{_OWN_OPTIONS[name]} {shlex.quote(given.partition('=')[2])}")
+        else:
+            words.append(f"-e {shlex.quote(given)}")
+    return tuple(words)
+
+
+def _sets(word: str, name: str) -> bool:
+    return word.startswith((f"-e {name}=", f"-e '{name}=", f'-e \'{{"{name}"', f"{_OWN_OPTIONS.get(name, name)} "))
+
+
+def _ours(given: str) -> list[str]:
+    """One argument of -e for each of our variables in it."""
+    if given.startswith("@"):
+        return [given]
+    found = own_variables(given).items()
+    if given.startswith("{"):
+        return [json.dumps({name: value}, default=str) for name, value in found]
+    return [f"{name}={shlex.quote(value)}" for name, value in found]
+
+
+def _restores(book: str) -> bool:
+    return book.removesuffix(".yml").replace("-", "_").endswith("restore_etcd")
 
 
 def _near(source: str) -> str:
@@ -102,7 +170,7 @@ def _repairing(book: str) -> str:
     """For one of our playbooks, the one that runs every repair; an operator's own playbook as it is, and the one that restores
     a running etcd.
     """
-    if book.removesuffix(".yml").replace("-", "_").endswith("restore_etcd"):
+    if _restores(book):
         return book
     if book.startswith(_COLLECTION):
         return f"{_COLLECTION}recover_power_loss"

@@ -8,7 +8,7 @@ argument_specs:
     options:
       kuberevive_max_clock_skew:
         description: Maximum clock difference in seconds. Beyond it, no certificate is signed on or for the node.
-        type: int
+        type: raw # a number, with or without a unit
         default: 30
   serving:
     short_description: Approve serving certificate requests of kubelets
@@ -18,5 +18,5 @@ argument_specs:
     options:
       kuberevive_max_clock_skew:
         description: Maximum clock difference in seconds. Beyond it, no certificate is signed on or for the node.
-        type: int
+        type: raw # a number, with or without a unit
         default: 30

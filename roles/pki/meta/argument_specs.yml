@@ -8,7 +8,7 @@ argument_specs:
     options:
       kuberevive_renew_within:
         description: Renew certificates that expire within this number of days.
-        type: int
+        type: raw # a number, with or without a unit
         default: 60
       kuberevive_renew_all:
         description: Renew all other certificates, too, once per run.
@@ -16,7 +16,7 @@ argument_specs:
         default: false
       kuberevive_max_clock_skew:
         description: Maximum clock difference in seconds. Beyond it, no certificate is signed on or for the node.
-        type: int
+        type: raw # a number, with or without a unit
         default: 30
   identity:
     short_description: Restore the CAs and service account keys of the cluster

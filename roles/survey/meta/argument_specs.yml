@@ -19,7 +19,7 @@ argument_specs:
         default: true
       kuberevive_settle_seconds:
         description: Seconds to wait after repairs for the control plane to settle.
-        type: int
+        type: raw # a number, with or without a unit
         default: 240
       kuberevive_time_factor:
         description: All time limits are multiplied by this whole number, for slow disks, links and API servers.
@@ -86,7 +86,7 @@ argument_specs:
         default: "{{ lookup('ansible.builtin.env', 'PWD') }}"
       kuberevive_renew_within:
         description: Certificates that expire within this number of days have the state C(near), and C(renew-certificates.yml) renews them.
-        type: int
+        type: raw # a number, with or without a unit
   members:
     short_description: Inspect nodes, and add those that they know to a group
     author: The Kuberevive engineers

@@ -1,4 +1,8 @@
 ---
+- name: Validate the variables
+  kuberevive.cluster.preflight:
+    variables_only: true
+  run_once: true
 - name: Inspect the control plane nodes
   kuberevive.cluster.node_info:
     sections: [pki, apiserver]

@@ -13,7 +13,7 @@
 - name: Save the logs before repairing the cluster
   ansible.builtin.include_tasks: logs.yml
   when:
-    - kuberevive_evidence | bool
+    - kuberevive_evidence | kuberevive.cluster.typed('bool')
     - kuberevive_report_dir | length > 0
     - not ansible_check_mode
     - survey_judgement.kinds | length > 0

@@ -1,4 +1,8 @@
 ---
+- name: Validate the variables
+  kuberevive.cluster.preflight:
+    variables_only: true
+  run_once: true
 - name: Accept the host key of the node
   kuberevive.cluster.host_keys:
     path: "{{ kuberevive_known_hosts }}"

@@ -5,7 +5,7 @@
     - name: Undo it on this node
       kuberevive.cluster.run_undo:
         run: "{{ kuberevive_run }}"
-        also: "{{ kuberevive_undo }}"
+        also: "{{ kuberevive_undo | kuberevive.cluster.typed('list') }}"
   rescue:
     - name: Record the failure
       kuberevive.cluster.step_failed:

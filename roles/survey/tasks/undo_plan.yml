@@ -7,7 +7,7 @@
 - name: List what can be undone
   kuberevive.cluster.run_undo:
     run: "{{ kuberevive_run }}"
-    also: "{{ kuberevive_undo }}"
+    also: "{{ kuberevive_undo | kuberevive.cluster.typed('list') }}"
   check_mode: true
   register: survey_undo
   changed_when: false

@@ -7,7 +7,7 @@
 
 - name: Wait until the cluster has settled, and run the canary
   kuberevive.cluster.settle:
-    seconds: "{{ kuberevive_settle_seconds }}"
+    seconds: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int }}"
     canary: true
     stuck: "{{ survey_judgement.stuck }}"
   when:
@@ -21,7 +21,7 @@
     if_repaired: true
   when:
     - survey_settled is not skipped
-    - kuberevive_canary_pods | bool
+    - kuberevive_canary_pods | kuberevive.cluster.typed('bool')
 
 - name: Inspect the nodes and report the result
   ansible.builtin.import_tasks: look.yml
@@ -31,9 +31,11 @@
 
 - name: Release the cluster lock and remove old backups
   kuberevive.cluster.run_end:
-    keep: "{{ kuberevive_keep_runs }}"
+    keep: "{{ kuberevive_keep_runs | kuberevive.cluster.typed('count') }}"
     healthy: "{{ survey_judgement.state == 'healthy' }}"
-  when: survey_judgement.done > 0 or kuberevive_allow | select('match', 'backup[.]remove=') | list | length > 0
+  when: >-
+    survey_judgement.done > 0
+    or kuberevive_allow | kuberevive.cluster.typed('list') | select('match', 'backup[.]remove=') | list | length > 0
 
 - name: Write certificates.json
   ansible.builtin.import_tasks: calendar.yml

@@ -46,7 +46,8 @@ def test_a_worker_that_is_expected_down_is_not_reported(
 
 
 @pytest.mark.parametrize(
-    ("value", "words"), [("w1", "must be a list"), (["m1"], "contains m1"), (["w9"], "contains w9")]
+    ("value", "words"),
+    [(True, "must be a list"), ("w1,w9", "contains w9"), (["m1"], "contains m1"), (["w9"], "contains w9")],
 )
 def test_only_workers_can_be_expected_down(value: object, words: str) -> None:
     assert (

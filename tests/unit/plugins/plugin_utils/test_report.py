@@ -172,7 +172,7 @@ def test_the_plan_says_what_is_outside_the_limit_and_what_was_consented_to() -> 
     assert "   1. m1: turn swap off  [consent given: x.y]\n" in text
     assert "   2. m2: turn swap off  (excluded by --limit)\n" in text
     assert "Refused:\n  m1: never unattended (pki.ca_expired)\n" in text
-    assert '-e \'{"kuberevive_allow": ["a.b"]}\'' in text
+    assert "-e kuberevive_allow=a.b" in text
 
 
 def test_at_the_end_stands_what_was_done() -> None:

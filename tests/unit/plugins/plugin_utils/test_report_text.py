@@ -149,7 +149,7 @@ def test_a_refusal_has_the_command_that_allows_it_and_what_was_allowed_before() 
     ]
     assert shlex.split(" ".join(line.removesuffix("\\") for line in lines[at + 3 : at + 5])) == [
         *("ansible-playbook", "-i", "inventory/my.yml", "playbooks/recover-power-loss.yml"),
-        *("-e", '{"kuberevive_allow": ["a.b", "etcd.member_data_lost"]}'),
+        *("-e", "kuberevive_allow=a.b,etcd.member_data_lost"),
     ]
 
 
@@ -211,7 +211,7 @@ def test_a_step_that_needs_a_consent_is_named_once_and_with_the_command_that_all
     step = StepReport("x", "m2", "replace it", (), "refused", msg="replace it: refused: it is ahead", consent="a.b")
     said = "\n".join(shown(show="end", done=[step], full=full))
     assert (said.count("replace it"), said.count("refused"), said.count("it is ahead")) == (1, 1, 1)
-    assert """-e '{"kuberevive_allow": ["a.b"]}'""" in said
+    assert "-e kuberevive_allow=a.b" in said
 
 
 def test_a_crowded_report_keeps_its_sentences_and_loses_evidence_first() -> None:

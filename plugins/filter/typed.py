@@ -1,0 +1,29 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""See typed.yml."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ansible.errors import AnsibleFilterError
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import READERS
+
+
+def typed(value: object, kind: str = "list") -> Any:
+    """A value as people type it, read as the plugins read it."""
+    if kind not in READERS:
+        raise AnsibleFilterError(f"typed: the kind must be one of {', '.join(READERS)}, not {kind!r}")
+    try:
+        return READERS[kind](value)
+    except ValueError as error:
+        raise AnsibleFilterError(f"typed: {value!r} is not valid: {error}") from None
+
+
+class FilterModule:
+    """What Ansible loads."""
+
+    def filters(self) -> dict[str, Callable[..., Any]]:
+        """By name."""
+        return {"typed": typed}

@@ -1,0 +1,129 @@
+"""The operator's kuberevive_* variables: their names, and their values as people type them. Pure.
+
+-e NAME=VALUE and INI inventories give text, whatever the variable is.
+"""
+
+from __future__ import annotations
+
+import difflib
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping
+from contextlib import suppress
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR, factor_of
+
+__all__ = ["READERS", "VARIABLES", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
+
+_PREFIX = "kuberevive_"
+# The names, and what they hold.
+VARIABLES = {
+    _PREFIX + name: kind
+    for kind, names in {
+        "list": "allow expected_down undo",
+        "bool": "anonymous_auth canary_pods etcd_compare etcd_restore evidence renew_all",
+        "days": "renew_within",
+        "seconds": "max_clock_skew settle_seconds",
+        "count": "keep_runs",
+        "factor": "time_factor",
+        "text": "break_lock etcd_snapshot fresh_snapshot inventory known_hosts kubeconfig kubelet_config "
+        "kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
+    }.items()
+    for name in names.split()
+}
+_YES, _NO = ("true", "yes", "on", "y", "t", "1", "1.0"), ("false", "no", "off", "n", "f", "0", "0.0", "")
+_SECONDS = {"": 1, "s": 1, "sec": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hour": 3600}
+_DAYS = {"": 1, "d": 1, "day": 1, "w": 7, "week": 7}
+
+
+def listed(value: object) -> list[str]:
+    """From a list, or from text such as a,b or "a b" or [a, b]. A path ends at a comma only, or at the quotes around it."""
+    if isinstance(value, list | tuple):
+        return [str(each) for each in value]
+    if isinstance(value, Mapping | bool):
+        raise ValueError("a list of names, such as a,b")
+    text = "" if value is None else str(value).strip()
+    if text.startswith("[") and text.endswith("]"):
+        text = text[1:-1]
+    found = re.findall(r"""  "([^"]*)" | '([^']*)' | ([^\s,/]*/[^,]*) | ([^\s,]+)  """, text, re.VERBOSE)
+    return [name for groups in found if (name := "".join(groups).strip())]
+
+
+def _switch(value: object) -> bool:
+    word = str(value).strip().lower()
+    if word not in (*_YES, *_NO):
+        raise ValueError("true or false")
+    return word in _YES
+
+
+def _amount(value: object, units: Mapping[str, int], what: str) -> object:
+    found = re.fullmatch(r"([0-9]{1,8}(?:\.[0-9]+)?) *([a-z]*)", str(value).strip().lower())
+    unit = found and (units.get(found[2]) or units.get(found[2][:-1] if re.fullmatch("...+s", found[2]) else "?"))
+    if not found or not unit:
+        raise ValueError(what)
+    # Text stays text: to the checks, the number 0 is "not set", and the text "0" is zero.
+    return str(float(found[1]) * unit).removesuffix(".0") if isinstance(value, str) else value
+
+
+def _count(value: object) -> int:
+    if not re.fullmatch(r"[0-9]+(\.0)?", str(value).strip()):
+        raise ValueError("a whole number")
+    return int(str(value).strip().removesuffix(".0"))
+
+
+def _text(value: object) -> object:
+    if isinstance(value, Mapping | list | tuple):
+        raise ValueError("one name or path")
+    return value
+
+
+# Each raises ValueError with what the value must be.
+READERS: dict[str, Callable[[object], Any]] = {
+    "list": listed,
+    "bool": _switch,
+    "days": lambda value: _amount(value, _DAYS, "a number of days"),
+    "seconds": lambda value: _amount(value, _SECONDS, "a number of seconds"),
+    "count": _count,
+    "factor": factor_of,
+    "text": _text,
+}
+
+
+def typed(name: str, value: object) -> Any:
+    """The value as the code expects it. One that is wrong stays as it is: the preflight reports it."""
+    with suppress(ValueError):
+        if name in VARIABLES and value is not None:
+            return READERS[VARIABLES[name]](value)
+    return value
+
+
+def setting(templar: Any, variables: Mapping[str, Any], name: str) -> Any:
+    """One variable of a task; None if it is not set."""
+    return typed(name, templar.template(variables[name])) if name in variables else None
+
+
+def wrong(name: str, value: object) -> str:
+    """Why the variable cannot have this value; empty: it can."""
+    try:
+        if name in VARIABLES and (value is not None or name == TIME_FACTOR):
+            READERS[VARIABLES[name]](value)
+    except ValueError as error:
+        return str(error) if name == TIME_FACTOR else f"{name} must be {error}, not {value!r}"
+    return ""
+
+
+def nearest(word: str, known: Collection[str], cutoff: float = 0.75) -> str:
+    """The known word that was probably meant, or empty."""
+    close = difflib.get_close_matches(word.lower(), known, 1, cutoff)
+    return next(iter(close or [each for each in known if word.lower() in re.split("[._]", each)]), "")
+
+
+def misspelt(names: Iterable[str]) -> list[str]:
+    """A warning for each name that resembles one of ours. It is no error, because it may be the operator's own."""
+    endings = [name.removeprefix(_PREFIX) for name in VARIABLES]
+    found = []
+    for name in sorted(set(names) - set(VARIABLES)):
+        start, __, ending = name.replace("-", "_").removeprefix("kube_").partition("_")
+        if nearest(start, [_PREFIX[:-1]], 0.72) and (meant := nearest(ending, endings)):
+            found.append(f"{name} is not a variable of Kuberevive, and has no effect. Did you mean {_PREFIX}{meant}?")
+    return found
