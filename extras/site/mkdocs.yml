@@ -22,6 +22,8 @@ nav:
   - Home: index.md
   - Runbooks: runbooks/
   - Use:
+      - clusters.md
+      - playbooks.md
       - report.md
       - certificate-report.md
       - scheduled.md
@@ -31,7 +33,7 @@ nav:
       - catalogue.md
       - comparison.md
       - faq.md
-  - Playbooks: playbooks/
+  - Plays of each playbook: playbooks/
   - Roles: roles/
   - Development:
       - architecture.md
