@@ -82,8 +82,8 @@ def files() -> dict[Path, str]:
     kinds = [kind for _, kind in sorted(registry.KINDS.items()) if kind.doc]
     made = {ROOT / "plugins" / "modules" / f"{kind.kind}.py": _module(kind) for kind in kinds}
     routing = ROOT / "meta" / "runtime.yml"
-    head = routing.read_text(encoding="utf-8").partition("plugin_routing:")[0]
-    made[routing] = f"{head}plugin_routing:\n  action:\n" + "".join(
+    head = routing.read_text(encoding="utf-8").partition("  action:\n")[0]
+    made[routing] = f"{head}  action:\n" + "".join(
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
     made |= generated_docs.pages()

@@ -15,6 +15,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.members import Machine, inventory, machines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -36,10 +37,10 @@ class ActionModule(StepBase):
     """See plugins/modules/cluster_nodes.py."""
 
     KIND = "cluster_nodes"
-    _VALID_ARGS = frozenset(("path",))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """The nodes that are still to be inspected; with a path, the inventory."""
+        check_options("cluster_nodes", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         names = [str(name) for name in variables.get("groups", {}).get("all", ())]

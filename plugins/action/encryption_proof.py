@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import encryption_of, ranges
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
@@ -32,12 +33,16 @@ class ActionModule(StepBase):
     """See plugins/modules/encryption_proof.py."""
 
     KIND = "encryption_proof"
-    _VALID_ARGS = frozenset(("max_age",))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """First the keys of all masters, then the records from the first etcd member that answers. Read-only; never fails."""
+        check_options("encryption_proof", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
+        if self._task.args.get("do") == "keys":
+            return _unchanged("the keys are fetched along with the records")
+        if self._task.delegate_to:  # the connection of the task does not lead to its own host
+            self._there.clear()
         masters = [n for name in variables.get("groups", {}).get("masters", []) if (n := self.store.node(name))]
         encrypted = [facts for n in masters if n.reachable and (facts := encryption_of(n)) is not None]
         if not encrypted:

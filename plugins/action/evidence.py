@@ -14,6 +14,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 
@@ -25,10 +26,10 @@ class ActionModule(StepBase):
     """See plugins/modules/evidence.py."""
 
     KIND = "evidence"
-    _VALID_ARGS = frozenset(("directory", "pack"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """The logs of this node; with pack, one archive of what was collected."""
+        check_options("evidence", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         folder = Path(str(self._task.args["directory"])).expanduser() / f"evidence-{self.store.run_id}"

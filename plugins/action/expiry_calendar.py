@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar impor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Calendar, calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within
 
@@ -23,10 +24,10 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("quiet", "report_dir"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Read the run store, make the rows, show and write them."""
+        check_options("expiry_calendar", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         quiet = boolean(self._task.args.get("quiet") or False)

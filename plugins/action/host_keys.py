@@ -13,6 +13,7 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 _PATIENCE = 10  # seconds for one node
@@ -23,10 +24,10 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("path",))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """A key that the operator's own known_hosts has for the node is never replaced."""
+        check_options("host_keys", self._task.args)
         variables = task_vars or {}
         path = Path(str(self._task.args["path"])).expanduser().absolute()
         given, extra = (

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeconfig import expired_kubeconfigs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
@@ -40,10 +41,10 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("phases", "show", "report_dir"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Judge, plan, show, return."""
+        check_options("judge", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         args = self._task.args
@@ -56,6 +57,7 @@ class ActionModule(ActionBase):
         phases = [str(p) for p in args.get("phases") or []]
         steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
         show = str(args.get("show") or "nothing")
+        show = "diagnosis" if show == "findings" else show  # its name in 0.1.0
         done = list(store.steps())
         again = rerun.of_options(context.CLIARGS)
         if show != "nothing":
@@ -91,6 +93,7 @@ class ActionModule(ActionBase):
                 Display().warning(f"no report could be written into {directory}: {error}")
         state, ending = report.end(judgement, would, done, repairs=show == "end")
         small = _small(judgement, cluster, steps)
+        small |= {"blind": small["unknown"], "hopeless": small["cannot_settle"]}  # their names in 0.1.0
         small["stuck"] = stuck(judgement.findings, repaired(cluster, done), phases)
         return {
             **result,

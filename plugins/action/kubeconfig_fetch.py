@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import own_url
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import another, mention, of_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
@@ -33,10 +34,10 @@ class ActionModule(StepBase):
     """See plugins/modules/kubeconfig_fetch.py."""
 
     KIND = "kubeconfig_fetch"
-    _VALID_ARGS = frozenset(("path",))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """From the first control plane node that has one."""
+        check_options("kubeconfig_fetch", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         if not self._task.args["path"]:

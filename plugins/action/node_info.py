@@ -9,6 +9,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import EXPECTED_DOWN, expected_down
@@ -22,10 +23,10 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("sections", "host", "max_age", "control_plane"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Observe one node once."""
+        check_options("node_info", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = self._task.args, task_vars or {}
         host = str(args.get("host") or variables.get("inventory_hostname", ""))

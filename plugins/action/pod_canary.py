@@ -10,6 +10,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.canary import run_canary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -20,10 +21,10 @@ class ActionModule(StepBase):
     """See plugins/modules/pod_canary.py."""
 
     KIND = "pod_canary"
-    _VALID_ARGS = frozenset(("if_repaired",))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """A pod that does not run is a result, not a failure: the final checks decide."""
+        check_options("pod_canary", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         node = self.store.node(self.host)

@@ -14,6 +14,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.interrupted import left_behind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import (
     OF_THE_RUN,
     outside,
@@ -37,10 +38,10 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS = frozenset(("allow", "variables_only"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Touches no node."""
+        check_options("preflight", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         groups, hosts = variables.get("groups", {}), variables.get("hostvars", {})

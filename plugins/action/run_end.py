@@ -10,6 +10,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import removal_consent, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -23,10 +24,10 @@ class ActionModule(StepBase):
     """See plugins/modules/run_end.py."""
 
     KIND = "run_end"
-    _VALID_ARGS = frozenset(("keep", "healthy"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Nothing if this run has no lock, changed nothing, and is not to remove anything."""
+        check_options("run_end", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         named = removals(setting(self._templar, variables, "kuberevive_allow") or [])

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo i
     repairs_of,
     title_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 
 __all__ = ["ActionModule"]
 
@@ -23,10 +24,10 @@ class ActionModule(StepBase):
     """See plugins/modules/run_info.py."""
 
     KIND = "run_info"
-    _VALID_ARGS: frozenset[str] = frozenset()
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Ask the node. Changes nothing."""
+        check_options("run_info", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         try:

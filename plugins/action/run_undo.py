@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import RUN_ID
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
@@ -25,10 +26,10 @@ class ActionModule(StepBase):
 
     KIND = "run_undo"
     LIMIT = 1200
-    _VALID_ARGS = frozenset(("run", "also"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """In check mode, say what would be undone."""
+        check_options("run_undo", self._task.args)
         variables = task_vars or {}
         run = str(self._task.args.get("run") or "")
         named = [str(name) for name in self._task.args.get("also") or ()]

@@ -10,6 +10,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
@@ -25,10 +26,10 @@ class ActionModule(StepBase):
     """See plugins/modules/settle.py."""
 
     KIND = "settle"
-    _VALID_ARGS = frozenset(("seconds", "canary", "leaders", "stuck"))
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Wait on this node. If something is still not healthy, that is a result, not a failure: the final checks decide."""
+        check_options("settle", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         seconds = scaled(int(self._task.args.get("seconds", 240)))

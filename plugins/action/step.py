@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.unplanned import repair, settings_of_task
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, foreseen
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
@@ -32,6 +33,7 @@ class ActionModule(StepBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Called by a kind's name it takes only steps of that kind."""
         name = str(self._task.action).rpartition(".")[2]
+        check_options(name, self._task.args)
         planned = str((self._task.args.get("step") or {}).get("kind") or "")
         self.KIND = planned if name == "step" else name
         kind = registry.KINDS.get(self.KIND)

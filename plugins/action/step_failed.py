@@ -7,6 +7,7 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
@@ -16,18 +17,21 @@ class ActionModule(ActionBase):
 
     _supports_check_mode = True
     _supports_async = False
-    _VALID_ARGS: frozenset[str] = frozenset()
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Record a failure that no step reported itself."""
+        check_options("step_failed", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         # As they are: the task's arguments still have their templates, which mean nothing here.
         variables = task_vars or {}
         task = variables.get("ansible_failed_task") or {}
-        failed = variables.get("ansible_failed_result") or {}
+        failed = self._task.args.get("result") or variables.get("ansible_failed_result") or {}
+        step = self._task.args.get("step") or {}
         message = str(failed.get("msg") or "failed without a message")
-        kind = str((failed.get("kuberevive") or {}).get("kind") or str(task.get("action") or "?").rpartition(".")[2])
+        kind = str((failed.get("kuberevive") or step).get("kind") or str(task.get("action") or "?").rpartition(".")[2])
         if "kuberevive" not in failed:
-            host, title = str(variables.get("inventory_hostname", "")), str(task.get("name") or "a repair")
-            RunStore.of_this_run().add_step(StepReport(kind, host, title, (), "failed", msg=message))
+            host = str(variables.get("inventory_hostname", ""))
+            title = str(step.get("title") or task.get("name") or "a repair")
+            codes = tuple(str(code) for code in step.get("codes") or ())
+            RunStore.of_this_run().add_step(StepReport(kind, host, title, codes, "failed", msg=message))
         return {**result, "changed": False, "kind": kind, "msg": message}

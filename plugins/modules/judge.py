@@ -18,8 +18,9 @@ options:
     description:
       - What to print. V(plan) is the problems and the planned repairs, V(diagnosis) the same with the command that repairs them, V(end)
         what was done and what is left.
+      - V(findings) is an alias of V(diagnosis).
     type: str
-    choices: [nothing, plan, diagnosis, end]
+    choices: [nothing, plan, diagnosis, end, findings]
     default: nothing
   report_dir:
     description: Directory on the controller to write C(report.json) into; none by default.
@@ -83,4 +84,22 @@ critical:
   type: int
   returned: always
   sample: 1
+unknown:
+  description: The checks without a result, each with C(code), C(host), C(why) and C(vital).
+  type: list
+  elements: dict
+  returned: always
+blind:
+  description: An alias of RV(unknown).
+  type: list
+  elements: dict
+  returned: always
+cannot_settle:
+  description: Whether something is wrong that waiting does not cure.
+  type: bool
+  returned: always
+hopeless:
+  description: An alias of RV(cannot_settle).
+  type: bool
+  returned: always
 """

@@ -9,7 +9,13 @@ version_added: 1.0.0
 description:
   - Used in the rescue of every layer's role, so that the repairs of other nodes continue.
   - Reads C(ansible_failed_task) and C(ansible_failed_result), which a rescue has.
-options: {}
+options:
+  step:
+    description: The step that failed, for its kind, title and codes. By default, the action and the name of the failed task are reported.
+    type: dict
+  result:
+    description: The result of the failed task; C(ansible_failed_result) by default.
+    type: dict
 attributes:
   check_mode:
     description: Runs the same in check mode.

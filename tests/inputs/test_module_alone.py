@@ -84,7 +84,7 @@ def test_in_check_mode_it_says_what_it_would_do(tmp_path: Path) -> None:
         ),
         (
             {"kuberevive.cluster.swap_off": {"within": "60d"}},
-            "swap_off has no option within; the options are allow, and step",
+            "swap_off has no option within; the options are allow, step",
         ),
         ({"kuberevive.cluster.swap_off": {"allow": ["all"]}}, "kuberevive_allow contains the unknown name 'all'"),
     ],

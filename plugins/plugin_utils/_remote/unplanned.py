@@ -88,10 +88,6 @@ def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_va
 
 def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
     known = {**{name: option.variable for name, option in kind.options.items()}, "allow": "kuberevive_allow"}
-    if unknown := sorted(set(args) - set(known)):
-        raise AnsibleError(
-            f"{kind.kind} has no option {', '.join(unknown)}; the options are {', '.join(sorted(known))}, and step for a planned step"
-        )
     return {known[name]: typed(known[name], value) for name, value in args.items()}
 
 

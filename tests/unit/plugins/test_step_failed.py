@@ -30,6 +30,7 @@ def test_a_failure_is_kept_once(
     monkeypatch.setattr(RunStore, "of_this_run", lambda: SimpleNamespace(add_step=steps.append))
     monkeypatch.setattr(ActionBase, "run", lambda *arguments: {})
     action = ActionModule.__new__(ActionModule)
+    action._task = SimpleNamespace(args={})
     # Its arguments have their templates still.
     task = {"name": "Take step swap_off", "action": "kuberevive.cluster.swap_off", "args": {"step": "{{ gone }}"}}
     result = action.run(
@@ -38,3 +39,14 @@ def test_a_failure_is_kept_once(
     assert (result["changed"], result["msg"]) == (False, failed.get("msg", "failed without a message"))
     assert [(s.kind, s.host, s.title) for s in steps] == kept
     assert result["kind"] == ("swap_off" if kept else "encryption_config_sync")
+
+
+def test_the_step_and_its_result_can_be_given(monkeypatch: pytest.MonkeyPatch) -> None:
+    steps: list[StepReport] = []
+    monkeypatch.setattr(RunStore, "of_this_run", lambda: SimpleNamespace(add_step=steps.append))
+    monkeypatch.setattr(ActionBase, "run", lambda *arguments: {})
+    action = ActionModule.__new__(ActionModule)
+    step = {"kind": "swap_off", "title": "disable swap", "codes": ["host.swap_on"]}
+    action._task = SimpleNamespace(args={"step": step, "result": {"failed": True, "msg": "it broke"}})
+    assert action.run(task_vars={"inventory_hostname": "m1"})["msg"] == "it broke"
+    assert steps == [StepReport("swap_off", "m1", "disable swap", ("host.swap_on",), "failed", msg="it broke")]
