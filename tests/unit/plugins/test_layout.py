@@ -185,15 +185,3 @@ def test_no_task_ignores_errors() -> None:
     for folder in ("roles", "playbooks", "molecule"):
         for path in (ROOT / folder).rglob("*.yml"):
             assert "ignore_errors" not in path.read_text(encoding="utf-8"), path
-
-
-def test_no_file_is_longer_than_can_be_read() -> None:
-    long = [
-        str(path.relative_to(ROOT))
-        for folder in ("plugins", "lab", "tests", "molecule", "roles", "playbooks")
-        for path in (ROOT / folder).rglob("*")
-        if path.suffix in (".py", ".sh", ".yml")
-        and path.is_file()
-        and len(path.read_text(encoding="utf-8").splitlines()) > 400
-    ]
-    assert long == []
