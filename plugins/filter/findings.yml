@@ -16,7 +16,9 @@ DOCUMENTATION:
       type: raw
       required: true
     code:
-      description: One or more finding codes. The wildcards C(*), C(?) and C([…]) work as in file names.
+      description:
+        - One or more finding codes. The wildcards C(*), C(?) and C([…]) work as in file names.
+        - A code of an earlier release selects its successors. They are returned under that code, with their own in C(alias_of).
       type: list
       elements: str
       default: '*'

@@ -66,7 +66,18 @@ def test_who_is_notified_of_what() -> None:
         ({"jobs": {"renew": {**RENEW, "inventories": ["x"]}}}, "either clusters_dir or inventories"),
         ({"jobs": {"renew": {"playbook": "x.yml", "inventories": [1]}}}, "inventories must be a list of words"),
         ({"jobs": {"renew": {**RENEW, "notify": {"outcomes": ["broken"]}}}}, "notify names no command"),
-        ({"jobs": {"renew": {**RENEW, "notify": {"command": "mail"}}}}, "command must be a list, not 'mail'"),
+        ({"jobs": {"renew": {**RENEW, "notify": {"command": 5}}}}, "command must be a list, not 5"),
+        ({"jobs": {"renew": {**RENEW, "notify": {"command": "mail 'ops"}}}}, "command cannot be split into words"),
+        ({"jobs": {"renew": {**RENEW, "notify": {"command": "cat | mail ops"}}}}, "not run by a shell, which | needs"),
+        ({"jobs": {"renew": {**RENEW, "keep": "2.5"}}}, "keep must be a whole number, not '2.5'"),
+        ({"jobs": {"renew": {**RENEW, "keep": "7d"}}}, "keep must be a whole number, not '7d'"),
+        ({"jobs": {"renew": {**RENEW, "keep": "-1"}}}, "keep is -1, and must be at least 1"),
+        ({"jobs": {"renew": {**RENEW, "time_limit": "7.000"}}}, "not '7.000'; one of these units may follow it: s,"),
+        ({"jobs": {"renew": {**RENEW, "time_limit": "7,200"}}}, "time_limit must be a whole number, not '7,200'"),
+        (
+            {"jobs": {"renew": {**RENEW, "side_by_side": 2, "parallel": 3}}},
+            "side_by_side is the former name of parallel",
+        ),
         ({"jobs": {"renew": {**RENEW, "notify": {"command": ["x"], "outcomes": ["bad"]}}}}, "'bad' is no outcome"),
         ({"jobs": {"renew": {**RENEW, "notify": {"cmd": ["x"]}}}}, "notify has the unknown key 'cmd'"),
     ],
@@ -76,6 +87,41 @@ def test_what_is_wrong_is_reported(data: Any, sentence: str) -> None:
         parse(data)
     assert sentence in str(bad.value)
     assert "\n" not in str(bad.value)
+
+
+@pytest.mark.parametrize(
+    ("key", "written", "meant"),
+    [
+        *(("parallel", written, 8) for written in ("8", " 8 ", "08", "+8", 8.0, "8.0")),
+        *(("time_limit", written, 5400) for written in ("5400", "5400s", "90m", "90 min", "1.5h", "1.5 Hours")),
+        ("inventories", "/a, /b c", (Path("/a"), Path("/b c"))),
+        (
+            "notify",
+            {"command": "mail -s 'a job' ops", "outcomes": "Broken, failed", "time_limit": "2m"},
+            jobs.Notify(("mail", "-s", "a job", "ops"), ("failed", "broken"), 120),
+        ),
+    ],
+)
+def test_values_as_people_type_them(key: str, written: Any, meant: Any) -> None:
+    _, job = parse({"jobs": {"renew": {"playbook": "x.yml", "inventories": "a", key: written}}})
+    assert getattr(job, key) == meant
+
+
+@pytest.mark.parametrize("written", ["2048", "2048MB", "2 GiB", "2g"])
+def test_free_space_may_have_a_unit(written: str) -> None:
+    assert parse({"min_free_mb": written, "jobs": {"renew": RENEW}})[0].min_free_mb == 2048
+
+
+@pytest.mark.parametrize(("shared", "own"), [("side_by_side", "parallel"), ("parallel", "side_by_side")])
+def test_side_by_side_is_parallel(shared: str, own: str) -> None:
+    data = {"defaults": {shared: 2}, "jobs": {"renew": RENEW, "own": {**RENEW, own: 3}}}
+    assert [parse(data, name)[1].parallel for name in ("renew", "own")] == [2, 3]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_file_from_windows_with_a_job_that_is_named_by_a_number(tmp_path: Path, encoding: str) -> None:
+    (tmp_path / "jobs.yml").write_bytes("jobs:\r\n  2027: {playbook: a, clusters_dir: ö}\r\n".encode(encoding))
+    assert parse(jobs.read(tmp_path / "jobs.yml"), "2027")[1].clusters_dir == Path("/etc/kuberevive/ö")
 
 
 def test_a_name_that_is_no_file_name() -> None:
@@ -100,3 +146,4 @@ def test_metrics_are_known_of_a_file_that_is_wrong_elsewhere() -> None:
     assert jobs.metrics_dir(data, FILE) == Path("/etc/kuberevive/m")
     assert jobs.metrics_dir({"metrics_dir": 5}, FILE) is None
     assert jobs.metrics_dir(None, FILE) is None
+    assert jobs.metrics_dir({"metrics_dir": "~/m"}, FILE) == Path.home() / "m"

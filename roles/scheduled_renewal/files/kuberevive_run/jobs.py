@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Mapping
+import shlex
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
+from decimal import Decimal
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -23,6 +25,17 @@ _JOB = (
     *("ssh_key", "known_hosts", "notify"),
 )
 _NOTIFY = ("command", "outcomes", "time_limit")
+_FORMER = {"side_by_side": "parallel"}  # keys of earlier releases
+# What may follow a number, and its factor.
+_SECONDS = {
+    **dict.fromkeys(("s", "sec", "second", "seconds"), 1),
+    **dict.fromkeys(("m", "min", "minute", "minutes"), 60),
+    **dict.fromkeys(("h", "hour", "hours"), 3600),
+    **dict.fromkeys(("d", "day", "days"), 86400),
+}
+_MEBIBYTES = {**dict.fromkeys(("m", "mb", "mi", "mib"), 1), **dict.fromkeys(("g", "gb", "gi", "gib"), 1024)}
+# At most two decimals, because 7.200 may mean 7200.
+_NUMBER = re.compile(r"([+-]?[0-9]{1,15}(?:\.[0-9]{1,2})?)\s*([a-z]*)")
 T = TypeVar("T")
 
 
@@ -68,22 +81,31 @@ class _Section:
     def __init__(self, data: Any, where: str, known: Collection[str]) -> None:
         if not isinstance(data, Mapping):
             raise BadInput(f"{where} must be a mapping, not {_short(data)}: see docs/scheduled.md")
-        self.data = data
+        self.data: dict[str, Any] = {}
         self.where = where
-        for key in data:
+        for written, value in data.items():
+            key = _FORMER.get(written, written)
             if key not in known:
-                raise BadInput(f"{where} has the unknown key {key!r}: remove it, or use one of {', '.join(known)}")
+                raise BadInput(f"{where} has the unknown key {written!r}: remove it, or use one of {', '.join(known)}")
+            if key != written and data.get(key, value) != value:
+                raise BadInput(f"{where}: {written} is the former name of {key}, and their values differ: remove one")
+            self.data[key] = value
 
     def take(self, key: str, kind: type[T], default: T) -> T:
         value = self.data.get(key)
         if value is None:
             return default
-        if not isinstance(value, kind) or (isinstance(value, bool) and kind is not bool):
+        if not isinstance(value, kind):
             raise BadInput(f"{self.where}: {key} must be {_KIND[kind]}, not {_short(value)}")
         return value
 
-    def number(self, key: str, default: int, least: int) -> int:
-        value = self.take(key, int, default)
+    def number(self, key: str, default: int, least: int, units: Mapping[str, int] | None = None) -> int:
+        """Also in quotes, as Ansible's templates and -e make it, and with one of the units."""
+        written = self.data.get(key)
+        value = default if written is None else _whole(str(written), units or {})
+        if value is None:
+            also = f"; one of these units may follow it: {', '.join(units)}" if units else ""
+            raise BadInput(f"{self.where}: {key} must be a whole number, not {_short(written)}{also}")
         if value < least:
             raise BadInput(f"{self.where}: {key} is {value}, and must be at least {least}")
         return value
@@ -92,26 +114,52 @@ class _Section:
         value = self.take(key, str, "")
         return base / Path(value).expanduser() if value else None
 
-    def strings(self, key: str) -> tuple[str, ...]:
-        value = self.take(key, list, [])
+    def strings(self, key: str, split: Callable[[str], list[str]]) -> tuple[str, ...]:
+        """A list, or one text that split makes a list of."""
+        written = self.data.get(key)
+        try:
+            value = split(written) if isinstance(written, str) else self.take(key, list, [])
+        except ValueError as error:
+            raise BadInput(f"{self.where}: {key} cannot be split into words ({error}): write it as a list") from None
         if not all(isinstance(item, str) and item for item in value):
-            raise BadInput(f"{self.where}: {key} must be a list of words, not {_short(value)}")
+            raise BadInput(f"{self.where}: {key} must be a list of words, not {_short(value)}; numbers need quotes")
         return tuple(value)
 
 
-_KIND: dict[type, str] = {int: "a whole number", str: "a text", list: "a list", dict: "a mapping"}
+def _whole(text: str, units: Mapping[str, int]) -> int | None:
+    found = _NUMBER.fullmatch(text.strip().lower())
+    if not found or (found[2] and found[2] not in units):
+        return None
+    value = Decimal(found[1]) * units.get(found[2], 1)
+    return int(value) if value == int(value) else None
+
+
+def _by_commas(text: str) -> list[str]:
+    return [item.strip() for item in text.split(",") if item.strip()]
+
+
+def _command(text: str) -> list[str]:
+    """No shell runs it, so what only a shell understands would silently be an argument."""
+    if found := re.search(r"[|&;<>$`]", text):
+        raise ValueError(f"it is not run by a shell, which {found[0]} needs")
+    return shlex.split(text)
+
+
+_KIND: dict[type, str] = {str: "a text", list: "a list", dict: "a mapping"}
 
 
 def read(path: Path) -> Any:
     """The file's YAML."""
     try:
-        return yaml.safe_load(path.read_text(encoding="utf-8"))
+        return yaml.safe_load(path.read_bytes())  # it knows UTF-8 and UTF-16
     except FileNotFoundError:
         raise BadInput(
             f"there is no jobs file {path}: write one (docs/scheduled.md), or name it by --jobs-file"
         ) from None
-    except (OSError, UnicodeDecodeError) as error:
+    except OSError as error:
         raise BadInput(f"the jobs file {path} cannot be read: {error}") from None
+    except yaml.reader.ReaderError as error:
+        raise BadInput(f"the jobs file {path} cannot be read: {str(error).splitlines()[0]}; save it as UTF-8") from None
     except yaml.YAMLError as error:
         raise BadInput(f"the jobs file {path} is no YAML: {' '.join(str(error).split())}") from None
 
@@ -119,16 +167,16 @@ def read(path: Path) -> Any:
 def metrics_dir(data: Any, path: Path) -> Path | None:
     """Where metrics go, as far as a file that may be wrong elsewhere says it."""
     value = data.get("metrics_dir") if isinstance(data, Mapping) else None
-    return path.parent / value if isinstance(value, str) and value else None
+    return path.parent / Path(value).expanduser() if isinstance(value, str) and value else None
 
 
 def parse(data: Any, path: Path, name: str) -> tuple[Settings, Job]:
     """The settings and one job; raises BadInput. path is the file's own: what is relative is relative to it."""
     base = path.absolute().parent
     top = _Section(data, str(path), _TOP)
-    jobs = top.take("jobs", dict, {})
+    jobs = {str(key): job for key, job in top.take("jobs", dict, {}).items()}
     if name not in jobs:
-        known = ", ".join(sorted(str(job) for job in jobs)) or "none"
+        known = ", ".join(sorted(jobs)) or "none"
         raise BadInput(f"{path} has no job {name!r}: its jobs are {known}")
     if not NAME.fullmatch(name):
         raise BadInput(f"{path}: the job name {name!r} may hold letters, digits, dots, hyphens and underscores only")
@@ -136,7 +184,7 @@ def parse(data: Any, path: Path, name: str) -> tuple[Settings, Job]:
     settings = Settings(
         state_dir=top.path("state_dir", base) or Path("/var/lib/kuberevive-run"),
         metrics_dir=top.path("metrics_dir", base),
-        min_free_mb=top.number("min_free_mb", 500, 0),
+        min_free_mb=top.number("min_free_mb", 500, 0, _MEBIBYTES),
         ansible_config=top.path("ansible_config", base) or (beside if beside.exists() else None),
     )
     defaults = _Section(top.take("defaults", dict, {}), f"{path}: defaults", _JOB).data
@@ -151,7 +199,7 @@ def _job(name: str, parts: _Section, base: Path) -> Job:
     playbook = parts.take("playbook", str, "")
     if not playbook:
         raise BadInput(f"{parts.where} names no playbook: playbook: kuberevive.cluster.renew_certificates")
-    clusters, inventories = parts.path("clusters_dir", base), parts.strings("inventories")
+    clusters, inventories = parts.path("clusters_dir", base), parts.strings("inventories", _by_commas)
     if bool(clusters) == bool(inventories):
         raise BadInput(f"{parts.where} must have either clusters_dir or inventories, so that its clusters are known")
     if playbook.endswith((".yml", ".yaml")):
@@ -163,7 +211,7 @@ def _job(name: str, parts: _Section, base: Path) -> Job:
         inventories=tuple(base / Path(item).expanduser() for item in inventories),
         extra_vars=dict(parts.take("extra_vars", dict, {})),
         parallel=parts.number("parallel", 4, 1),
-        time_limit=parts.number("time_limit", 7200, 1),
+        time_limit=parts.number("time_limit", 7200, 1, _SECONDS),
         keep=parts.number("keep", 20, 1),
         ssh_key=parts.path("ssh_key", base),
         known_hosts=parts.path("known_hosts", base),
@@ -175,15 +223,15 @@ def _notify(parts: _Section) -> Notify | None:
     if parts.data.get("notify") is None:
         return None
     own = _Section(parts.data["notify"], f"{parts.where}: notify", _NOTIFY)
-    command = own.strings("command")
+    command = own.strings("command", _command)
     if not command:
         raise BadInput(f"{own.where} names no command: command: [program, argument]")
-    wanted = own.strings("outcomes") or NOTIFIED
+    wanted = tuple(key.lower() for key in own.strings("outcomes", _by_commas)) or NOTIFIED
     for key in wanted:
         if key not in STATES:
             raise BadInput(f"{own.where}: {key!r} is no outcome; outcomes are {', '.join(STATES)}")
     outcomes = tuple(state for state in STATES if state in wanted)
-    return Notify(command, outcomes, own.number("time_limit", 60, 1))
+    return Notify(command, outcomes, own.number("time_limit", 60, 1, _SECONDS))
 
 
 def _short(value: Any) -> str:
