@@ -19,6 +19,8 @@ build_ignore:
   - molecule
   - inventory
   - lab
+  - src
+  - dist
   - tests
   - Makefile
   - pyproject.toml

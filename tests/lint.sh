@@ -49,10 +49,11 @@ mapfile -t scripts < <(
   git ls-files -co --exclude-standard -- '*.sh' .ci/run lab/lab | grep -v "^$plugin_utils/" | sort -u
 )
 
-check "python: format" ruff format --check plugins roles lab tests molecule
-check "python: lint" ruff check plugins roles lab tests molecule
+check "python: format" ruff format --check plugins src roles lab tests molecule
+check "python: lint" ruff check plugins src roles lab tests molecule
 check "python: types of the collection" types "$collection"/plugins/{plugin_utils,action,callback,filter}
 check "python: types of kuberevive-run" types roles/scheduled_renewal/files/kuberevive_run
+check "python: types of the command" types src/kuberevive
 check "python: types of the lab" types lab/kr_lab
 check "yaml" yamllint --strict .
 check "changelog fragments" antsibull-changelog lint

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs Ansible and the collection into this directory, from its own files. Changes nothing outside of it.
+# Installs Kuberevive and Ansible into this directory, from its own files. Changes nothing outside of it.
 set -eu
 cd "$(dirname "$0")"
 stop() { echo "Nothing was installed: $1" >&2; exit 1; }
@@ -14,7 +14,5 @@ found=$("$python" -c 'import sys; print("%d.%d" % sys.version_info[:2])')
 "$python" -m venv --clear --without-pip venv
 set -- wheels/pip-*.whl
 venv/bin/python "$1/pip" --isolated install -q --no-index --no-cache-dir --disable-pip-version-check wheels/*.whl
-ANSIBLE_HOME=$PWD/venv/ansible LC_ALL=C.UTF-8 venv/bin/ansible-galaxy collection install --force --no-deps --offline \
-  --collections-path collections collection.tar.gz </dev/null >/dev/null
 echo "Installed. In $PWD, write my.yml like hosts.example.yml, and run:"
-echo "  venv/bin/ansible-playbook -i my.yml kuberevive.cluster.diagnose"
+echo "  venv/bin/kuberevive diagnose -i my.yml"

@@ -1,28 +1,25 @@
 #!/usr/bin/env bash
-# Builds into build/dist: the collection, a wheel of kuberevive-run, and a bundle of both for a site without a network.
+# Builds into build/dist: the collection for ansible-galaxy, the wheel, and a bundle with the wheel for a site without a network.
 # SITE_PYTHON (3.11) and SITE_MACHINE (x86_64): what the machine has on which the bundle will be installed.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 python=${SITE_PYTHON:-3.11} machine=${SITE_MACHINE:-$(uname -m)}
 version=$(sed -n 's/^version: //p' galaxy.yml)
 name=kuberevive-$version-py$python-$machine
-job=roles/scheduled_renewal/files
+pinned=roles/scheduled_renewal/files/requirements.txt
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 bundle=$work/$name
-mkdir -p "$bundle/wheels" "$work/job" "$work/dist"
+mkdir -p "$bundle/wheels" "$work/dist"
 pip() { .venv/bin/pip --disable-pip-version-check -q "$@"; }
 
 .venv/bin/ansible-galaxy collection build --output-path "$work/dist" </dev/null >/dev/null
-cp -r "$job/kuberevive_run" "$job/requirements.txt" "$work/job"
-sed "s/^version = .*/version = \"$version\"/" extras/dist/kuberevive-run.toml >"$work/job/pyproject.toml"
-pip wheel --no-deps --wheel-dir "$work/dist" "$work/job"
+pip wheel --no-deps --wheel-dir "$work/dist" .
 
 # pip is among them, because the Python of a node often has none.
 pip download --dest "$bundle/wheels" --only-binary :all: --python-version "$python" \
-  --platform "manylinux2014_$machine" --platform "manylinux_2_28_$machine" -r "$job/requirements.txt" pip
+  --platform "manylinux2014_$machine" --platform "manylinux_2_28_$machine" -r "$pinned" pip
 cp "$work"/dist/*.whl "$bundle/wheels"
-cp "$work"/dist/*.tar.gz "$bundle/collection.tar.gz"
 cp ansible.cfg extras/dist/install.sh extras/dist/README.md "$bundle"
 cp inventory/hosts.yml "$bundle/hosts.example.yml"
 echo "$python" >"$bundle/python-version"

@@ -14,8 +14,11 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.members import Machine, inventory, machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -84,18 +87,18 @@ class ActionModule(StepBase):
     def _write(
         self, path: Path, found: tuple[Machine, ...], inspected: list[Node], has_api: bool, unread: str
     ) -> dict[str, Any]:
+        called = call.current()
+        is_temporary = called is not None and called.options["args"] != ["make-inventory"]
+        nothing = "The cluster was not found" if is_temporary else "No inventory was written"
         if not any(node.reachable for node in inspected):
-            raise AnsibleError(
-                f"No inventory was written, because no node answers: {inspected[0].why if inspected else ''}"
-            )
+            why = inspected[0].why if inspected else ""
+            return {"failed": True, "msg": f"{nothing}, because no node answers: {why}"}
         masters = [each for each in found if each.is_master]
         if not masters:
-            raise AnsibleError(
-                "No inventory was written, because no control plane node was found: use the address of one, and log in as "
-                "root or with -b"
-            )
+            advice = "use the address of one, and log in as root or with -b"
+            return {"failed": True, "msg": f"{nothing}, because no control plane node was found: {advice}"}
         workers = [each for each in found if not each.is_master]
-        notes = ["Made by playbooks/make-inventory.yml. Check whether all nodes are listed before you use it."]
+        notes = [f"Made by {mention('make-inventory')}. Check whether all nodes are listed before you use it."]
         whys = [why for node in inspected if node.controllers and (why := node.controllers.unread.get("nodes"))]
         if not has_api and whys:
             notes.append(f"The Node objects could not be listed, so workers may be missing: {whys[0]}")
@@ -108,7 +111,8 @@ class ActionModule(StepBase):
         count = f"{counted(masters, 'control plane node')} and {counted(workers, 'worker')}"
         missing = f"; nodes may be missing: {unread}" if unread else ""
         missing += f"; {', '.join(silent)} did not answer" if silent else ""
-        if any("Host key verification failed" in each.why for each in found):
+        # The command gives its own advice.
+        if not called and any("Host key verification failed" in each.why for each in found):
             missing += (
                 ". To accept the host keys of all nodes as they are now, move the file away and run it again with "
                 "-e kuberevive_known_hosts=inventory/my.known_hosts"
@@ -121,9 +125,13 @@ class ActionModule(StepBase):
             with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
                 file.write(text)
         except FileExistsError:
+            option = "--output PATH" if called else "-e kuberevive_inventory=PATH"
             raise AnsibleError(
-                f"{path} exists and was not overwritten: move it away, or choose another name with -e kuberevive_inventory=PATH"
+                f"{path} exists and was not overwritten: move it away, or choose another name with {option}"
             ) from None
+        if is_temporary:  # nobody reads the notes in the file
+            names = briefly([each.name for each in found])
+            return {"changed": True, "msg": " ".join([f"found {count}: {names}.", *notes[1:]])}
         shown = os.path.relpath(path) if path.is_absolute() else str(path)
         return {"changed": True, "path": str(path), "msg": f"wrote {shown} with {count}{missing}"}
 

@@ -100,6 +100,7 @@ class ActionModule(ActionBase):
             "changed": False,
             **small,
             "done": len(done),
+            "phases": phases,
             "state": state,
             "ending": ending,
             "report": saved,

@@ -31,6 +31,7 @@ from ansible.plugins.callback.default import CallbackModule as AnsiblesOwn
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event, layer_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.task_results import parts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone
 
 _OURS = "kuberevive.cluster."
@@ -85,7 +86,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
 
     def v2_runner_on_ok(self, result: Any) -> None:
         """A repair."""
-        host, task, data = _parts(result)
+        host, task, data = parts(result)
         seconds = self._end(host, task)
         if not self.is_ours(task):
             super().v2_runner_on_ok(result)
@@ -95,12 +96,14 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         if done.get("state") == "done":
             text = f"done: {done['title']}" if data.get("changed") else done["msg"]
             self._say(layer_of(done["kind"]), host, text, seconds)
+        elif str(task.action).endswith(".cluster_nodes") and data.get("changed"):
+            self._say("", "", data["msg"])  # it is about all hosts
         elif (data.get("changed") and not done) or (str(task.action).endswith(".evidence") and data.get("path")):
             self._say("", host, _sentence(task, data, "changed"))
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """The reason, and where the backup is."""
-        host, task, data = _parts(result)
+        host, task, data = parts(result)
         seconds = self._end(host, task)
         if not self.is_ours(task):
             super().v2_runner_on_failed(result, ignore_errors)
@@ -116,7 +119,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """The reason."""
-        host, task, data = _parts(result)
+        host, task, data = parts(result)
         self._end(host, task)
         if not self.is_ours(task):
             super().v2_runner_on_unreachable(result)
@@ -125,7 +128,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         """Nothing."""
-        host, task, __ = _parts(result)
+        host, task, __ = parts(result)
         self._end(host, task)
         if not self.is_ours(task):
             super().v2_runner_on_skipped(result)
@@ -158,13 +161,6 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
     def _say(self, layer: str, host: str, text: str, seconds: float = 0, tone: Tone = "") -> None:
         for line in event(layer, host, str(text), seconds, tone):
             self._display.display(line.text, color=colour_of(line.tone))
-
-
-def _parts(result: Any) -> tuple[str, Any, dict[str, Any]]:
-    """Host, task and data. Up to ansible-core 2.18 the attributes are private."""
-    if hasattr(result, "task"):
-        return str(result.host), result.task, result.result
-    return str(result._host), result._task, result._result
 
 
 def _sentence(task: Any, data: dict[str, Any], result: str) -> str:

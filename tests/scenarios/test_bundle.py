@@ -34,14 +34,18 @@ def test_a_control_plane_node_without_a_network_repairs_itself() -> None:
             subprocess.run([ROOT / "lab/lab", "ssh", *name, "m1", "--", "tar -xzf -"], stdin=archive, check=True)
         ask(story, "m1", "ip route replace unreachable default")
 
-        assert not succeeds(story, "m1", "cp -r kuberevive-*-py*/ torn && : >torn/collection.tar.gz && torn/install.sh")
+        assert not succeeds(
+            story, "m1", "cp -r kuberevive-*-py*/ torn && truncate -s0 torn/wheels/kuberevive* && torn/install.sh"
+        )
         assert not succeeds(story, "m1", "ls torn/venv")
         ask(
             story,
             "m1",
             f"cd kuberevive-*-py*/ && ./install.sh && echo '{_INVENTORY}' >my.yml && venv/bin/kuberevive-run --help",
         )
-        assert "pki.cert_expired" in ask(story, "m1", _PLAY.format("diagnose"), rc=2)
+        assert "pki.cert_expired" in ask(
+            story, "m1", "cd kuberevive-*-py*/ && venv/bin/kuberevive diagnose -i my.yml", rc=2
+        )
         ask(story, "m1", _PLAY.format("recover_power_loss"))
         ask(story, "m1", _PLAY.format("recover_power_loss"))
         assert json.loads(ask(story, "m1", "cat kuberevive-*-py*/report.json"))["done"] == []

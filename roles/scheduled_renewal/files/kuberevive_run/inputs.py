@@ -7,6 +7,7 @@ import pwd
 import shutil
 import stat
 import subprocess
+import sys
 from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime, timezone
@@ -147,7 +148,8 @@ def _collection_paths(settings: Settings) -> list[str]:
     """Where Ansible will look."""
     config = ConfigManager(conf_file=str(settings.ansible_config) if settings.ansible_config else None)
     paths: list[str] = config.get_config_value("COLLECTIONS_PATHS")
-    return paths
+    scanned = sys.path if config.get_config_value("COLLECTIONS_SCAN_SYS_PATH") else []  # pip installs it there
+    return [*paths, *(each for each in scanned if os.path.isdir(os.path.join(each, "ansible_collections")))]
 
 
 def _ssh_key(path: Path, now: float) -> None:

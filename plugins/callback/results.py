@@ -1,0 +1,80 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""See DOCUMENTATION."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: results
+type: aggregate
+short_description: Hand the report of a run to the command that started it
+version_added: 1.1.0
+author: The Kuberevive engineers (@kuberevive)
+description:
+  - The command C(kuberevive) enables it, to get the report of its own run wherever that was written. Without the command, it does nothing.
+"""
+
+import json
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from ansible.plugins.callback import CallbackBase
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.task_results import parts
+
+_OURS = "kuberevive.cluster."
+_KEPT = ("allow", "due", "lines", "msg", "path", "runs")  # of a result
+
+
+class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type information
+    """Collects results, and writes them at the end of the run."""
+
+    CALLBACK_VERSION = 2.0
+    CALLBACK_TYPE = "aggregate"
+    CALLBACK_NAME = "kuberevive.cluster.results"
+    CALLBACK_NEEDS_ENABLED = True
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._report: dict[str, Any] = {}
+        self._errors: list[str] = []
+        self._actions: dict[str, dict[str, Any]] = {}
+        self._phases: set[str] = set()
+
+    def v2_runner_on_ok(self, result: Any) -> None:
+        """A report is read at once, before another run in the same directory replaces it."""
+        host, task, data = parts(result)
+        if not str(task.action).startswith(_OURS):
+            return
+        action = str(task.action).removeprefix(_OURS)
+        self._actions.setdefault(action, {})[host] = {key: data[key] for key in _KEPT if key in data}
+        written = []
+        if action == "judge":
+            self._phases.update(data.get("phases", ()))
+            written = [data["report"]] if data.get("report") else []
+        elif action == "expiry_calendar" and "judge" not in self._actions:
+            written = data.get("files", [])[:1]
+        for path in written:
+            with suppress(OSError, ValueError):
+                self._report = json.loads(Path(path).read_text(encoding="utf-8"))
+
+    def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
+        """The task that only sets the exit code is no error: the report has its sentence."""
+        __, task, data = parts(result)
+        if str(task.action) != "ansible.builtin.fail":
+            self._errors.append(str(data.get("msg") or f"{task.name} failed"))
+
+    def v2_runner_on_unreachable(self, result: Any) -> None:
+        """The same."""
+        self.v2_runner_on_failed(result)
+
+    def v2_playbook_on_stats(self, stats: Any) -> None:
+        """The fields are those of Result in the command."""
+        if called := call.current():
+            registry.load()
+            kinds = [name for name, kind in registry.KINDS.items() if kind.phase in self._phases]
+            errors = list(dict.fromkeys(self._errors))
+            found = {"report": self._report, "errors": errors, "actions": self._actions, "kinds": kinds}
+            Path(called.results).write_text(json.dumps(found, default=str), encoding="utf-8")

@@ -1,0 +1,125 @@
+"""Reads the command line with the parser of ansible-playbook itself, so that every option of it can be passed on."""
+
+from __future__ import annotations
+
+import argparse
+import os
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, NoReturn
+
+from ansible import constants
+from ansible.cli.playbook import PlaybookCLI
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import listed
+from kuberevive.addresses import login
+from kuberevive.commands import Command, UsageError
+
+__all__ = ["Request", "read"]
+
+_COMMON = """\
+the most useful options of ansible-playbook (all others work, too):
+  -i INVENTORY        an inventory with the groups masters and workers
+  --check             show what would be done, and change nothing
+  -l HOSTS            change only these hosts
+  -u USER, -b, -K     log in as this user; use sudo; ask for its password
+  --private-key FILE  the SSH key
+  -e NAME=VALUE       set a variable, such as kuberevive_time_factor=3
+  -v                  print every task, and the report in full"""
+
+
+@dataclass(frozen=True)
+class Request:
+    """What the operator has asked for."""
+
+    command: Command
+    own: argparse.Namespace  # the options that Ansible does not know
+    addresses: list[str]
+    options: dict[str, Any]  # those of Ansible that were given, by its names for them
+    flags: dict[str, str]  # how each of Ansible's options is written
+
+    def words(self, options: Mapping[str, Any]) -> Iterator[str]:
+        """These options as arguments of ansible-playbook."""
+        for name, value in options.items():
+            if value is True or name == "verbosity":
+                yield from [self.flags[name]] * value
+            elif value is not None:
+                yield from (f"{self.flags[name]}={each}" for each in (value if isinstance(value, list) else [value]))
+
+
+def read(command: Command, words: Sequence[str]) -> Request:
+    """Raises UsageError. --help prints, and exits."""
+    ours = _parser(command)
+    own, rest = ours.parse_known_args(words)
+    cli = PlaybookCLI(["ansible-playbook"])
+    cli.init_parser()
+    cli.parser.error = _refuse
+    flags = {}
+    for action in cli.parser._actions:
+        action.default = None  # so that only what was given is passed on
+        if action.option_strings:
+            flags[action.dest] = next(each for each in action.option_strings if each.startswith("--"))
+        else:
+            action.nargs, action.required = "*", False  # addresses stand where it expects playbooks
+    options = {name: value for name, value in vars(cli.parser.parse_intermixed_args(rest)).items() if value is not None}
+    addresses = [str(each) for each in options.pop("args", ())]
+    _check_nodes(command, addresses, options.get("inventory", []))
+    own.allow = _consents(own.allow, options.get("extra_vars", []))
+    if command.name == "rollback" and own.run is None and "extra_vars" not in options:
+        raise UsageError("name the run with --run ID: kuberevive runs lists them")
+    return Request(command, own, addresses, options, flags)
+
+
+def _refuse(message: str) -> NoReturn:
+    raise UsageError(f"{message} (see --help)")
+
+
+def _parser(command: Command) -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(
+        f"kuberevive {command.name}",
+        "%(prog)s ([USER@]ADDRESS[:PORT] ... | -i INVENTORY) [OPTION ...]",
+        f"{command.summary[0].upper()}{command.summary[1:]}.",
+        _COMMON,
+        formatter_class=argparse.RawDescriptionHelpFormatter,
+        allow_abbrev=False,
+    )
+    parser.error = _refuse  # type: ignore[method-assign]  # its own prints the usage, and exits
+    parser.set_defaults(run=None, output=None)
+    add = parser.add_argument
+    add("--allow", action="append", default=[], metavar="NAME", help="consent to a repair that the report names")
+    add("--yes", "-y", action="store_true", help="never ask; this gives no consent")
+    add("--json", action="store_true", help="print the result as JSON, and all else to stderr")
+    add("--accept-host-keys", action="store_true", help="trust SSH host keys that are not known yet")
+    if command.name == "rollback":
+        add("--run", metavar="ID", help="the run to undo, as kuberevive runs lists it")
+    if command.output:
+        add("--output", "-o", metavar="FILE", help="the file to write")
+    return parser
+
+
+def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:
+    """Those of --allow. They are passed on as the last -e, so they must include those of an earlier one."""
+    if not allowed:
+        return []
+    earlier = {name: value for each in extra_vars for name, value in own_variables(each).items()}
+    try:
+        return [name for each in (earlier.get("kuberevive_allow"), *allowed) for name in listed(each)]
+    except ValueError as error:
+        raise UsageError(f"kuberevive_allow must be {error}") from None
+
+
+def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequence[str]) -> None:
+    """Ansible would go on with a warning, and without hosts."""
+    if file := next((each for each in addresses if os.path.isfile(each)), ""):
+        raise UsageError(f"{file} is a file: if it is the inventory, write -i {file}")
+    if addresses and inventories:
+        raise UsageError(f"give an address ({addresses[0]}) or an inventory (-i), not both")
+    if addresses and command.name == "schedule-renewal":
+        raise UsageError("schedule-renewal needs an inventory with the group control: -i FILE")
+    if addresses:
+        login(addresses)
+    elif missing := [each for each in inventories if "," not in each and not os.path.exists(each)]:
+        raise UsageError(f"the inventory {missing[0]} does not exist: correct the path, or give an address without -i")
+    elif not inventories and not any("," in each or os.path.exists(each) for each in constants.DEFAULT_HOST_LIST):
+        raise UsageError(f"name a control plane node or an inventory: kuberevive {command.name} root@HOST, or -i FILE")

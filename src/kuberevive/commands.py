@@ -1,0 +1,90 @@
+"""The subcommands: one for each playbook."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import nearest
+
+__all__ = ["COLLECTION", "COMMANDS", "Command", "UsageError", "named", "overview"]
+
+COLLECTION = Path(call.__file__).parents[3]  # the one that this command was installed with
+
+
+class UsageError(Exception):
+    """The command cannot do what was asked. The message says what to do instead."""
+
+
+@dataclass(frozen=True)
+class Command:
+    """A playbook, as the command offers it."""
+
+    playbook: str
+    summary: str
+    repairs: bool = False  # on a terminal, it shows its plan and asks first
+    output: str = ""  # the variable that --output sets
+
+    @property
+    def name(self) -> str:
+        """What the operator types."""
+        return call.subcommand(self.playbook)
+
+
+COMMANDS = {
+    each.name: each
+    for each in (
+        Command("diagnose", "report what is wrong; changes nothing"),
+        Command("recover-power-loss", "repair everything, then verify the result", True),
+        Command("free-disk-space", "repair full disks, swap, services, IP forwarding", True),
+        Command("renew-certificates", "renew certificates that have expired or soon will", True),
+        Command("repair-kubelet", "repair kubelets and static pod manifests", True),
+        Command("repair-etcd-member", "repair lost, removed or stuck etcd members", True),
+        Command("restore-etcd", "restore a snapshot of etcd", True),
+        Command("sync-encryption-config", "repair encryption at rest", True),
+        Command("recreate-rbac", "repair default roles and bindings, and webhooks", True),
+        Command("fix-apiserver-probes", "repair failing probes of the API servers", True),
+        Command("runs", "list the runs that changed the nodes"),
+        Command("rollback", "undo what can be undone of a run", True),
+        Command("certificate-report", "list every certificate by expiry date"),
+        Command("schedule-renewal", "install a weekly renewal on a control machine"),
+        Command("make-inventory", "write an inventory of the cluster", output="kuberevive_inventory"),
+        Command(
+            "fetch-kubeconfig", "copy an administrator's kubeconfig to this machine", output="kuberevive_kubeconfig"
+        ),
+        Command("evidence", "collect logs and facts in one archive"),
+        Command("plan", "only the first part of a repair: problems and plan"),
+        Command("verify", "only the last part of a repair: wait and verify"),
+    )
+}
+
+
+def named(word: str) -> Command:
+    """Also by any name of its playbook, since reports and runbooks use those."""
+    name = word.removeprefix("kuberevive.cluster.").removeprefix("playbooks/").removesuffix(".yml")
+    name = call.subcommand(name.replace("_", "-"))
+    if name not in COMMANDS:
+        meant = "" if name.startswith("-") else nearest(name, COMMANDS, 0.6)
+        advice = f"did you mean {meant}?" if meant else "the command comes first; kuberevive --help lists them"
+        raise UsageError(f"{word!r} is not a command: {advice}")
+    return COMMANDS[name]
+
+
+def overview() -> str:
+    """The text of kuberevive --help."""
+    listed = "\n".join(f"  {name:24}{each.summary}" for name, each in COMMANDS.items())
+    return f"""usage: kuberevive COMMAND [USER@]ADDRESS[:PORT] [OPTION ...]
+       kuberevive COMMAND -i INVENTORY [OPTION ...]
+
+Diagnoses and repairs a self-managed Kubernetes cluster over SSH. The address of
+one control plane node is enough: the other nodes are found from there.
+
+  kuberevive diagnose root@192.0.2.11
+  kuberevive recover -i hosts.ini --check
+
+commands:
+{listed}
+
+kuberevive COMMAND --help lists the options, kuberevive --version the versions.
+Exit code 0: healthy, or done. 2: not healthy, not known to be, or wrong input."""

@@ -1,0 +1,134 @@
+"""A repair on a terminal: the plan, a question for each consent that the report names, and one before anything changes."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import textwrap
+from collections.abc import Collection, Sequence
+from typing import Protocol
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import plain
+from kuberevive import process
+from kuberevive.commands import UsageError
+from kuberevive.playbooks import Result
+
+__all__ = ["Terminal", "repair"]
+
+_MEANINGS = {name.partition("=")[0]: meaning.replace("`", "") for name, meaning in CONSENTS.items()}
+_BETWEEN = re.compile(rf" (?=(?:{'|'.join(map(re.escape, _MEANINGS))})(?:[= ]|$))")  # a path may contain spaces, too
+
+
+class _Run(Protocol):
+    def __call__(self, allow: Sequence[str], *, check: bool = False) -> Result: ...
+
+
+class Terminal:
+    """That of the standard input, wherever the output goes."""
+
+    def __init__(self, output: int) -> None:
+        self.shows_report = os.isatty(output)
+        self._screen = 2 if os.isatty(2) else 0
+
+    def say(self, text: str = "", indent: str = "") -> None:
+        """What came from a node cannot control the terminal."""
+        width = shutil.get_terminal_size().columns
+        lines = textwrap.wrap(plain(text), width - len(indent), break_long_words=False, break_on_hyphens=False)
+        process.write(self._screen, "".join(f"{indent}{line}\n" for line in lines or [""]).encode())
+
+    def ask(self, question: str) -> str:
+        """The answer in lower case; empty at the end of the input."""
+        process.write(self._screen, f"{question} ".encode())
+        answer = os.read(0, 4096).decode(errors="replace")
+        if not answer.endswith("\n"):
+            self.say()
+            return ""
+        return answer.strip().lower()
+
+
+def repair(run: _Run, given: Sequence[str], terminal: Terminal) -> Result:
+    """The result of the last playbook."""
+    allow, asked, has_run = list(given), set[str](), False
+    while True:
+        terminal.say("First a preview, which changes nothing.")
+        result = run(allow, check=True)
+        if not _has_report(result):
+            return result
+        if more := _consents(result, asked, terminal):
+            allow = [*_allowed(result), *more]
+            continue
+        changes = _changes(result)
+        terminal.say()
+        if not changes:
+            terminal.say("There is nothing that this command would change.")
+            return result
+        for change in () if terminal.shows_report else changes:
+            terminal.say(change, "  ")
+        if terminal.ask("Make these changes now? [y/N]") not in ("y", "yes"):
+            terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
+            return result
+        result, has_run = run(allow), True
+        more = _consents(result, asked, terminal)  # a repair may uncover the need for one
+        if not more:
+            return result
+        allow = [*_allowed(result), *more]
+
+
+def _has_report(result: Result) -> bool:
+    if "judge" in result.actions and not result.report:
+        raise UsageError(
+            "nothing was changed, because the questions need report.json, which was not written: "
+            "add -e kuberevive_report_dir=DIRECTORY, or --yes to repair without questions"
+        )
+    return bool(result.report)
+
+
+def _allowed(result: Result) -> list[str]:
+    """The consents that the run had, also from the inventory."""
+    return next((list(each.get("allow", ())) for each in result.actions.get("preflight", {}).values()), [])
+
+
+def _changes(preview: Result) -> list[str]:
+    steps = [f"{each['host']}: {each['title']}" for each in preview.report["done"] if each["state"] == "would"]
+    undone = [f"{host}: {each['msg']}" for host, each in preview.actions.get("run_undo", {}).items() if each.get("due")]
+    removed = [f"delete the backups of run {each}" for each in removals(_allowed(preview))]
+    return list(dict.fromkeys([*steps, *undone, *removed]))
+
+
+def _wanted(result: Result) -> dict[str, list[str]]:
+    """The consents that the repairs of this playbook lack, with the reasons."""
+    refused = [(each, each["reason"]) for each in result.report.get("refused", ()) if each["kind"] in result.kinds]
+    stopped = [(each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ())]
+    found: dict[str, list[str]] = {}
+    for each, reason in (*refused, *stopped):
+        if each["consent"] and not set(_BETWEEN.split(each["consent"])) <= set(_allowed(result)):
+            found.setdefault(each["consent"], []).append(f"{each['host']}: {reason}")
+    return found
+
+
+def _consents(result: Result, asked: set[str], terminal: Terminal) -> list[str]:
+    """Those that the operator gives now. None is asked for twice."""
+    given: list[str] = []
+    for consent, reasons in _wanted(result).items():
+        names = _BETWEEN.split(consent)
+        # The same repair from another host or file may be an alternative: the next preview shows whether it is still needed.
+        if consent in asked or _kinds(names) & _kinds(given):
+            continue
+        asked.add(consent)
+        terminal.say()
+        terminal.say(f"This needs your consent: {', '.join(names)}")
+        for reason in dict.fromkeys(reasons):
+            terminal.say(reason, "  ")
+        for kind in sorted(_kinds(names)):
+            terminal.say(f"Yes means: {_MEANINGS[kind]}.", "  ")
+        answer = terminal.ask("Allow it? Type yes or no:")
+        while answer not in ("yes", "no", "n", ""):
+            answer = terminal.ask("Type the whole word, yes or no:")
+        given += names if answer == "yes" else []
+    return given
+
+
+def _kinds(names: Collection[str]) -> set[str]:
+    return {name.partition("=")[0] for name in names}

@@ -1,0 +1,111 @@
+"""The entry point: from the arguments to the exit code."""
+
+from __future__ import annotations
+
+import json
+import locale
+import os
+import signal
+import sys
+import tempfile
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import yaml
+from ansible.release import __version__ as core_version
+
+from kuberevive import process
+from kuberevive.commands import COLLECTION, Command, UsageError, named, overview
+
+__all__ = ["main"]
+
+_WRONG = 2  # as the playbooks answer wrong input
+_UNKNOWN_KEY = (
+    "The SSH host key of a node is unknown or has changed. Log in to it once with ssh and compare\n"
+    "the fingerprint, or add --accept-host-keys to trust unknown keys as they are now."
+)
+# What --json adds to the report: its name there, and the action and the key that it is from.
+_MORE = (
+    ("runs", "run_info", "runs"),
+    ("undo", "run_undo", "lines"),
+    ("files", "cluster_nodes", "path"),
+    ("files", "evidence", "path"),
+    ("files", "kubeconfig_fetch", "path"),
+)
+
+
+def main(argv: Sequence[str] | None = None) -> int:
+    """The exit code is that of the last playbook; after a signal, 128 and its number."""
+    words = list(sys.argv[1:] if argv is None else argv)
+    _prepare()
+    if not words or words[0] in ("-h", "--help", "help"):
+        _say(1 if words else 2, overview())
+        return 0 if words else _WRONG
+    if "--version" in words:
+        version = yaml.safe_load((COLLECTION / "galaxy.yml").read_text(encoding="utf-8"))["version"]
+        _say(1, f"kuberevive {version} (ansible-core {core_version}, Python {sys.version.split()[0]})")
+        return 0
+    try:
+        outcome = _run(named(words[0]), words[1:])
+    except (UsageError, OSError) as error:
+        _say(2, f"kuberevive: {error}")
+        outcome = {"exit_code": _WRONG, "errors": [str(error)]}
+    except (KeyboardInterrupt, process.Interrupted) as end:
+        _say(2, "\nkuberevive: interrupted")
+        outcome = {"exit_code": getattr(end, "exit_code", 128 + signal.SIGINT), "errors": ["interrupted"]}
+    if "--json" in words:
+        _say(1, json.dumps(outcome, indent=2, sort_keys=True))
+    return int(outcome["exit_code"])
+
+
+def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
+    """What --json prints."""
+    from ansible.errors import AnsibleError  # noqa: PLC0415
+
+    try:  # not earlier, because importing Ansible checks the locale and reads its configuration
+        from kuberevive.arguments import read  # noqa: PLC0415
+        from kuberevive.dialogue import Terminal, repair  # noqa: PLC0415
+        from kuberevive.playbooks import LISTING, Playbooks  # noqa: PLC0415
+    except AnsibleError as error:
+        raise UsageError(f"Ansible cannot start: {error}") from None
+
+    request = read(command, words)
+    own = request.own
+    is_preview = any(request.options.get(name) for name in ("check", *LISTING))
+    with tempfile.TemporaryDirectory(prefix="kuberevive-") as directory:
+        playbooks = Playbooks(request, Path(directory))
+        found = playbooks.find_nodes() if request.addresses else None
+        if found and (found.exit_code or command.name == "make-inventory"):
+            result = found
+        elif command.repairs and os.isatty(0) and not own.yes and not is_preview:
+            result = repair(playbooks.run, own.allow, Terminal(2 if own.json else 1))
+        else:
+            result = playbooks.run(own.allow)
+    if "Host key verification failed" in str(result):
+        _say(2, _UNKNOWN_KEY)
+    outcome = {**result.report, "exit_code": result.exit_code, "errors": result.errors}
+    for name, action, key in _MORE:
+        if values := {host: each[key] for host, each in result.actions.get(action, {}).items() if key in each}:
+            outcome[name] = sorted(set(values.values()) - {""}) if name == "files" else values
+    return outcome
+
+
+def _prepare() -> None:
+    """Ansible refuses to start with a closed standard stream, or with a locale that is missing or not UTF-8."""
+    for descriptor, name in enumerate(("stdin", "stdout", "stderr")):
+        if getattr(sys, name) is None:
+            os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
+            os.set_inheritable(descriptor, True)
+            setattr(sys, name, os.fdopen(descriptor, "w" if descriptor else "r", encoding="utf-8"))
+    for name in ("", "C.UTF-8", "en_US.UTF-8"):
+        with suppress(locale.Error):
+            locale.setlocale(locale.LC_ALL, name)
+            if (locale.getlocale()[1] or "").lower().replace("-", "") == "utf8":
+                os.environ.update({"LC_ALL": name} if name else {})
+                break
+
+
+def _say(descriptor: int, text: str) -> None:
+    process.write(descriptor, f"{text}\n".encode(errors="replace"))

@@ -1,0 +1,124 @@
+"""Starts the playbooks for one call of the command, and reads what they found."""
+
+from __future__ import annotations
+
+import getpass
+import json
+import os
+import sys
+import threading
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import assignment
+from kuberevive import process
+from kuberevive.addresses import login
+from kuberevive.arguments import Request
+from kuberevive.environment import environment
+
+__all__ = ["LISTING", "Playbooks", "Result"]
+
+LISTING = ("listhosts", "listtasks", "listtags", "syntax")  # options with which Ansible runs nothing
+# They are meant for the playbook that was asked for, not for the search for the nodes.
+_SELECTING = (*LISTING, "check", "diff", "subset", "tags", "skip_tags", "start_at_task", "step")
+_PASSWORDS = (
+    ("ask_pass", "connection_password_file", "SSH password: "),
+    ("become_ask_pass", "become_password_file", "Password for sudo: "),
+    ("ask_vault_pass", "vault_password_files", "Vault password: "),
+)
+
+
+@dataclass(frozen=True)
+class Result:
+    """The exit code of a playbook, and what the callback `results` wrote."""
+
+    exit_code: int
+    report: dict[str, Any] = field(default_factory=dict)  # report.json or certificates.json; empty: none was written
+    errors: list[str] = field(default_factory=list)
+    actions: dict[str, dict[str, Any]] = field(default_factory=dict)  # the last result of an action on each host
+    kinds: list[str] = field(default_factory=list)  # the repairs that had their turn
+
+
+class Playbooks:
+    """directory: for this call alone, and readable by nobody else."""
+
+    def __init__(self, request: Request, directory: Path) -> None:
+        self._request, self._directory = request, directory
+        self._options = dict(request.options)
+        self._passwords: dict[str, str] = {}
+        self._runs = 0
+        self._ask_for_passwords()
+
+    def find_nodes(self) -> Result:
+        """Makes the inventory for the later playbooks from the addresses; for make-inventory, the file that was asked for."""
+        given = login(self._request.addresses)
+        if given.user:
+            self._options["remote_user"] = given.user
+        options = {**self._options, "inventory": f"{','.join(given.hosts)},"}
+        values = {"ansible_port": given.port} if given.port else {}
+        if self._request.command.name == "make-inventory":
+            return self._run("make-inventory", options, {**values, **self._values()}, ())
+        self._options["inventory"] = path = str(self._directory / "hosts.yml")
+        options = {name: value for name, value in options.items() if name not in _SELECTING}
+        return self._run("make-inventory", options, {**values, "kuberevive_inventory": path}, ())
+
+    def run(self, allow: Sequence[str], *, check: bool = False) -> Result:
+        """The playbook that was asked for, with these consents."""
+        options = {**self._options, "check": True} if check else self._options
+        values = {**self._values(), **({"kuberevive_allow": allow} if allow else {})}
+        return self._run(self._request.command.playbook, options, values, allow)
+
+    def _values(self) -> dict[str, Any]:
+        own = self._request.own
+        found = {"kuberevive_run": own.run, self._request.command.output: own.output}
+        return {name: value for name, value in found.items() if value is not None}
+
+    def _run(self, playbook: str, options: dict[str, Any], values: dict[str, Any], allow: Sequence[str]) -> Result:
+        request = self._request
+        self._runs += 1
+        results = self._directory / f"{self._runs}.json"
+        typed = {**request.options, "args": [request.command.playbook], "allow": list(allow)}
+        given = environment(os.environ, constants.CONFIG_FILE, request.own.accept_host_keys)
+        given[call.VARIABLE] = call.Call("kuberevive", request.addresses, typed, str(results)).encoded()
+        argv = [
+            # Not ansible-playbook: pipx and uv keep it off the PATH. -P: no module of the current directory is imported.
+            *(sys.executable, "-P", "-m", "ansible", "playbook", f"kuberevive.cluster.{playbook.replace('-', '_')}"),
+            *request.words(options),
+            *request.words({name: self._pipe(name, password) for name, password in self._passwords.items()}),
+            *request.words({"extra_vars": [assignment(name, value) for name, value in values.items()]}),
+        ]
+        code = process.run(argv, given, 2 if request.own.json else 1)
+        if not results.exists():
+            return Result(code, errors=["Ansible ended early; its output says why"] if code else [])
+        return Result(code, **json.loads(results.read_text(encoding="utf-8")))
+
+    def _ask_for_passwords(self) -> None:
+        """Once: Ansible would ask for each playbook."""
+        for flag, file, prompt in _PASSWORDS:
+            if self._options.get(file) == "-":
+                self._passwords[file] = sys.stdin.read()
+                del self._options[file]
+            elif self._options.get(flag) and os.isatty(0):
+                password = getpass.getpass(prompt)
+                # Ansible strips what it reads from a file, and refuses an empty one. For those, it has to ask itself.
+                if password and password == password.strip():
+                    self._passwords[file] = password
+                    del self._options[flag]
+
+    def _pipe(self, name: str, password: str) -> str:
+        """A file from which Ansible can read the password once, and which keeps it off the disk."""
+        path = self._directory / f"{self._runs}.{name}"
+        os.mkfifo(path, 0o600)
+
+        def serve() -> None:
+            with suppress(OSError):
+                path.write_text(password, encoding="utf-8")
+
+        threading.Thread(target=serve, daemon=True).start()
+        return str(path)
