@@ -91,8 +91,8 @@ class ActionModule(StepBase):
         is_temporary = called is not None and called.options["args"] != ["make-inventory"]
         nothing = "The cluster was not found" if is_temporary else "No inventory was written"
         if not any(node.reachable for node in inspected):
-            why = inspected[0].why if inspected else ""
-            return {"failed": True, "msg": f"{nothing}, because no node answers: {why}"}
+            reason = inspected[0].why if inspected else ""
+            return {"failed": True, "msg": f"{nothing}, because no node answers: {reason}"}
         masters = [each for each in found if each.is_master]
         if not masters:
             advice = "use the address of one, and log in as root or with -b"

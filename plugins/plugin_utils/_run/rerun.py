@@ -68,7 +68,7 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
         words += [f"-e {shlex.quote(each)}" for each in _ours(given)]
     books = options.get("args") or ()
     if called:
-        name = "restore-etcd" if _restores(books[0]) else "recover"
+        name = "restore-etcd" if _restores(options["args"][0]) else "recover"
         again = (f"{called.program} {name}", *map(shlex.quote, called.addresses), *words)
         return allowing(again, options["allow"]) if options.get("allow") else again
     books = DEFAULT[-1:] if isinstance(books, str) else books  # an ad hoc command has a pattern of hosts there
