@@ -1,0 +1,82 @@
+"""The wheel, built from the source archive and installed outside the checkout, on nodes as they once were."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import sysconfig
+import tarfile
+from pathlib import Path
+
+import pexpect
+import pytest
+import yaml
+from builders.replayed import ADDRESSES, replayed
+
+ROOT = Path(__file__).resolve().parents[2]
+VERSION = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["version"]
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYTHON"))}
+
+
+def run(*argv: object, cwd: Path) -> subprocess.CompletedProcess[str]:
+    words = list(map(str, argv))
+    return subprocess.run(
+        words, cwd=cwd, env=ENVIRONMENT, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
+
+
+@pytest.fixture(scope="module")
+def venv(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """It borrows the dependencies from the Python of the tests, so that nothing is downloaded."""
+    folder = tmp_path_factory.mktemp("wheel")
+    build = (sys.executable, "-m", "hatchling", "build", "-d", folder, "-t")
+    run(*build, "sdist", cwd=ROOT).check_returncode()
+    with tarfile.open(folder / f"kuberevive-{VERSION}.tar.gz") as archive:
+        archive.extractall(folder, filter="data")
+    run(*build, "wheel", cwd=folder / f"kuberevive-{VERSION}").check_returncode()
+    run(sys.executable, "-m", "venv", "--without-pip", "venv", cwd=folder).check_returncode()
+    (packages,) = folder.glob("venv/lib/*/site-packages")
+    (packages / "borrowed.pth").write_text(sysconfig.get_path("purelib"), encoding="utf-8")
+    install = ("-m", "pip", "install", "--no-index", "--no-compile", *folder.glob("*.whl"))
+    run(folder / "venv/bin/python", *install, cwd=folder).check_returncode()
+    return folder / "venv"
+
+
+def test_what_is_installed(venv: Path, tmp_path: Path) -> None:
+    assert run(venv / "bin/kuberevive", "--version", cwd=tmp_path).stdout.startswith(f"kuberevive {VERSION} (")
+    assert "name a control plane node or an inventory" in run(venv / "bin/kuberevive", "runs", cwd=tmp_path).stderr
+    assert "--jobs-file" in run(venv / "bin/kuberevive-run", "--help", cwd=tmp_path).stdout
+    (collection,) = venv.glob("lib/*/site-packages/ansible_collections/kuberevive/cluster")
+    for folder in ("meta", "playbooks", "plugins", "roles"):
+        files = [path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"]
+        assert [path for path in files if not (collection / path.relative_to(ROOT)).is_file()] == []
+    listing = ("-m", "ansible", "playbook", "kuberevive.cluster.recover_power_loss", "--list-tags")
+    assert run(venv / "bin/python", *listing, cwd=tmp_path).returncode == 0
+
+
+def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
+    replayed(tmp_path, "echo @done")
+    address = f"ops@{ADDRESSES['m3']}:2222"
+    done = run(
+        venv / "bin/kuberevive", "diagnose", address, "--json", f"-eansible_ssh_executable={tmp_path}/ssh", cwd=tmp_path
+    )
+    report = json.loads(done.stdout)
+    assert (done.returncode, report.pop("exit_code"), report.pop("errors")) == (2, 2, [])
+    assert report == json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))
+    assert [node["name"] for node in report["nodes"]] == ["m1", "m2", "m3"]
+    assert f" kuberevive recover {address}\n" in done.stderr
+    assert "WARNING" not in done.stderr
+
+
+def test_a_no_on_a_terminal_changes_nothing(venv: Path, tmp_path: Path) -> None:
+    hosts = replayed(tmp_path, f"touch {tmp_path}/changed; echo @done")
+    arguments = ["free-disk-space", "-i", str(hosts)]
+    command = pexpect.spawn(str(venv / "bin/kuberevive"), arguments, cwd=tmp_path, env=ENVIRONMENT, timeout=300)
+    command.expect_exact("Make these changes now? [y/N]")
+    assert b"host.disk_full" in command.before
+    command.sendline("n")
+    assert b"Nothing was changed." in command.read()
+    assert command.wait() == 2
+    assert not (tmp_path / "changed").exists()

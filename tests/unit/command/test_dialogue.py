@@ -1,0 +1,90 @@
+"""Nothing changes without a yes, and no consent is given that was not typed."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import pytest
+
+from kuberevive.commands import UsageError
+from kuberevive.dialogue import Terminal, repair
+from kuberevive.playbooks import Result
+
+RESTORE = "etcd.snapshot_restore=m1:/my backups/a.db"
+
+
+class Operator(Terminal):
+    def __init__(self, *answers: str) -> None:
+        super().__init__(1)
+        self.answers = list(answers)
+
+    def ask(self, question: str) -> str:
+        return self.answers.pop(0)
+
+
+class Cluster:
+    """needs: consents that its plan lacks; later: those that only a run uncovers."""
+
+    def __init__(self, *needs: str, later: Sequence[str] = (), steps: int = 1, kind: str = "ours") -> None:
+        self.needs, self.later, self.steps, self.kind = list(needs), later, steps, kind
+        self.runs: list[list[str]] = []
+
+    def __call__(self, allow: Sequence[str], *, check: bool = False) -> Result:
+        allow = list(allow or ["from.inventory"])
+        if not check:
+            self.runs.append(allow)
+            self.needs += self.later
+        restored = any(each.startswith("etcd.quorum_restore") for each in allow)
+        lacking = [each for each in self.needs if not (restored and each.startswith("etcd.quorum_restore"))]
+        step = {"host": "m1", "title": "repair", "msg": "", "consent": "", "state": "would" if check else "done"}
+        report = {
+            "refused": [{"kind": self.kind, "host": "m1", "reason": "why\x1b[2J", "consent": each} for each in lacking],
+            "done": [step] * self.steps,
+        }
+        return Result(2 if check else 0, report, [], {"preflight": {"localhost": {"allow": allow}}}, ["ours"])
+
+
+@pytest.mark.parametrize(
+    ("needs", "answers", "given"),
+    [
+        ((), ["y"], []),
+        ((), [""], None),
+        ((RESTORE,), ["y", "yes", "y"], [RESTORE]),
+        ((RESTORE,), ["", "y"], []),
+        ((RESTORE,), ["yes", "n"], None),
+        (("host.gone=m2 host.gone=m3",), ["yes", "y"], ["host.gone=m2", "host.gone=m3"]),
+        (("etcd.quorum_restore=m1", "etcd.quorum_restore=m2"), ["yes", "y"], ["etcd.quorum_restore=m1"]),
+        (("etcd.quorum_restore=m1", "etcd.quorum_restore=m2"), ["no", "yes", "y"], ["etcd.quorum_restore=m2"]),
+    ],
+)
+def test_answers(needs: tuple[str, ...], answers: list[str], given: list[str] | None) -> None:
+    cluster, operator = Cluster(*needs), Operator(*answers)
+    assert repair(cluster, [], operator).exit_code == (2 if given is None else 0)
+    assert cluster.runs == ([] if given is None else [["from.inventory", *given]])
+    assert operator.answers == []
+
+
+def test_a_question_says_what_is_lost(capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
+    operator = Operator("no", "n")
+    monkeypatch.setattr(operator, "_screen", 2)
+    repair(Cluster(RESTORE), [], operator)
+    said = " ".join(capfd.readouterr().err.split())
+    assert "m1: why?[2J" in said
+    assert "all later changes are lost." in said
+
+
+def test_a_consent_that_a_repair_uncovers() -> None:
+    cluster = Cluster(later=["addon.missing"])
+    repair(cluster, ["a"], Operator("y", "yes", "y"))
+    assert cluster.runs == [["a"], ["a", "addon.missing"]]
+
+
+def test_no_question_about_what_this_playbook_does_not_repair() -> None:
+    cluster = Cluster("addon.missing", steps=0, kind="another")
+    repair(cluster, [], Operator())
+    assert cluster.runs == []
+
+
+def test_no_repair_without_a_report() -> None:
+    with pytest.raises(UsageError, match="kuberevive_report_dir"):
+        repair(lambda allow, check=False: Result(2, actions={"judge": {}}), [], Operator())
