@@ -55,7 +55,19 @@ def test_no_address(address: str) -> None:
 
 
 def test_options_of_ansible_are_passed_on_wherever_they_stand() -> None:
-    words = ["-u", "m1", "m1", "-bvv", "--allow", "a,b", "m2", "--ssh-common-args", "-o A=b", "-e", "kuberevive_allow=c"]
+    words = [
+        "-u",
+        "m1",
+        "m1",
+        "-bvv",
+        "--allow",
+        "a,b",
+        "m2",
+        "--ssh-common-args",
+        "-o A=b",
+        "-e",
+        "kuberevive_allow=c",
+    ]
     request = read(named("recover"), [*words, "-t", "pki", "--allow=d"])
     assert (request.addresses, request.own.allow) == (["m1", "m2"], ["c", "a", "b", "d"])
     assert sorted(request.words(request.options)) == [
