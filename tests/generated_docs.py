@@ -5,7 +5,6 @@ A page marks such a part with `<!-- generated: NAME ARGUMENT … -->` and `<!-- 
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Iterable
 from functools import cache
@@ -27,7 +26,7 @@ _PART = re.compile(r"(<!-- generated: ([^>]+) -->\n)(?:(?!<!-- generated).)*?(<!
 _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _UNDO = {"always": "yes", "if_named": "if named", "never": "no", "needless": "not needed"}
 _RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says "never"; all of them together can
-_ROLLBACK = "ansible-playbook -i inventory/my.yml playbooks/rollback.yml -e kuberevive_run=RUN"
+_ROLLBACK = "kuberevive rollback -i hosts.ini --run RUN"
 
 
 def pages() -> dict[Path, str]:
@@ -100,7 +99,7 @@ def _undo(*names: str) -> str:
     if not {undone_when(kind) for kind in kinds} & {"always", "if_named"}:
         return table
     named = [kind.kind for kind in kinds if undone_when(kind) == "if_named"]
-    option = f" \\\n  -e '{json.dumps({'kuberevive_undo': named})}'" if named else ""
+    option = f" -e kuberevive_undo={','.join(named)}" if named else ""
     return f"{table}\n\n```sh\n{_ROLLBACK}{option}\n```"
 
 

@@ -22,6 +22,8 @@ nav:
   - Home: index.md
   - Runbooks: runbooks/
   - Use:
+      - install.md
+      - command.md
       - clusters.md
       - playbooks.md
       - report.md

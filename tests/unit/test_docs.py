@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import csv
-import json
 import os
 import re
+import shlex
 import subprocess
 import sys
 from collections import Counter
@@ -17,6 +17,8 @@ import pytest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Change, undo_of
+from kuberevive.arguments import read
+from kuberevive.commands import named
 
 ROOT = Path(__file__).resolve().parents[2]
 RUNBOOKS = sorted(path for path in (ROOT / "docs" / "runbooks").glob("*.md") if path.name != "index.md")
@@ -48,12 +50,33 @@ def test_the_website_is_built_without_a_warning(tmp_path: Path) -> None:
 def test_a_runbook_names_what_exists(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     assert re.findall(r"^## (.*)$", text, re.MULTILINE) == PARTS
-    playbooks = re.findall(r"playbooks/[\w-]+\.yml", text)
-    assert len(playbooks) > 1
-    assert [name for name in playbooks if not (ROOT / name).exists()] == []
+    assert len(_commands_of(text)) > 1
+    assert [name for name in re.findall(r"`([\w-]+\.yml)\b", text) if not (ROOT / "playbooks" / name).exists()] == []
     catalogue = (ROOT / "docs" / "catalogue.md").read_text(encoding="utf-8")  # generated from the checks
     assert set(_CODE.findall(text)) - set(_CODE.findall(catalogue)) - set(CONSENTS) == set()
     assert f"({path.name})" in (path.parent / "index.md").read_text(encoding="utf-8")
+
+
+def _commands_of(text: str) -> list[list[str]]:
+    """The arguments of each line that calls the command."""
+    lines = re.findall(r"^kuberevive (\w.*)$", text.replace("\\\n", ""), re.MULTILINE)
+    return [shlex.split(line, comments=True) for line in lines]
+
+
+def test_the_command_accepts_every_line_of_the_manual(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "hosts.ini").touch()
+    pages = (ROOT / "README.md", *(ROOT / "docs").rglob("*.md"))
+    calls = {tuple(words) for path in pages for words in _commands_of(path.read_text(encoding="utf-8"))}
+    given = {name for command, *words in calls for name in read(named(command), words).own.allow}
+    assert "etcd.quorum_restore=m1" in given
+    assert {name.partition("=")[0] for name in given} - {name.partition("=")[0] for name in CONSENTS} == set()
+
+
+def test_every_page_is_in_the_readme_and_in_the_navigation() -> None:
+    readme, site = ((ROOT / name).read_text(encoding="utf-8") for name in ("README.md", "extras/site/mkdocs.yml"))
+    pages = sorted(path.name for path in (ROOT / "docs").glob("*.md"))
+    assert [name for name in pages if f"(docs/{name}" not in readme or f"- {name}" not in site] == []
 
 
 def _repairs_of(text: str) -> list[str]:
@@ -69,23 +92,22 @@ def _phases_of(playbook: str) -> set[str]:
 @pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
 def test_the_playbooks_of_a_runbook_make_its_repairs(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
-    phases = set().union(*map(_phases_of, re.findall(r"playbooks/([\w-]+)\.yml", text)))
+    phases = {phase for words in _commands_of(text) for phase in _phases_of(named(words[0]).playbook)}
     assert [name for name in _repairs_of(text) if registry.KINDS[name].phase not in phases] == []
 
 
 @pytest.mark.parametrize("path", RUNBOOKS, ids=lambda path: path.stem)
 def test_only_the_generated_part_of_a_runbook_prints_an_undo(path: Path) -> None:
     written = re.sub(r"<!-- generated.*?<!-- end -->", "", path.read_text(encoding="utf-8"), flags=re.DOTALL)
-    assert "kuberevive_run=" not in written
+    assert not re.search("kuberevive_run=|kuberevive rollback", written)
 
 
 @pytest.mark.parametrize("kind", sorted(set(registry.KINDS) - {"etcd_quorum_restore"}))  # that one: all nodes together
 def test_an_undo_is_printed_only_if_it_undoes_the_repair(kind: str) -> None:
     text = generated_docs.filled(f"<!-- generated: undo {kind} -->\n<!-- end -->")
     changes = [Change(kind, "enable kubelet")]
-    if "kuberevive_run=" in text:
-        named = [name for option in re.findall(r"-e '(.*)'", text) for name in json.loads(option)["kuberevive_undo"]]
-        assert undo_of(changes, {}, named).kinds == (kind,)
+    if _commands_of(text):
+        assert undo_of(changes, {}, re.findall(r"kuberevive_undo=(\w+)", text)).kinds == (kind,)
     else:
         assert undo_of(changes, {}, ["all"]).kinds == ()
 
