@@ -52,7 +52,7 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal) -> Result:
     """The result of the last playbook."""
     allow, asked, has_run = list(given), set[str](), False
     while True:
-        terminal.say("First a preview, which changes nothing.")
+        terminal.say("The preview again, with your consent." if asked else "First a preview, which changes nothing.")
         result = run(allow, check=True)
         if not _has_report(result):
             return result

@@ -58,7 +58,7 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
     options = called.options if called else options
     words = [f"-i {shlex.quote(_near(str(source)))}" for source in options.get("inventory") or ()]
     words += [
-        f"{option} {shlex.quote(str(options[name]))}"
+        _option(option, str(options[name]))
         for name, option in _WITH_VALUE.items()
         if options.get(name) and options[name] not in _USUAL.get(name, ())
     ]
@@ -140,6 +140,11 @@ def _with(command: Collection[str], values: Mapping[str, str | Collection[str]])
         else:
             words.append(f"-e {shlex.quote(given)}")
     return tuple(words)
+
+
+def _option(option: str, value: str) -> str:
+    """A single word that begins with - would be taken for the next option."""
+    return f"{option}{'=' if value.startswith('-') and ' ' not in value else ' '}{shlex.quote(value)}"
 
 
 def _sets(word: str, name: str) -> bool:

@@ -54,3 +54,7 @@ def test_a_consent_arrives_as_it_was_printed(path: str) -> None:
 def test_a_path_from_a_node_is_no_template() -> None:
     node = yaml.compose(rerun.assignment("kuberevive_allow", ["x=m1:/{{ 1 + 1 }}"])).value[0][1]
     assert (node.tag, node.value[0].value) == ("!unsafe", "x=m1:/{{ 1 + 1 }}")
+
+
+def test_a_value_that_looks_like_an_option() -> None:
+    assert "--ssh-common-args=-oProxyJump=b" in rerun.of_options({"ssh_common_args": "-oProxyJump=b"})
