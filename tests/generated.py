@@ -11,18 +11,18 @@ from pathlib import Path
 
 import generated_docs
 from builders.captured import captured
-from builders.judged import judge
 from builders.situations import crowd, refusing
 from builders.without import without
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 __all__ = ["files"]
 
@@ -100,10 +100,7 @@ def files() -> dict[Path, str]:
 
 def _report(name: str, cluster: Cluster) -> dict[Path, str]:
     """What the operator reads of a cluster, what -v adds to it, or report.json."""
-    findings, outcomes = judge(cluster)
-    steps, refusals = plan(cluster, findings)
-    unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    judgement = Judgement(findings, steps, refusals, unknown, outcomes)
+    judgement = before_run(judged(cluster), cluster)
     path = ROOT / "tests" / "fixtures" / "report" / name
     if path.suffix == ".txt":
         return {path: as_text(judgement, cluster, show="plan", full=name.endswith(".verbose.txt"))}

@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     EncryptionFacts,
     EncryptionProof,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
     EncryptionClient,
     NotRead,
@@ -82,7 +83,7 @@ class ActionModule(StepBase):
             try:
                 client.fetch(node.name, facts.file.path)
             except (AnsibleError, KeyringError) as error:
-                client.keyring.unread[node.name] = " ".join(str(error).split())[:300]
+                client.keyring.unread[node.name] = excerpt(" ".join(str(error).split()), 300)
 
 
 def _records(
@@ -106,7 +107,7 @@ def _records(
             revision = at
             count.add(resource, records)
     except (AnsibleError, NotRead, RuntimeError) as error:
-        why = f"{node.name}: {' '.join(str(error).split())[:400]}"
+        why = f"{node.name}: {excerpt(' '.join(str(error).split()), 400)}"
         return EncryptionProof(now, why, candidates=candidates, unread=unread)
     return EncryptionProof(
         at=now,

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeconfig import expired_kubeconfigs
@@ -26,11 +27,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_restore, repaired, stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Paint, Tone
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Paint, Tone, width
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import leaders
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Step
 
+_TOLD = "told"  # the note of what the plan has printed
 _OTHERS = 20  # workers whose logs are kept: hundreds fail for the same reason
 
 preload()
@@ -51,17 +54,27 @@ class ActionModule(ActionBase):
         store = RunStore.of_this_run()
         groups = variables.get("groups", {})
         inside = set(variables.get("ansible_play_hosts_all") or [])
-        judgement, cluster = judge_and_plan(
-            store, groups, settings_of(self._templar, variables), bool(self._task.check_mode), inside
-        )
+        settings = settings_of(self._templar, variables)
+        judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
         phases = [str(p) for p in args.get("phases") or []]
         steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
         show = str(args.get("show") or "nothing")
         show = "diagnosis" if show == "findings" else show  # its name in 0.1.0
         done = list(store.steps())
         again = rerun.of_options(context.CLIARGS)
+        small = _small(judgement, cluster, steps)  # the steps that are run never come from a forecast
+        small["stuck"] = stuck(judgement.findings, repaired(cluster, done), phases)
+        observed = judgement, cluster
+        if show == "end" and cluster.predicted:
+            observed = judge_and_plan(store, groups, settings, False, inside)
+            judgement = after_check(judgement, observed[0])
+            small |= _counts(judgement)
+        elif show in ("plan", "diagnosis"):
+            judgement = before_run(judgement, cluster, inside)
         if show != "nothing":
-            self._show(judgement, cluster, show=show, inside=inside, done=done, again=again)
+            more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD)}
+            self._show(judgement, cluster, show=show, is_last=show != "plan", **more)
+            store.put_note(_TOLD, Told.of(judgement) if show == "plan" else None)
         if show in ("diagnosis", "end"):
             for sentence in expired_kubeconfigs(cluster, os.environ):
                 for line in event("", "", sentence, tone="warning"):
@@ -85,6 +98,7 @@ class ActionModule(ActionBase):
                         waits=list(store.waits()),
                         inside=inside,
                         again=again,
+                        observed=observed,
                         logs=logs if (directory / logs).exists() else "",
                     )
                     report.put(directory, "report.html", as_html(shown))
@@ -92,9 +106,7 @@ class ActionModule(ActionBase):
             except OSError as error:  # no reason not to repair the cluster
                 Display().warning(f"no report could be written into {directory}: {error}")
         state, ending = report.end(judgement, would, done, repairs=show == "end")
-        small = _small(judgement, cluster, steps)
         small |= {"blind": small["unknown"], "hopeless": small["cannot_settle"]}  # their names in 0.1.0
-        small["stuck"] = stuck(judgement.findings, repaired(cluster, done), phases)
         return {
             **result,
             "changed": False,
@@ -112,7 +124,9 @@ class ActionModule(ActionBase):
         display = Display()
 
         def text(paint: Paint | None) -> str:
-            return as_text(judgement, cluster, show=show, full=display.verbosity > 0, paint=paint, **more)
+            return as_text(
+                judgement, cluster, show=show, full=display.verbosity > 0, paint=paint, columns=width(), **more
+            )
 
         display.display(text(_painted), screen_only=True)
         if C.DEFAULT_LOG_PATH:
@@ -135,16 +149,22 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         "kinds": list(dict.fromkeys(step.kind for step in steps)),
         "rounds": rounds(steps),
         "order": report.order(judgement, leaders(cluster), {n.name for n in cluster.workers}),
-        "findings": [{"code": f.code, "host": f.host, "severity": f.severity} for f in judgement.findings],
+        **_counts(judgement),
         "refused": [to_plain(r) for r in judgement.refusals],
         "unknown": [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown],
-        "critical": len(judgement.critical),
-        "warning": sum(f.severity == "warning" for f in judgement.findings),
         "settling": sum(f.settling for f in judgement.findings),
         "cannot_settle": report.cannot_settle(judgement),
         "awaits_restore": awaits_restore(judgement),
         "keep_logs_of": _log_sources(judgement, cluster),
         "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
+    }
+
+
+def _counts(judgement: Judgement) -> dict[str, Any]:
+    return {
+        "findings": [{"code": f.code, "host": f.host, "severity": f.severity} for f in judgement.findings],
+        "critical": len(judgement.critical),
+        "warning": sum(f.severity == "warning" for f in judgement.findings),
     }
 
 

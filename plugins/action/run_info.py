@@ -7,15 +7,20 @@ import base64
 from typing import Any
 
 from ansible.errors import AnsibleError
+from ansible.utils.display import Display
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.run_undo import SCRIPTS, undo_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import (
+    CERTIFICATES,
     changes_of,
     outlook,
     repairs_of,
     title_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.runs_table import runs_table
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import printed, width
 
 __all__ = ["ActionModule"]
 
@@ -30,27 +35,36 @@ class ActionModule(StepBase):
         check_options("run_info", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
+        show = self._task.args.get("show", "node")
+        if show == "all":
+            noted = {str(host): self.store.note(f"runs {host}") for host in variables.get("ansible_play_hosts_all", ())}
+            _show({host: runs for host, runs in noted.items() if runs is not None})
+            return {"changed": False}
         try:
-            answer = self.pipe("kubelet_lib.sh run_undo.sh", {"do": "list"}, 120)
-            problem = "" if answer.done else answer.why
+            runs = [self._run(name, text) for name, text in sorted(self._ask({"do": "list"}).items())]
         except AnsibleError as error:
-            problem = str(error)
-        if problem:
-            msg = f"the runs of this node are unknown: {problem}"
-            self.say("run", msg)
-            return {"changed": False, "runs": [], "failed": True, "msg": msg}
-        runs = [_run(name, text) for name, text in sorted(answer.values.items())]
-        for run in runs:
-            self.say("run", f"{run['run']} ({run['kib']} KiB): {_listed(run)}")
+            return {"changed": False, "runs": [], "failed": True, "msg": f"the runs of this node are unknown: {error}"}
+        self.store.put_note(f"runs {self.host}", runs)
+        if show == "node":
+            _show({self.host: runs})
         return {"changed": False, "runs": runs, "failed": False, "msg": f"{len(runs)} runs"}
 
+    def _ask(self, args: dict[str, Any]) -> dict[str, str]:
+        answer = self.pipe(SCRIPTS, args, 120)
+        if not answer.done:
+            raise AnsibleError(answer.why)
+        return answer.values
 
-def _listed(run: dict[str, Any]) -> str:
-    return ", ".join(f"{what} ({run['undo'][what]})" for what in run["repairs"]) or "no repair"
+    def _run(self, name: str, text: str) -> dict[str, Any]:
+        size, __, packed = text.partition(" ")
+        changes = changes_of(base64.b64decode(packed).decode(errors="replace"))
+        kinds = repairs_of(changes)
+        # The journal does not say whether the earlier certificates have expired, or were replaced again since.
+        kept = dict(undo_in(self._ask({"do": "tell", "id": name}), ()).kept) if CERTIFICATES in kinds else {}
+        undo = {title_of(kind): outlook(kind, changes, kind == CERTIFICATES and kind in kept) for kind in kinds}
+        return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": list(undo), "undo": undo}
 
 
-def _run(name: str, text: str) -> dict[str, Any]:
-    size, __, packed = text.partition(" ")
-    changes = changes_of(base64.b64decode(packed).decode(errors="replace"))
-    undo = {title_of(kind): outlook(kind, changes) for kind in repairs_of(changes)}
-    return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": list(undo), "undo": undo}
+def _show(by_host: dict[str, list[dict[str, Any]]]) -> None:
+    if by_host:
+        Display().display(printed(runs_table(by_host, width())))

@@ -50,7 +50,8 @@ class ActionModule(StepBase):
         )
         args["works"] = "yes" if args["leaders"] and self.host == first else ""  # once is enough
         if self.host == first:
-            self.say("wait", f"waiting up to {seconds} s until the cluster is healthy")
+            until = "the cluster is healthy" if args["leaders"] else "the API servers and the kubelets work"
+            self.say("wait", f"waiting up to {seconds} s until {until}")
         began = datetime.now(timezone.utc)
         try:
             result = self._wait(args, seconds, self.host == first)

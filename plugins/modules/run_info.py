@@ -10,7 +10,14 @@ short_description: List the runs that changed a node
 version_added: 1.0.0
 description:
   - Reads the journals and the size of the backups that earlier runs left on the node.
-options: {}
+options:
+  show:
+    description:
+      - What to print. V(node) is a table of the runs of this node.
+      - V(all) asks no node, and prints one table of what earlier tasks have read on the hosts of the play. Use it with C(run_once).
+    type: str
+    choices: [node, nothing, all]
+    default: node
 attributes:
   check_mode:
     description: Can run in check_mode and returns the same.
@@ -31,7 +38,7 @@ RETURN = r"""
 runs:
   description: The runs, by the time of their start. For each, C(run) is its id, C(kib) the size of its backups, C(repairs) is a list
     of what it did, and C(undo) says of each of these whether it can be undone.
-  returned: success
+  returned: unless O(show=all)
   type: list
   elements: dict
 """

@@ -28,6 +28,7 @@ __all__ = [
     "LAYERS",
     "Cluster",
     "Finding",
+    "Forecast",
     "Judgement",
     "Node",
     "Outcome",
@@ -185,7 +186,7 @@ class Finding:
     cause: str = ""  # "<code>@<host>" of the finding that explains it, or empty: a root cause
     repair: str = ""  # kind of the step that repairs it, or empty: _repairs fills it in
     consent: str = ""  # name that must be in kuberevive_allow, or empty: as above
-    refs: tuple[str, ...] = ()
+    refs: tuple[str, ...] = ()  # the pages of the manual that explain it
     settling: bool = False  # may resolve by itself within minutes (a probe not green yet, a lease not renewed yet)
 
     @property
@@ -205,6 +206,8 @@ class Outcome:
     vital: str = ""  # for could_not_tell: why the cluster cannot be called healthy without it; empty: not vital
     lacks: str = ""  # of could_not_tell: the tool that is missing, or empty
     on: tuple[str, ...] = ()  # hosts on which that tool is missing
+    has_run: bool = True  # of could_not_tell: false if its layer was not inspected, or the check itself failed
+    cause: str = ""  # of could_not_tell: "<code>@<host>" of the finding because of which it got no answer, or empty
 
 
 @dataclass(frozen=True)
@@ -243,6 +246,15 @@ class Refusal:
 
 
 @dataclass(frozen=True)
+class Forecast:
+    """What --check expects of a run, besides the findings that would be left."""
+
+    cleared: tuple[Finding, ...]  # the steps repair them, or remove what was observed of them
+    awaited: tuple[Finding, ...]  # their causes are repaired; only running components can show that they are gone
+    unknown: tuple[Outcome, ...]  # checks that can only have a result after the steps
+
+
+@dataclass(frozen=True)
 class Judgement:
     """What is wrong, what will be done, what is refused, what is unknown."""
 
@@ -251,6 +263,8 @@ class Judgement:
     refusals: tuple[Refusal, ...]
     unknown: tuple[Outcome, ...]  # could_not_tell only
     outcomes: tuple[Outcome, ...] = ()  # everything, for tests and the report
+    undecided: tuple[Refusal, ...] = ()  # not possible yet; the run decides after its earlier steps
+    forecast: Forecast | None = None  # at the end of --check
 
     @property
     def unproven(self) -> tuple[Outcome, ...]:

@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import 
 __all__ = ["CODE", "Module", "modules"]
 
 CODE = re.compile(r"(?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node)\.[a-z_]+")
-_FIELDS = ("severity", "summary", "evidence", "refs", "settling", "code", "cause")
+_FIELDS = ("severity", "summary", "evidence", "settling", "code", "cause")
 
 
 @dataclass(frozen=True)

@@ -54,7 +54,7 @@ def play(
     (folder / "own.yml").write_text(yaml.safe_dump(task), encoding="utf-8")
     settings = json.dumps({"kuberevive_report_dir": str(folder), "kuberevive_settle_seconds": 1})
     argv = [sys.executable, "-m", "ansible", "playbook", "-i", str(inventory), "-e", settings]
-    env = {key: value for key, value in os.environ.items() if not key.startswith("ANSIBLE_")}
+    env = {key: value for key, value in os.environ.items() if not key.startswith(("ANSIBLE_", "COLUMNS"))}
     with subprocess.Popen(
         [*argv, str(folder / playbook) if playbook == "own.yml" else f"playbooks/{playbook}.yml", *arguments],
         cwd=ROOT,
@@ -80,7 +80,7 @@ def test_a_diagnosis_is_its_report(tmp_path: Path) -> None:
     assert rc == 2
     assert lines[0] == "inspect      inspecting the nodes"
     verdict = lines.index(report[-1])
-    assert next(line for line in lines[1:] if line) == report[0]
+    assert next(line for line in lines[1:] if line) == report[1]
     assert lines[verdict + 1] == "To repair it:"
     assert lines[-1].strip().endswith("playbooks/recover-power-loss.yml"), "not a failed task"
     assert max(map(len, lines[: verdict + 2])) <= 80, "only a command may be wider"
@@ -97,7 +97,8 @@ def test_a_repair_is_one_line_a_node(tmp_path: Path) -> None:
         "host         w1: failed: enable kubelet: no such unit; backup:",
     ]
     assert lines[lines.index(seen[-1]) + 1].strip() == "/var/lib/kuberevive/1"
-    assert lines[-1].startswith("Verdict: ")
+    assert [line for line in lines if line.startswith("Verdict: ")] == lines[-1:]
+    assert sum("is 100 % full" in line for line in lines) == 1
     assert not any(word in line for line in lines for word in ("TASK", "PLAY", "fatal", "skipping"))
 
 
@@ -162,5 +163,7 @@ def test_other_tasks_and_those_of_a_verbose_run_are_printed_by_ansible(
 
 def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
     _, lines = play(tmp_path, "recover-power-loss", "--check", "--diff", "--tags", "host")
+    assert lines[lines.index("A run would make these repairs:") + 1] == "   steps 1, 2, 3 of the plan above"
+    assert lines[-1].startswith("Verdict: predicted: ")
     assert "-swap is on (/swap.img), and the kubelet does not start with it" in lines
     assert [line for line in lines if line.startswith("+") and not line.startswith("+++")] == []

@@ -97,7 +97,7 @@ def _naming(seen: Run, path: str) -> tuple[str, ...]:
 
 
 def _result(seen: Run, codes: tuple[str, ...]) -> str:
-    for result, part in (("planned", "steps"), ("refused", "refused")):
+    for result, part in (("planned", "steps"), ("refused", "refused"), ("refused", "undecided")):
         if any(each["host"] == _NODE and set(each["codes"]) & set(codes) for each in seen.report[part]):
             return result
     return "reported" if codes else "missed"

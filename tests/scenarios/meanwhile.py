@@ -45,6 +45,7 @@ def _happen(story: Story, name: str, event: tuple[str, str, str], over: Event) -
         return f"{name}: on {at}: {script}"
     run = play(story, story.playbook, name)
     # 2: the first run had not finished when this one ended
-    if run.rc not in (0, 2) or run.steps("done") or "another run is repairing this cluster" not in run.text:
+    said = " ".join(run.text.split())
+    if run.rc not in (0, 2) or run.steps("done") or "another run is repairing this cluster" not in said:
         raise SystemExit(f"scenario {story.name}: {name} ended with rc {run.rc} and {run.steps('done')}; see {run.log}")
     return f"{name}: another operator's {story.playbook} changed nothing, because a run was in progress"

@@ -95,7 +95,6 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "warning" if unsure else "critical",
             f"{name} was deleted, so {ESSENTIAL[name]}{f', unless {unsure}' if unsure else ''}",
             (again,),
-            refs=("N01", "N03"),
             code="addon.missing",
         )
     for each in silent:
@@ -107,7 +106,6 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
                 f"{each.kind} kube-system/{each.name}: 0 of {each.wanted} pods are ready (kubectl -n kube-system describe pods)",
                 *(_loops(cluster) if each.name == "coredns" else ()),
             ),
-            refs=("N03",),
         )
 
 
@@ -158,7 +156,6 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
             f"correct the server in it: kubectl -n kube-system edit configmap kube-proxy ({right})",
             "then restart its pods: kubectl -n kube-system rollout restart daemonset kube-proxy",
         ),
-        refs=("N01",),
     )
 
 

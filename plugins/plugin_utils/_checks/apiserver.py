@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import backing_off
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import gone_servers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected
@@ -38,7 +39,7 @@ _FLAG = re.compile(
 
 def _last_log_lines(facts: ApiserverFacts, limit: int = 3) -> tuple[str, ...]:
     reasons = [line for line in facts.log_tail if _REASON.search(line)]
-    return tuple(f"its log: {line[:400]}" for line in reasons[-limit:])
+    return tuple(f"its log: {excerpt(line)}" for line in reasons[-limit:])
 
 
 @check("apiserver.manifest_broken", on="masters", needs=("apiserver",), explained_by=("kubelet.node_reset",))
@@ -83,8 +84,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "critical",
         f"kube-apiserver rejects its command line and exits: {what}",
-        (f"{facts.log_path}: {line[:400]}", f"restarts: {facts.restarts}"),
-        refs=("A05",),
+        (f"{facts.log_path}: {excerpt(line)}", f"restarts: {facts.restarts}"),
         # The port was opened for the probes; repairing them closes it again.
         cause=f"apiserver.probe_misdirected@{node.name}" if "port value" in what and misdirected(facts) else "",
     )
@@ -152,7 +152,6 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         f"kube-apiserver does not answer at {facts.endpoint}",
         (*evidence, *kubelet_says(node, "kube-apiserver"), *log_lines),
         settling=True,
-        refs=("A06",),
     )
 
 
@@ -221,7 +220,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     else:
         summary = "kube-apiserver is listening, but does not answer"
         evidence = f"{where}: {facts.ask_error or 'no answer'}"
-    return Found("critical", summary, (evidence, *_last_log_lines(facts)), settling=True, refs=("A06",))
+    return Found("critical", summary, (evidence, *_last_log_lines(facts)), settling=True)
 
 
 @check(

@@ -72,7 +72,6 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
         severity,
         f"a new pod on {node.name} cannot {canary.unreached}",
         tuple(evidence),
-        refs=("N02", "H08"),
         code="node.pod_network_broken",
     )
 

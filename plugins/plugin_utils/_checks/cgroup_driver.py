@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import rejected_driver
@@ -42,7 +43,7 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the damaged kubeadm-flags.env may have named the driver")
     if own:
         summary = f"the kubelet exits immediately, because its cgroup driver is {own}, and that of Docker {other}"
-        return Found("critical", summary, (kubelet.log_tail[-1],), refs=("K16",))
+        return Found("critical", summary, (kubelet.log_tail[-1],))
     said = [line for line in (*kubelet.needs.errors, *kubelet.needs.stuck) if _NO_SLICE.search(line)]
     if not said:
         return Ok()
@@ -51,11 +52,10 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"no container starts on {node.name}: the container runtime uses the cgroup driver systemd, and the kubelet cgroupfs",
         (
-            said[-1][:400],
+            excerpt(said[-1]),
             f"set cgroupDriver: systemd in {path} (and no --cgroup-driver), and restart the kubelet",
             "this starts all pods of the node again: one node at a time",
         ),
-        refs=("K16",),
     )
 
 
@@ -75,10 +75,9 @@ def _runtime(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"pods on {node.name} may be killed at any time: the kubelet uses the cgroup driver systemd, and containerd cgroupfs",
         (
-            f"outside the cgroup of its pod: {stray[:200]}",
+            f"outside the cgroup of its pod: {excerpt(stray)}",
             f"set SystemdCgroup = true below [plugins.{plugin}.containerd.runtimes.runc.options] in"
             f" {config.path if config is not None else '/etc/containerd/config.toml'}",
             "then drain the node, and restart containerd and the kubelet: one node at a time",
         ),
-        refs=("K16",),
     )

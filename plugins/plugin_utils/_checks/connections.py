@@ -44,7 +44,6 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{names} cannot connect to port {ports} of {node.name}, although the node is up: a firewall, or the network between them",
         (*(each.line for each in failed), *_tools(node)),
-        refs=("H08",),
     )
 
 
@@ -78,7 +77,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
     if cluster.would("firewall_open"):
         return NotApplicable("its port would be open")
     summary = f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, although it is Ready"
-    return Found("warning", summary, (failed.line, *_tools(node)), refs=("H08",))
+    return Found("warning", summary, (failed.line, *_tools(node)))
 
 
 @check("host.balancer_stopped", needs=("host",))
@@ -96,4 +95,4 @@ def _balancer_stopped(node: Node, cluster: Cluster) -> Verdict:
     failed = next(iter(dead_endpoints(cluster).values()))
     names = " and ".join(unit.name for unit in stopped)
     summary = f"{names} does not run on {node.name}, and the API server's address {failed.to.at} does not answer"
-    return Found("critical", summary, tuple(unit.status for unit in stopped), refs=("H11", "H12"))
+    return Found("critical", summary, tuple(unit.status for unit in stopped))

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
     Controller,
     ControllersFacts,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import backing_off
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import (
     COMPONENTS,
@@ -59,7 +60,7 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     old = [c for c in facts.controllers if outdated(c, node.pki) and c not in out]
     if not out and not old:
         return Ok() if facts.api_answers else CouldNotTell(_unheard(facts, cluster))
-    evidence = [f"{c.name}: {c.unauthorized_line[:300]}" for c in out]
+    evidence = [f"{c.name}: {excerpt(c.unauthorized_line)}" for c in out]
     evidence += [
         f"{c.name}: running since {_clock(c.started)}, {c.kubeconfig} was modified {_clock(c.kubeconfig_mtime)}"
         for c in (*out, *old)
@@ -76,7 +77,6 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
         "critical" if out else "warning",
         summary,
         tuple(evidence),
-        refs=("C03", "P03"),
     )
 
 
@@ -108,7 +108,6 @@ def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
         tuple(
             f"{c.kubeconfig}: modified {_clock(c.kubeconfig_mtime)}, running since {_clock(c.started)}" for c in unsure
         ),
-        refs=("C03",),
     )
 
 
@@ -131,7 +130,6 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
         "warning" if len(cluster.masters) > 1 else "critical",
         f"the static pod manifest of {' and '.join(lost)} cannot be used, so the kubelet does not start it",
         tuple(f"{name}: {_state(node, name)}" for name in lost),
-        refs=("K14",),
     )
 
 
@@ -199,7 +197,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     if each.held:
         return f"; an earlier run moved its manifest to {each.held}"
     if each.service is not None and each.kubeconfig_state == "ok":
-        last = f"; last log line: {each.log_tail[-1][:300]}" if each.log_tail else ""
+        last = f"; last log line: {excerpt(each.log_tail[-1])}" if each.log_tail else ""
         return f"; {each.service.status}{last}"
     if each.manifest is not None and not each.manifest.usable:
         return f"; {each.manifest.path} is {each.manifest.state}"
@@ -209,7 +207,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
         return "; the kubelet is not running either"
     if not each.log_tail or each.log_written <= facts.kubelet_started:
         return "; the kubelet has not started it yet"
-    return f"; last log line: {each.log_tail[-1][:300]}"
+    return f"; last log line: {excerpt(each.log_tail[-1])}"
 
 
 @check(
@@ -313,7 +311,6 @@ def lease_stale(node: Node, cluster: Cluster) -> Iterator[Verdict]:
                     *_reasons(name, cluster),
                 ),
                 settling=True,
-                refs=("C04",),
             )
 
 
@@ -324,7 +321,7 @@ def _reasons(name: str, cluster: Cluster) -> Iterator[str]:
         if each is None:
             continue
         last = each.refusal_line or (each.log_tail[-1] if each.log_tail else "no log lines")
-        yield f"{master.name}: {'running' if each.started else 'no process'}; {last[:240]}"
+        yield f"{master.name}: {'running' if each.started else 'no process'}; {excerpt(last)}"
 
 
 def _age(pulse: Pulse) -> str:

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import COMPONENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, unread, who_answers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -61,7 +62,7 @@ def restarting(node: Node, cluster: Cluster) -> Verdict:
         f"restarted repeatedly after losing the leader election: {' and '.join(c.name for c in unstable)}",
         tuple(
             f"{c.name}: restarted {_minutes(facts.now - c.run_before)} and {_minutes(facts.now - c.started)} min ago, "
-            f"restarts: {c.restarts}; {c.lost_line[:300]}"
+            f"restarts: {c.restarts}; {excerpt(c.lost_line)}"
             for c in unstable
         ),
     )

@@ -43,7 +43,7 @@ def missing(node: Node, cluster: Cluster) -> Verdict:
     if facts.file.state not in ("missing", "dangling"):
         return Ok()
     summary = f"{facts.file.path} {FILE_PROBLEMS[facts.file.state]}: kube-apiserver cannot start without it"
-    return Found("critical", summary, (f"--encryption-provider-config={facts.path}",), refs=("A03",))
+    return Found("critical", summary, (f"--encryption-provider-config={facts.path}",))
 
 
 @check("apiserver.encryption_config_invalid", on="masters", needs=("apiserver",))
@@ -65,7 +65,7 @@ def invalid(node: Node, cluster: Cluster) -> Verdict | list[Verdict]:
         return [_two_of_one_name(node, cluster), _nothing_of(node, cluster)]
     summary = f"kube-apiserver does not accept {facts.file.path}: {why}"
     evidence = f"{facts.file.size} bytes, mode {facts.file.mode}"
-    return Found("critical", summary, (evidence,), refs=("A03",))
+    return Found("critical", summary, (evidence,))
 
 
 def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
@@ -78,7 +78,7 @@ def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
     if not none:
         return Ok()
     summary = f"{', '.join(none)} should be encrypted, but etcd contains none: check the name of the resource and its API group"
-    return Found("info", summary, (f"etcd on {proof.read_at} was searched for {', '.join(none)}",), refs=("A03",))
+    return Found("info", summary, (f"etcd on {proof.read_at} was searched for {', '.join(none)}",))
 
 
 def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
@@ -95,7 +95,7 @@ def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
         twice = sorted({name for name in names if names.count(name) > 1})
         if twice:
             summary = f"{facts.file.path} has two keys with the same name, and records in etcd refer to keys by name: {', '.join(twice)}"
-            return Found("warning", summary, (f"{' '.join(rule.resources)}: {', '.join(names)}",), refs=("A03",))
+            return Found("warning", summary, (f"{' '.join(rule.resources)}: {', '.join(names)}",))
     return Ok()
 
 
@@ -141,14 +141,14 @@ def differs(node: Node, cluster: Cluster) -> Verdict:
             return Ok()
         where = f"{found.candidate.path} of {found.candidate.host}"
         summary = f"the encryption configuration of {node.name} does not decrypt the records in etcd; {where} does"
-        return Found("critical", summary, (*evidence, *_counted(cluster.encryption)), refs=("A01",))
+        return Found("critical", summary, (*evidence, *_counted(cluster.encryption)))
     most = max(groups, key=lambda g: len(groups[g]))
     if own == most:
         return Ok() if cluster.encryption is not None and not cluster.encryption.why else CouldNotTell(found.why)
     summary = f"the encryption configuration of {node.name} differs from that of {', '.join(groups[most])}"
     if found.mixed:
-        return Found("critical", summary, evidence, refs=("A01",))
-    return Found("critical", f"{summary}; {found.why}", evidence, refs=("A01",))
+        return Found("critical", summary, evidence)
+    return Found("critical", f"{summary}; {found.why}", evidence)
 
 
 @check(
@@ -175,7 +175,6 @@ def not_loaded(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"kube-apiserver on {node.name} has not loaded {facts.file.path} since it was last modified",
         (f"modified {late} s after the process started; it is unknown whether the content changed",),
-        ("A01",),
     )
 
 
@@ -207,7 +206,7 @@ def mixed(node: Node, cluster: Cluster) -> Verdict:
     found = truth(cluster)
     if not found.mixed:
         return Ok()
-    return Found("critical", found.why, _counted(proof), ("A02",))
+    return Found("critical", found.why, _counted(proof))
 
 
 @check("apiserver.encryption_records_unreadable", on="masters", needs=("apiserver",), reported_by=_first)
@@ -235,7 +234,7 @@ def unreadable(node: Node, cluster: Cluster) -> Verdict:
         f"{bad} records in etcd cannot be decrypted with any key on any control plane node; if a backup contains an older "
         "encryption configuration, copy it next to the current one and run the diagnosis again"
     )
-    return Found("critical", summary, (*named, *more), refs=("A02",))
+    return Found("critical", summary, (*named, *more))
 
 
 def _counted(proof: EncryptionProof | None) -> tuple[str, ...]:
@@ -243,7 +242,7 @@ def _counted(proof: EncryptionProof | None) -> tuple[str, ...]:
     if proof is None:
         return ()
     lines = [
-        f"{o.provider} {o.key_name} (sha256 {o.fingerprint[:12]}…) decrypts {o.count} records of {o.resource}; found in "
+        f"{o.provider} {o.key_name} (sha256 {o.fingerprint[:12]}) decrypts {o.count} records of {o.resource}; found in "
         f"{', '.join(holders(proof, o.fingerprint))}"
         for o in proof.opened
     ]

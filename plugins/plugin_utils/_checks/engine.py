@@ -9,6 +9,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.runbooks import refs_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.unanswered import explained
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import joining
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_gone
@@ -22,7 +24,19 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     once,
 )
 
-__all__ = ["CHECKS", "CouldNotTell", "Found", "NotApplicable", "Ok", "Verdict", "causes", "check", "judge", "load"]
+__all__ = [
+    "CHECKS",
+    "CouldNotTell",
+    "Found",
+    "NotApplicable",
+    "Ok",
+    "Verdict",
+    "causes",
+    "check",
+    "judge",
+    "layers_of",
+    "load",
+]
 
 
 @dataclass(frozen=True)
@@ -46,13 +60,17 @@ class CouldNotTell:
 
 
 @dataclass(frozen=True)
+class _NotRun(CouldNotTell):
+    """The check lacked its facts, or failed: no finding about the cluster explains that."""
+
+
+@dataclass(frozen=True)
 class Found:
     """Something is wrong. See model.Finding for the fields; _repairs chooses the repair."""
 
     severity: Severity
     summary: str
     evidence: tuple[str, ...] = ()
-    refs: tuple[str, ...] = ()
     settling: bool = False
     code: str = ""  # only if one check tells several codes apart
     # "<code>@<host>", only if the check itself knows better than the table of causes; its own: none of them is its cause.
@@ -130,6 +148,12 @@ def causes() -> dict[str, tuple[str, ...]]:
     return {code: by for each in CHECKS for code, by in ((each.code, each.explained_by), *each.also.items())}
 
 
+def layers_of() -> dict[str, str]:
+    """Code of each finding -> the layer of its check."""
+    load()
+    return {code: each.layer for each in CHECKS for code in (each.code, *each.also)}
+
+
 def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Every finding, root cause first, and every check's outcome for every node."""
     load()
@@ -148,7 +172,7 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
                 outcomes.append(_outcome(each, node, verdict, names))
                 if isinstance(verdict, Found):
                     findings.append(_finding(each, node, verdict))
-    return link(tuple(findings), cluster, causes()), _uncovered(outcomes)
+    return link(tuple(findings), cluster, causes()), explained(_uncovered(outcomes), findings, cluster, layers_of())
 
 
 def _rank(each: Check) -> tuple[int, str]:
@@ -174,7 +198,7 @@ def _concerned(cluster: Cluster, on: str, unseen: bool) -> tuple[Node, ...]:
 def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
     for layer in each.needs:
         if getattr(node, layer) is None or node.sections.get(layer, "ok") != "ok":
-            yield CouldNotTell(f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}")
+            yield _NotRun(f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}")
             return
     try:
         reporter = each.reported_by(cluster) if each.reported_by is not None else None
@@ -187,7 +211,7 @@ def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
         else:
             yield from list(verdicts)
     except Exception as error:  # one check's mistake must not hide the other checks
-        yield CouldNotTell(f"the check itself failed: {type(error).__name__}: {error}")
+        yield _NotRun(f"the check itself failed: {type(error).__name__}: {error}")
 
 
 def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outcome:
@@ -197,7 +221,8 @@ def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outc
         tools = _TOOL.findall(verdict.why)
         lacks = " and ".join(dict.fromkeys(tool for __, tool in tools))
         on = tuple(dict.fromkeys(host if host in names else node.name for host, __ in tools))
-        return Outcome(each.code, node.name, "could_not_tell", verdict.why, verdict.vital or each.vital, lacks, on)
+        vital, has_run = verdict.vital or each.vital, not isinstance(verdict, _NotRun)
+        return Outcome(each.code, node.name, "could_not_tell", verdict.why, vital, lacks, on, has_run=has_run)
     if isinstance(verdict, NotApplicable):
         return Outcome(each.code, node.name, "not_applicable", verdict.why)
     return Outcome(each.code, node.name, "ok")
@@ -211,7 +236,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         summary=found.summary,
         evidence=found.evidence,
         cause=found.cause,
-        refs=found.refs,
+        refs=refs_of(found.code or each.code, each.layer),
         settling=found.settling,
     )
 
@@ -229,6 +254,7 @@ def _unreachable(node: Node, cluster: Cluster) -> Finding:
         severity="critical",
         summary=f"{node.name} is unreachable over SSH: its state is unknown, and it will not be changed",
         evidence=(node.why, *(more if node.is_master else ())),
+        refs=refs_of("host.unreachable", "host"),
     )
 
 
@@ -241,4 +267,5 @@ def _foreign(node: Node) -> Finding:
 
     Repair: reported only, with the tools of that distribution; no node is changed.
     """
-    return Finding("host.distribution", node.name, "critical", foreign(node.distribution))
+    code = "host.distribution"
+    return Finding(code, node.name, "critical", foreign(node.distribution), refs=refs_of(code, "host"))

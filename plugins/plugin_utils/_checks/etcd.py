@@ -147,8 +147,7 @@ def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
     manifest = (
         f"--initial-cluster={','.join(facts.initial_cluster)} --initial-cluster-state={facts.initial_state or '(absent)'}",
     )
-    refs = {"etcd.data_dir_empty": ("T1", "E01", "H04"), "etcd.member_removed": ("E10",)}.get(code, ("E02",))
-    return Found("critical", summary, seen.evidence + (manifest if first else ()), refs, code=code)
+    return Found("critical", summary, seen.evidence + (manifest if first else ()), code=code)
 
 
 @check(
@@ -177,7 +176,7 @@ def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
     evidence = tuple(path for path in (facts.source, api) if path)
     also = " and kube-apiserver" if api else ""
     summary = f"{who} on {node.name} would start etcd{also} before the member is replaced"
-    return Found("warning", summary, evidence, refs=("T1", "4e"))
+    return Found("warning", summary, evidence)
 
 
 @check(
@@ -200,7 +199,7 @@ def replacement_unfinished(node: Node, cluster: Cluster) -> Verdict:
     else:
         summary = f"an earlier run keeps etcd on {node.name} from starting until its member is replaced, which is not done yet"
     evidence = (*held, *((f"new member {facts.readd}",) if facts.readd else ()))
-    return Found("critical", summary, evidence, refs=("4e",))
+    return Found("critical", summary, evidence)
 
 
 @check("etcd.data_owner_wrong", on="masters", needs=("etcd",), explained_by=("kubelet.node_reset",))
@@ -216,7 +215,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     if said is None or not is_denied(said.line) or not facts.blocked.data:
         return Ok()
     summary = f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
-    return Found("critical", summary, (said.line, *facts.blocked.data[:5]), refs=("E19",))
+    return Found("critical", summary, (said.line, *facts.blocked.data[:5]))
 
 
 @check(
@@ -321,7 +320,6 @@ def start_overdue(node: Node, cluster: Cluster) -> Verdict:
             f"the kubelet started {since} s ago, kube-apiserver {api.now - api.started} s ago",
             f"{facts_of(node, EtcdFacts).endpoint}: {facts_of(node, EtcdFacts).ask_error}",
         ),
-        refs=("4a",),
         settling=True,
     )
 

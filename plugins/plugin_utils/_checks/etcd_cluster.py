@@ -81,7 +81,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     )
     if not is_alarmed:
         summary = f"the data of etcd takes {full:.0%} of its quota; when that is full, etcd rejects all writes"
-    return Found("critical" if is_alarmed else "warning", summary, evidence, refs=("E14",))
+    return Found("critical" if is_alarmed else "warning", summary, evidence)
 
 
 @check("etcd.data_corrupt", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
@@ -164,7 +164,7 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
         f"{n}: {'; '.join(view.condition(cluster.node(n), cluster).evidence)}" for n in (*count.gone, *count.unknown)
     )
     evidence += tuple(map(str, sources(cluster)))[:6]
-    return Found("critical", summary, evidence, refs=("E12",))
+    return Found("critical", summary, evidence)
 
 
 @check("etcd.data_inconsistent", on="masters", needs=("etcd",), explained_by=("etcd.data_corrupt@any",))
@@ -177,7 +177,7 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
     if seen.state != "unknown" or not is_inconsistent(seen.evidence):
         return Ok()
     summary = f"etcd on {node.name} does not start, because its data differs from that of a peer"
-    return Found("critical", summary, seen.evidence, refs=("E15",))
+    return Found("critical", summary, seen.evidence)
 
 
 def _named_backup(cluster: Cluster) -> Node | None:
@@ -204,7 +204,6 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"etcd was started without its data: the cluster has been new and empty since {data}",
         (f"the CA of the cluster was created at {authority}", "none of the objects that kubeadm creates exist"),
-        refs=("T1", "E01"),
     )
 
 
@@ -269,7 +268,6 @@ def members_disagree(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"the etcd members of the control plane nodes belong to different clusters: {which}",
         evidence,
-        refs=("E13",),
     )
 
 
@@ -299,7 +297,7 @@ def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         if name := gone.get(entry.id):
             summary = f"the etcd member list still has {name}, which will not come back: {urls}"
         evidence = (f"member {entry.id}, {'learner' if entry.learner else 'voter: it counts for the quorum'}",)
-        yield Found("warning", summary, evidence, ("E12", "E17"))
+        yield Found("warning", summary, evidence)
 
 
 @check("etcd.learner_stuck", on="masters", needs=("etcd",), explained_by=("etcd.replacement_unfinished",))
@@ -321,6 +319,4 @@ def learner_stuck(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     state = "started" if entry.name else "never started"
     evidence = (f"member {entry.id} ({state}) is a learner in the member list of {peer.name}",)
-    return Found(
-        "warning", f"the etcd member of {node.name} is still a learner and has no vote", evidence, refs=("E17",)
-    )
+    return Found("warning", f"the etcd member of {node.name} is still a learner and has no vote", evidence)

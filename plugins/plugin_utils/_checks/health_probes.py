@@ -78,7 +78,6 @@ def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"kube-apiserver rejects the kubelet's probes ({why}), so the kubelet keeps restarting it although it is healthy",
         (*response, *_described(facts, probes), _ALSO),
-        refs=("A04",),
     )
 
 
@@ -104,5 +103,4 @@ def probe_misdirected(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"the kubelet's probes of kube-apiserver use the wrong port or scheme (it serves https on port {facts.port})",
         (*_described(facts, probes), *flag),
-        refs=("A04", "A05"),
     )

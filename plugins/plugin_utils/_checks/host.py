@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import (
     Disk,
     Freeable,
@@ -73,7 +74,6 @@ def _full(host: HostFacts) -> Iterator[Verdict]:
             "critical" if critical else "warning",
             f"{disk.mount} is {_used(disk)} full: {human(disk.free)} of {human(disk.size)} left",
             (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *_room(host, disk)),
-            refs=("H01",),
         )
 
 
@@ -100,7 +100,6 @@ def _crowded(host: HostFacts) -> Iterator[Verdict]:
             "critical",
             f"{disk.mount} has no inodes left: {disk.inodes_free} of {disk.inodes} are free",
             (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *crowded_directories),
-            refs=("H02",),
         )
 
 
@@ -145,7 +144,6 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
             f"difference to the controller: {node.clock_skew:+.1f} s; median of all nodes: {usual_skew(cluster)[0]:+.1f} s",
             *states,
         ),
-        refs=("H06",),
     )
 
 
@@ -170,10 +168,10 @@ def _swap(node: Node, cluster: Cluster) -> Verdict:
         now = tuple(f"{s.name}: {s.kind}, {human(s.size)}, {human(s.used)} used" for s in host.active_swaps)
         names = ", ".join(host.swaps)
         summary = f"swap is on ({names}), and the kubelet does not start with it"
-        return Found("critical", summary, (*now, *later), refs=("H05",))
+        return Found("critical", summary, (*now, *later))
     if host.fstab_swaps or host.swap_units:
         summary = "swap is off, but will be on again after the next boot, and the kubelet does not start with it"
-        return Found("warning", summary, later, refs=("H05",))
+        return Found("warning", summary, later)
     return (
         Ok()
         if host.units_known
@@ -216,7 +214,7 @@ def _forwarding(node: Node, cluster: Cluster) -> Verdict:
     if forwards or not _uses_ipv4(cluster):
         return Ok()
     summary = f"IPv4 forwarding is off on {node.name}, so its pods reach neither other nodes nor services"
-    return Found("critical", summary, ("net.ipv4.ip_forward = 0",), refs=("H07",))
+    return Found("critical", summary, ("net.ipv4.ip_forward = 0",))
 
 
 @check("host.bridge_unfiltered", needs=("host",))
@@ -230,7 +228,7 @@ def _bridge(node: Node, cluster: Cluster) -> Verdict:
     if not bridge:
         return Ok()
     summary = f"iptables does not see the traffic between pods of {node.name}, so services fail if their pods are on the same node"
-    return Found("warning", summary, (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",), refs=("H07",))
+    return Found("warning", summary, (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",))
 
 
 @once
@@ -267,7 +265,6 @@ def _locked(host: HostFacts) -> Iterator[Verdict]:
             "critical",
             f"{disk.mount} is mounted read-only, so this node cannot be repaired: check the disk, run fsck and reboot",
             (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *errors),
-            refs=("H03",),
         )
 
 
@@ -288,10 +285,10 @@ def _corrupted(node: Node, cluster: Cluster) -> Verdict:
             f"{d.device}: {d.errors} errors, the last at {datetime.fromtimestamp(d.last_error, timezone.utc):%F %T} UTC"
             for d in damaged
         ),
-        *(f"{name}: {line[-400:]}" for name, line in stopped.items()),
+        *(f"{name}: {excerpt(line)}" for name, line in stopped.items()),
     )
     what = f"the file system on {which}" if which else "a file system"
-    return Found("critical" if stopped else "warning", f"{what} is corrupted: {FSCK}", evidence, refs=("H03",))
+    return Found("critical" if stopped else "warning", f"{what} is corrupted: {FSCK}", evidence)
 
 
 @check("host.mount_missing", needs=("host",))
@@ -313,7 +310,6 @@ def _absent(host: HostFacts) -> Iterator[Verdict]:
             "critical" if vital else "warning",
             _unmounted(mount) + (f"; {consequence}" if consequence else ""),
             (f"{mount.source}: {mount.device} on {mount.mount} type {mount.fstype or 'unknown'}",),
-            refs=("H04",),
         )
 
 
@@ -333,8 +329,7 @@ def _services(node: Node, cluster: Cluster) -> Verdict:
     if not facts_of(node, HostFacts).units_known:
         return CouldNotTell("systemctl did not answer")
     return _one(
-        Found("critical" if p.is_outage else "warning", p.summary, (p.unit.status,), refs=("H12",))
-        for p in unit_problems(node)
+        Found("critical" if p.is_outage else "warning", p.summary, (p.unit.status,)) for p in unit_problems(node)
     )
 
 

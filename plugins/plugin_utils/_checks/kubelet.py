@@ -80,7 +80,6 @@ def kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         "the kubelet has no usable kubeconfig",
         (f"{kubelet.kubeconfig.path} {why}",),
-        refs=("K04", "H20"),
     )
 
 
@@ -102,23 +101,22 @@ def config_missing(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         usable = kubelet.config.usable
         why = f"{kubelet.config.path} is not a KubeletConfiguration" if usable else _file(kubelet.config)
         summary = "the kubelet's configuration file is missing or damaged"
-        yield Found("critical", summary, (why,), refs=("K01", "H20"))
+        yield Found("critical", summary, (why,))
     elif lost := lost_settings(node, cluster):
         summary = f"the kubelet's configuration file is cut off: {', '.join(lost)} and what follows are missing"
         yield Found(
             "critical",
             summary,
             (f"{kubelet.config.path} ends in the middle of a line, but those of other nodes continue",),
-            refs=("H20",),
         )
     elif not has_damaged_flags(node, cluster):
         yield Ok()
     if kubelet.flags_env and has_cut_flags(kubelet):
         summary = "the kubelet's flags (kubeadm-flags.env) are cut off"
-        yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
+        yield Found("warning", summary, (_file(kubelet.flags_env),))
     elif has_damaged_flags(node, cluster) and kubelet.flags_env:
         summary = "the kubelet's flags (kubeadm-flags.env) are missing, although other nodes have them"
-        yield Found("warning", summary, (_file(kubelet.flags_env),), refs=("K02", "H20"))
+        yield Found("warning", summary, (_file(kubelet.flags_env),))
 
 
 @check("kubelet.embedded_admin_credential", needs=("kubelet",))
@@ -134,7 +132,6 @@ def embedded_admin_credential(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         "the kubelet's files contain a cluster-admin credential: anyone who can read this node's disk controls the cluster",
         tuple(f"{a.path}: subject {a.subject}" for a in leaks),
-        refs=("K08b",),
     )
 
 
@@ -167,14 +164,14 @@ def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             found = True
             evidence = (f"{pod.path}: {FILE_PROBLEMS.get(pod.problem, pod.problem)}",)
             summary = f"the kubelet cannot read the static pod manifest {name}, so it stops that pod"
-            yield Found("critical", summary, evidence, refs=("K14", "T4"))
+            yield Found("critical", summary, evidence)
         elif pod.problem or STRAY.search(name):  # a manifest of any other name is as good
             why = f"unexpected file among the static pod manifests: {name}; the kubelet loads it, too"
         elif pod.pod in seen:
             why = f"two static pod manifests define the same pod {pod.pod}: {name} and {seen[pod.pod]}"
         if why:
             found = True
-            yield Found("warning", why, (pod.path,), refs=("T3",))
+            yield Found("warning", why, (pod.path,))
         seen.setdefault(pod.pod, name)
     if not found:
         yield Ok()
@@ -194,7 +191,7 @@ def checkpoint_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         state = "outdated" if each.problem == OUTDATED else "damaged"
         summary = f"the kubelet does not start, because its state file {each.path.rpartition('/')[2]} is {state}"
         evidence = (f"{each.path} {FILE_PROBLEMS.get(each.problem, each.problem)}",)
-        yield Found("critical", summary, evidence, refs=("K11",))
+        yield Found("critical", summary, evidence)
 
 
 @check(
@@ -222,7 +219,6 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
         "info",
         "the kubelet asks for a bootstrap kubeconfig because its own credential is unusable; the file itself is not needed",
         kubelet.log_tail[-2:],
-        refs=("K04",),
     )
 
 

@@ -55,7 +55,6 @@ def client_cert_expired(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"the kubelet's client certificate expired on {cert.not_after:%Y-%m-%d %H:%M} UTC",
         (f"{cert.path}: subject {cert.subject}, not after {cert.not_after:%Y-%m-%dT%H:%M:%SZ}",),
-        refs=("K05",),
     )
 
 
@@ -71,7 +70,7 @@ def client_cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     if not future(cert, cluster.now):
         return Ok()
     evidence = (f"{cert.path} becomes valid {age(cert.not_before, cluster.now)}",)
-    return Found("critical", "the kubelet's client certificate is not valid yet", evidence, refs=("P12",))
+    return Found("critical", "the kubelet's client certificate is not valid yet", evidence)
 
 
 @check(
@@ -100,7 +99,6 @@ def client_cert_empty(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         "the kubelet has no usable client certificate",
         (f"{what} {why}", *facts_of(node, KubeletFacts).log_tail[-2:]),
-        refs=("K06", "T5"),
     )
 
 
@@ -127,7 +125,6 @@ def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         "the kubelet's client certificate was not signed by this cluster's CA",
         (f"{cert.path}: issuer {cert.issuer}, subject {cert.subject}",),
-        refs=("K07",),
     )
 
 
@@ -156,5 +153,4 @@ def client_cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"the kubelet's client certificate expires in {left.total_seconds() / 86400:.1f} days and {why}",
         (f"{cert.path}: not after {cert.not_after:%Y-%m-%dT%H:%M:%SZ}",),
-        refs=("K05",),
     )

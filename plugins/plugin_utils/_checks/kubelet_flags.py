@@ -34,7 +34,7 @@ def _cgroup(node: Node, cluster: Cluster) -> Verdict:
     if not rejects_cgroup(kubelet):
         return Ok()
     summary = f"the kubelet exits immediately, because version {kubelet.version or 'unknown'} does not accept cgroup v1"
-    return Found("critical", summary, (kubelet.log_tail[-1],), refs=("K16",))
+    return Found("critical", summary, (kubelet.log_tail[-1],))
 
 
 @check("kubelet.flag_rejected", needs=("kubelet",), explained_by=("kubelet.node_reset",))
@@ -50,7 +50,7 @@ def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     if not flag:
         return NotApplicable("the last log line of the kubelet is about something else")
     summary = f"the kubelet exits immediately, because version {kubelet.version or 'unknown'} has no flag --{flag}"
-    return Found("critical", summary, (kubelet.log_tail[-1],), refs=("K16",))
+    return Found("critical", summary, (kubelet.log_tail[-1],))
 
 
 @check("kubelet.version_too_new", needs=("kubelet",))
@@ -73,7 +73,6 @@ def _too_new(node: Node, cluster: Cluster) -> Verdict:
         (
             f"upgrade the control plane, or install kubelet 1.{theirs} and hold it: apt-mark hold kubelet, or dnf versionlock add kubelet",
         ),
-        refs=("K16",),
     )
 
 
@@ -102,6 +101,6 @@ def _drop_in(node: Node, cluster: Cluster) -> Verdict:
     )
     if when == "next":
         summary = f"the unit of the kubelet on {node.name} has lost its flags, so it would leave the cluster at its next start"
-        return Found("warning", summary, advice, refs=("K03",), code="kubelet.restart_unsafe")
+        return Found("warning", summary, advice, code="kubelet.restart_unsafe")
     summary = f"the kubelet of {node.name} is started without --kubeconfig, so it does not join the cluster"
-    return Found("critical", summary, advice, refs=("K03",))
+    return Found("critical", summary, advice)

@@ -102,7 +102,6 @@ def host_name_changed(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"the host name of {node.name} has changed from {names[0]} to {kubelet.hostname}, which its certificate does not allow",
         (f"{', '.join(kubelet.name_sources)}",),
-        refs=("H10",),
     )
 
 

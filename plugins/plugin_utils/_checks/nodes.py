@@ -121,7 +121,6 @@ def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
                 f"read through {pulse.reported_by}",
             ),
             settling=True,
-            refs=("O01",),
         )
     if claimed is None and (why := why_unlisted(cluster, "nodes")):
         return CouldNotTell(why)
@@ -164,7 +163,6 @@ def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
         f"node {claimed.name} is not Ready, although its kubelet reports" + (f": {why}" if why else ""),
         (f"{condition}; its lease was renewed {_age(pulse)} ago",),
         settling=True,
-        refs=("O01",),
     )
 
 
@@ -182,7 +180,6 @@ def _no_object(node: Node) -> Verdict:
             "a restart of the kubelet registers the node again, without the labels, taints and annotations that were added",
         ),
         settling=starting,
-        refs=("O01",),
         code="node.object_missing",
     )
 
@@ -198,7 +195,6 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
             f"{what}; no Lease with that name in kube-node-lease",
         ),
         settling=True,
-        refs=("O01",),
     )
 
 
@@ -262,7 +258,6 @@ def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "warning",
             f"pods stay Terminating on {there.name}, whose kubelet has been silent since {there.since}: {briefly(there.terminating)}",
             (*_hanging("attached volumes", there.volumes), f"start the machine; only if it is off for ever: {way}"),
-            refs=("O02", "O03"),
         )
 
 

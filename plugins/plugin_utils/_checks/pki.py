@@ -73,7 +73,6 @@ def cert_expired(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{len(over)} of {len(pairs)} control plane certificates expired: {_names(over)}",
         tuple(f"{c.path} expired {age(c.not_after, cluster.now)}" for c in over),
-        refs=("P01",),
     )
 
 
@@ -96,7 +95,6 @@ def kubeconfig_expired(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"the client certificates in {counted(over, 'kubeconfig')} expired: {_names(over)}",
         tuple(f"{c.path} expired {age(c.not_after, cluster.now)}" for c in over),
-        refs=("P02",),
     )
 
 
@@ -113,7 +111,6 @@ def admin_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"{counted(stale, *_STALE)}: {', '.join(c.path for c in stale)}",
         tuple(_copy(c, cluster) for c in stale),
-        refs=("P02",),
     )
 
 
@@ -130,7 +127,6 @@ def user_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"in the homes of users, {counted(theirs, *_STALE)}: {', '.join(c.path for c in theirs)}",
         (*(_copy(c, cluster) for c in theirs), "renewed only if kuberevive_allow contains pki.user_kubeconfig"),
-        refs=("P02",),
     )
 
 
@@ -165,7 +161,6 @@ def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity,
         severity,
         f"{counted(near, 'certificate')} {what}: {_names(near)}",
         tuple(f"{c.path} expires {age(c.not_after, cluster.now)}" for c in near),
-        refs=("P01", "P02"),
     )
 
 
@@ -206,7 +201,6 @@ def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{counted(early, 'certificate is', 'certificates are')} not valid yet: {_names(early)}",
         tuple(f"{c.path} becomes valid {age(c.not_before, cluster.now)}" for c in early),
-        refs=("P12", "T12"),
     )
 
 
@@ -229,7 +223,6 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
             "critical",
             f"{counted(bad, 'certificate')} cannot be used: {_names(bad)}",
             tuple(broken(c) for c in bad),
-            refs=("P02", "P10"),
         )
     if certs and not facts_of(node, PkiFacts).openssl:
         return CouldNotTell("there is no openssl on the node, so it is unknown whether keys and certificates match")
@@ -255,7 +248,6 @@ def ca_expired(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"a CA has expired: {_names(over)}",
         tuple(f"{c.path} expired {age(c.not_after, cluster.now)}" for c in over),
-        refs=("P04",),
     )
 
 
@@ -273,7 +265,6 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"a CA expires soon: {_names(near)}",
         tuple(f"{c.path} expires {c.not_after:%Y-%m-%d}" for c in near),
-        refs=("P04",),
     )
 
 
@@ -289,7 +280,6 @@ def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
             "critical",
             f"CA certificates cannot be used: {_names(bad)}",
             tuple(broken(c) for c in bad),
-            refs=("P05", "P11"),
         )
         return
     needing = [c for c in managed(node) if c.expired(cluster.now)]
@@ -301,7 +291,6 @@ def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
             "critical",
             "certificates expired, and this node has no CA key to sign new ones",
             tuple(dict.fromkeys(lacking)),
-            refs=("P11",),
         )
         return
     yield unless_seen(node, cas, ("ca",))
@@ -347,6 +336,5 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
             f"{age(c.not_after, cluster.now)}"
             for s, c in stale
         ),
-        refs=("P03",),
         settling=not waited,
     )

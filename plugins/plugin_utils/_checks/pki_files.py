@@ -29,7 +29,6 @@ def key_readable(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"every user of {node.name} can read or write private keys of the control plane: {names}",
         tuple(f"{key.path}: mode {key.mode}" for key in facts.open_keys),
-        refs=("P13",),
     )
 
 
@@ -43,7 +42,7 @@ def admin_conf_missing(node: Node, cluster: Cluster) -> Verdict:
     if missing is None:
         return Ok()
     evidence = (f"{missing.path}: missing", "created again only if kuberevive_allow contains pki.admin_conf_missing")
-    return Found("warning", f"{node.name} has no admin.conf", evidence, refs=("P02",))
+    return Found("warning", f"{node.name} has no admin.conf", evidence)
 
 
 @check("pki.kubeconfig_server_silent", on="masters", needs=("pki",))
@@ -68,4 +67,4 @@ def kubeconfig_server_silent(node: Node, cluster: Cluster) -> Verdict:
         for c in dead
     )
     summary = f"the server in {', '.join(c.name for c in dead)} does not answer: {dead[0].server}"
-    return Found("warning", summary, (*commands, "then restart the components that use these files"), refs=("P02",))
+    return Found("warning", summary, (*commands, "then restart the components that use these files"))

@@ -73,7 +73,7 @@ def ca_differs(node: Node, cluster: Cluster) -> Verdict:
         f"{node.name} has another CA than the cluster" if is_proven else "the control plane nodes have different CAs"
     )
     evidence = tuple(line for name, proof in proofs.items() for line in _evidence(node, cluster, name, proof))
-    return Found("critical", f"{summary}: {names}", evidence, refs=("P05", "P08"))
+    return Found("critical", f"{summary}: {names}", evidence)
 
 
 @check("pki.account_key_differs", on="masters", needs=("pki",))
@@ -92,7 +92,7 @@ def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
         summary = f"{node.name} has another service account key than the cluster"
         summary = summary if proof.key else "the control plane has different service account keys"
         evidence = tuple(_evidence(node, cluster, ACCOUNTS, proof))
-        return Found("critical", f"{summary}, so API servers reject tokens of pods", evidence, refs=("P07",))
+        return Found("critical", f"{summary}, so API servers reject tokens of pods", evidence)
     if dumb := [k.path for k in signs if not k.public_sha256]:
         return CouldNotTell(f"no single key could be read from {', '.join(dumb)}")
     takers = (keys for m in cluster.masters if (keys := account_files(m, "takes")))
@@ -113,7 +113,7 @@ def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
     is_read = any(file.name == ACCOUNTS or file.path == facts.signing_key for file in files)
     effect = "the control plane does not start again" if is_read else "certificates cannot be renewed"
     summary = f"{effect} on {node.name}: {briefly([file.path for file in files])} cannot be used"
-    return Found("critical" if is_read else "warning", summary, tuple(file.problem for file in files), refs=("H20",))
+    return Found("critical" if is_read else "warning", summary, tuple(file.problem for file in files))
 
 
 @check("pki.signer_untrusted", on="masters", needs=("pki",), explained_by=("pki.ca_differs",))
@@ -128,7 +128,7 @@ def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
     if not wrong:
         return Ok()
     summary = f"kube-apiserver will reject the certificates of kubelets that are signed with {wrong[0].path}"
-    return Found("warning", summary, (f"{wrong[0].name}: this CA is not in --client-ca-file",), refs=("P13",))
+    return Found("warning", summary, (f"{wrong[0].name}: this CA is not in --client-ca-file",))
 
 
 @check("pki.ca_copy_differs", needs=("pki",))
@@ -142,9 +142,7 @@ def ca_copy_differs(node: Node, cluster: Cluster) -> Verdict:
     if not copies:
         return Ok()
     evidence = tuple(f"{c.path}: {c.held.subject} with public key {c.held.public_sha256[:12]}" for c in copies)
-    return Found(
-        "critical", f"the CA of another cluster is in {briefly([c.path for c in copies])}", evidence, refs=("P05",)
-    )
+    return Found("critical", f"the CA of another cluster is in {briefly([c.path for c in copies])}", evidence)
 
 
 @check("pki.ca_copy_outdated", needs=("pki",))
@@ -157,9 +155,7 @@ def ca_copy_outdated(node: Node, cluster: Cluster) -> Verdict:
     if not copies:
         return Ok()
     summary = f"a CA was renewed, but its old certificate is still in {briefly([c.path for c in copies])}"
-    return Found(
-        "warning", summary, tuple(f"{c.path}: expires {c.held.not_after:%Y-%m-%d}" for c in copies), refs=("P04",)
-    )
+    return Found("warning", summary, tuple(f"{c.path}: expires {c.held.not_after:%Y-%m-%d}" for c in copies))
 
 
 @check("pki.tokens_rejected", needs=("pki",), explained_by=("pki.account_key_differs@master",))
@@ -175,7 +171,7 @@ def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
     advice = "from a Secret: delete the Secret, which is created again, and then the pod"
     evidence = tuple(f"{token.pod}: {advice if token.stored else 'a projected token'}" for token in tokens)
     summary = f"{counted(pods, 'pod has a token', 'pods have tokens')} signed with a wrong key: {briefly(pods)}"
-    return Found("warning", summary, evidence, refs=("P07",))
+    return Found("warning", summary, evidence)
 
 
 @check("pki.account_key_lost", needs=("pki",))
@@ -191,7 +187,7 @@ def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
     pods = list(dict.fromkeys(token.pod for token in tokens))
     summary = f"no control plane node has the service account key that signed the tokens of {briefly(pods)}"
     advice = "restore sa.key and sa.pub from a backup; if they were replaced on purpose, restart the control plane, then these pods"
-    return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice), refs=("P07",))
+    return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice))
 
 
 @check("pki.other_cert_damaged", on="masters", needs=("pki",))
@@ -207,6 +203,4 @@ def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
     if not certs:
         return Ok()
     summary = f"{briefly(list(dict.fromkeys(c.path for c in certs)))} cannot be used: restore it from a backup, or from its issuer"
-    return Found(
-        "critical", summary, tuple(f"{c.name}: {c.path} {FILE_PROBLEMS[c.state]}" for c in certs), refs=("H20",)
-    )
+    return Found("critical", summary, tuple(f"{c.name}: {c.path} {FILE_PROBLEMS[c.state]}" for c in certs))

@@ -34,7 +34,6 @@ def untrusted(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{names} of {node.name} {'was' if len(foreign) == 1 else 'were'} not signed by this cluster's CA",
         tuple(f"{cert.path}: its issuer is named {cert.issuer}, but has another key" for cert in foreign),
-        refs=("P05",),
     )
 
 
@@ -54,5 +53,4 @@ def names_missing(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"certificates of {node.name} lack names that clients use: {'; '.join(lacks)}",
         tuple(f"the names in {cert.path}: {', '.join(sorted(cert.sans))}" for cert in certs),
-        refs=("P07",),
     )

@@ -62,7 +62,6 @@ def _address(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{node.name} no longer has the address {' and '.join(old)}, which its components use; it has {now}",
         tuple(line for each in old for line in (*named_in(each, node, cluster), _way_back(each, node) + move)),
-        refs=("H09",),
     )
 
 
@@ -94,13 +93,13 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     images = missing_images(node)
     if not images and node.runtime is not None and node.runtime.lost_images:
         summary = "containerd has no images any more, so no pod starts unless a registry answers"
-        return Found("critical", summary, ("ctr -n k8s.io images ls: empty",), refs=("R04", "R11"), settling=True)
+        return Found("critical", summary, ("ctr -n k8s.io images ls: empty",), settling=True)
     if not images:
         return Ok()
     names = " and ".join(images)
     whose = "static pods of the control plane" if needs.errors else "pods"
     summary = f"{names} cannot be pulled, so that {whose} do not start"
-    return Found("critical", summary, needs.errors[-2:] or needs.stuck, refs=("R10", "R11"))
+    return Found("critical", summary, needs.errors[-2:] or needs.stuck)
 
 
 @check("runtime.copy_unfinished", needs=("host",))
@@ -158,7 +157,7 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     advice = next((text for words, text in _STUCK.items() for line in stuck if words in line), "")
     summary = f"pods on {node.name} have been in ContainerCreating for minutes" + (f": {advice}" if advice else "")
-    return Found("critical", summary, stuck, refs=("N01",), settling=True)
+    return Found("critical", summary, stuck, settling=True)
 
 
 @check("kubelet.network_differs", needs=("kubelet",))
@@ -179,7 +178,7 @@ def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     if "multus" in needs.plugins or not _usual_places(node):
         return NotApplicable("another configuration is used than that file")
     summary = f"new pods on {node.name} join the network {needs.network}, and those of all other nodes {others[0]}"
-    return Found("critical", summary, (f"{needs.network_config} is the first file of its directory",), ("R12",), True)
+    return Found("critical", summary, (f"{needs.network_config} is the first file of its directory",), settling=True)
 
 
 @check("kubelet.resolver_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
@@ -198,7 +197,7 @@ def _resolver(node: Node, cluster: Cluster) -> Verdict:
     summary = f"the kubelet cannot start pods: {needs.resolver}, its resolvConf, {FILE_PROBLEMS[needs.resolver_state]}"
     link = f" (a link to {needs.resolver_link})" if needs.resolver_link else ""
     evidence = (f"{needs.resolver}: {needs.resolver_state}{link}", *needs.errors[-1:])
-    return Found("critical", summary, evidence, refs=("N03",))
+    return Found("critical", summary, evidence)
 
 
 def _usual_places(node: Node) -> bool:
@@ -253,7 +252,7 @@ def _network_config(node: Node, cluster: Cluster) -> Verdict:
         f"{needs.network_config} is empty or damaged" if needs.network_config else "/etc/cni/net.d has no configuration"
     )
     may_come = others is None or has_network_pods(cluster)
-    return Found("critical", f"pods on {node.name} cannot get a network: {what}", (evidence,), ("R12",), may_come)
+    return Found("critical", f"pods on {node.name} cannot get a network: {what}", (evidence,), settling=may_come)
 
 
 @check("kubelet.network_plugin_missing", needs=("kubelet",))
@@ -276,7 +275,6 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"pods cannot get a network: {names}, which {needs.network_config} names, is not in {places}",
         tuple(f"{place}: {', '.join(there) or 'empty'}" for place, there in needs.programs),
-        refs=("R12",),
     )
 
 
@@ -291,7 +289,7 @@ def _leases(node: Node, cluster: Cluster) -> Verdict:
     for each in needs.reserved:
         if each.directory.rpartition("/")[2] == needs.network and each.free is not None and each.free < _FEW:
             summary = f"new pods get no IP address: {each.count} addresses of {each.subnet} are reserved, and {each.free} are free"
-            return Found("critical", summary, (f"{each.directory}: {each.count} files",), refs=("R13",))
+            return Found("critical", summary, (f"{each.directory}: {each.count} files",))
     return Ok()
 
 
@@ -313,7 +311,7 @@ def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         state = users[0].file.state
         summary = f"{names} {verb} not start any more: {path} ({users[0].flag}) {FILE_PROBLEMS[state]}"
         evidence = (*(f"{each.component} {each.flag}" for each in users), f"{path}: {state}")
-        yield Found("critical", summary, evidence, refs=("A08",))
+        yield Found("critical", summary, evidence)
 
 
 @check("host.unit_damaged", layer="kubelet", needs=("kubelet",))
@@ -327,6 +325,4 @@ def _units(node: Node, cluster: Cluster) -> Verdict:
     if not files:
         return Ok()
     summary = f"systemd cannot start a service as before, because its unit is damaged: {briefly([file.path for file in files])}"
-    return Found(
-        "critical", summary, tuple(f"{file.path} {FILE_PROBLEMS[file.state]}" for file in files), refs=("H20",)
-    )
+    return Found("critical", summary, tuple(f"{file.path} {FILE_PROBLEMS[file.state]}" for file in files))

@@ -81,7 +81,6 @@ def bootstrap_object_missing(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{len(seen.missing)} of {len(seen.defaults.bootstrap)} default roles and bindings are missing",
         (*kinds, *_opened(seen), seen.by),
-        refs=("B01",),
         settling=_start_due(cluster),
     )
 
@@ -125,7 +124,6 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"rules or subjects are missing in {counted(seen.reduced, 'default role or binding', 'default roles or bindings')}",
         (*(f"{key} lacks: {some(lacks)}" for key, lacks in list(seen.reduced.items())[:SHOWN]), seen.by),
-        refs=("B01",),
         settling=_start_due(cluster),
     )
 
@@ -156,14 +154,12 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
                 'annotation rbac.authorization.kubernetes.io/autoupdate: "false"',
                 seen.by,
             ),
-            refs=("B02",),
         )
     elif whole:
         yield Found(
             "info",
             f"newer versions of kube-apiserver do not update these default roles or bindings (autoupdate is off): {some(whole)}",
             ('annotation rbac.authorization.kubernetes.io/autoupdate: "false"; nothing is missing in them',),
-            refs=("B02",),
         )
     else:
         yield Ok()
@@ -191,7 +187,6 @@ def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
         f"{counted(seen.kubeadm, 'object that kubeadm created is', 'objects that kubeadm created are')} missing: "
         f"{some(tuple(key.partition(' ')[2] for key in seen.kubeadm))}",
         (*(f"{key}: missing" for key in seen.kubeadm[:SHOWN]), *closed, *refused, _BY_EVIDENCE),
-        refs=("B03", "B04", "B05"),
     )
 
 
@@ -210,7 +205,6 @@ def kubeadm_config_missing(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         "ConfigMap kube-system/kubeadm-config is missing: kubeadm upgrade and kubeadm join fail without it",
         ("ConfigMap kube-system/kubeadm-config: missing", _BY_EVIDENCE),
-        refs=("B05",),
     )
 
 
@@ -229,12 +223,12 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     that.)
     """
     facts = node.rbac
-    if facts is None or facts.source != "api":
-        return CouldNotTell(f"it could not be read: {facts.why if facts else 'not inspected'}")
-    if why := facts.unread.get("auth_config"):
-        return CouldNotTell(f"it could not be read: {why}")
-    config = facts.auth_config
     where = "ConfigMap kube-system/extension-apiserver-authentication"
+    if facts is None or facts.source != "api":
+        return CouldNotTell(f"{where} could not be read: {facts.why if facts else 'not inspected'}")
+    if why := facts.unread.get("auth_config"):
+        return CouldNotTell(f"{where} could not be read: {why}")
+    config = facts.auth_config
     if config is None:
         return Found("warning", f"{where} is missing", ("kube-apiserver recreates it within a minute",), settling=True)
     if config.broken:
@@ -242,7 +236,6 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
             "critical",
             f"{where} contains an invalid certificate or list, so no kube-apiserver repairs it",
             tuple(f"{key}: cannot be parsed" for key in config.broken),
-            refs=("C02",),
         )
     lost, missing = lost_authorities(cluster, config), missing_authorities(cluster, config)
     if missing:
@@ -251,7 +244,6 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
             f"{where} lacks {' and '.join(missing)}",
             tuple(f"{key}: missing; {lost[key]}" for key in missing),
             settling=True,
-            refs=("C02",),
         )
     if lost:
         return Found(
@@ -259,11 +251,10 @@ def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
             f"{where} does not contain the current CA of the API servers",
             tuple(f"{key}: {why}" for key, why in lost.items()),
             settling=True,
-            refs=("C02", "P08"),
         )
     if wrong := sorted(retired(cluster).intersection((*config.client_cas, *config.front_proxy_cas))):
         summary = f"{where} still has a CA that a repair has replaced, so aggregated API servers trust it"
-        return Found("warning", summary, tuple(f"certificate {each[:12]}" for each in wrong), refs=("P08",))
+        return Found("warning", summary, tuple(f"certificate {each[:12]}" for each in wrong))
     return Ok()
 
 
@@ -296,5 +287,4 @@ def aggregated_api_down(node: Node, cluster: Cluster) -> Verdict:
             f"if its server was uninstalled: kubectl delete apiservice {down[0].name}",
         ),
         settling=True,
-        refs=("A10",),
     )

@@ -10,6 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import (
     CRICTL,
@@ -72,17 +73,17 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
         stale = any("pid file found" in crash.said for crash in facts.crashes)
         summary = f"{facts.unit} is not running ({facts.active}){_STALE * stale}, so no container can start"
         settling = facts.active in ("activating", "reloading")
-        return Found("critical", summary, evidence, refs=("R05", "R07"), settling=settling, cause=cause)
+        return Found("critical", summary, evidence, settling=settling, cause=cause)
     if facts.shim:
         shim = _shim(facts)
         if shim is not None:
             return shim
     elif not facts.socket_there:
         summary = f"{facts.unit} has no socket at {facts.socket}, where the kubelet expects it"
-        return Found("critical", summary, evidence, refs=("R07", "R08"), cause=cause)
+        return Found("critical", summary, evidence, cause=cause)
     if facts.answers is False:
         summary = f"{facts.unit} is running, but answers with an error on {facts.socket}"
-        return Found("critical", summary, (state, facts.ask_error), refs=("R07",), settling=True)
+        return Found("critical", summary, (state, facts.ask_error), settling=True)
     if facts.answers is None:
         return CouldNotTell(f"{facts.unit} could not be queried: no client on the node, or no answer in time")
     return Ok()
@@ -103,8 +104,7 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
         does = "is running without its services"
     root = facts_of(node, RuntimeFacts).roots.get(found.crash.unit)
     evidence = (found.crash.said, *([f"in {root}/{found.part}"] if root else []))
-    refs = ("R06",) if found.crash.unit == "docker" else ("R01", "R02")
-    return Found("critical", f"{found.crash.unit} {does}, because {found.what} is corrupted", evidence, refs=refs)
+    return Found("critical", f"{found.crash.unit} {does}, because {found.what} is corrupted", evidence)
 
 
 @check("runtime.image_damaged", needs=("runtime",), explained_by=("runtime.down", "host.disk_full"))
@@ -118,7 +118,7 @@ def _image(node: Node, cluster: Cluster) -> Verdict:
     if not damaged:
         return Ok()
     summary = f"{' and '.join(damaged)} {'is' if len(damaged) == 1 else 'are'} damaged, or for another processor"
-    return Found("critical", summary, tuple(line[-300:] for line in damaged.values()), refs=("R04",))
+    return Found("critical", summary, tuple(excerpt(line) for line in damaged.values()))
 
 
 @check("runtime.container_orphaned", layer="kubelet", needs=("kubelet",), explained_by=("runtime.down",))
@@ -135,7 +135,6 @@ def _orphaned(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         summary,
         kubelet.log_tail[-1:],
-        refs=("R03",),
     )
 
 
@@ -152,7 +151,7 @@ def _shim(facts: RuntimeFacts) -> Verdict | None:
         return None
     if name == "none":
         summary = f"the kubelet expects cri-dockerd at {facts.socket}, but this node has neither that socket nor a unit for it"
-        return Found("critical", summary, ("no unit that runs cri-dockerd",), refs=("R08",))
+        return Found("critical", summary, ("no unit that runs cri-dockerd",))
     if name == "?":
         return CouldNotTell(f"several units run cri-dockerd, and it is unknown which of them serves {facts.socket}")
     if unit is None:
@@ -160,10 +159,10 @@ def _shim(facts: RuntimeFacts) -> Verdict | None:
     if unit.active != "active":
         summary = f"{name} is not running ({unit.active}), so the kubelet cannot reach Docker"
         settling = unit.active in ("activating", "reloading")
-        return Found("critical", summary, (unit.status, *facts.shim_log[-4:]), refs=("R07",), settling=settling)
+        return Found("critical", summary, (unit.status, *facts.shim_log[-4:]), settling=settling)
     if not facts.socket_there:
         summary = f"{name} has no socket at {facts.socket}, where the kubelet expects it"
-        return Found("critical", summary, (unit.status,), refs=("R08",))
+        return Found("critical", summary, (unit.status,))
     return None
 
 
@@ -194,7 +193,6 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{facts.config.path}: {problem}; {usual}",
         (*_config_state(facts), *others),
-        refs=("R05", "H20"),
     )
 
 
@@ -207,7 +205,7 @@ def _client(node: Node, cluster: Cluster) -> Verdict:
     problem = facts_of(node, RuntimeFacts).crictl_problem
     if not problem:
         return Ok()
-    return Found("warning", f"{CRICTL} {problem}, so crictl fails", (f"mv {CRICTL} {CRICTL}.damaged",), refs=("H20",))
+    return Found("warning", f"{CRICTL} {problem}, so crictl fails", (f"mv {CRICTL} {CRICTL}.damaged",))
 
 
 @check("runtime.cri_not_loaded", needs=("runtime",), explained_by=("host.disk_full",))
@@ -222,7 +220,7 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     advice = next((f": {text}" for words, text in _ADVICE.items() if words in facts.cri_error), "")
     summary = f"containerd is running without its interface for the kubelet (CRI){advice}"
-    return Found("critical", summary, (facts.cri_error[:400],), refs=("R05",))
+    return Found("critical", summary, (excerpt(facts.cri_error),))
 
 
 _ADVICE = {

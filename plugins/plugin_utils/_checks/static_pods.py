@@ -39,7 +39,7 @@ def manifest_shadowed(node: Node, cluster: Cluster) -> Verdict:
     evidence = tuple(
         f"{each.copies[-1].path} and {each.manifest.path} both define the pod {each.manifest.pod}" for each in found
     )
-    return Found("critical", f"the kubelet runs {names}, and ignores the manifest", evidence, refs=("T3", "A07"))
+    return Found("critical", f"the kubelet runs {names}, and ignores the manifest", evidence)
 
 
 @check("kubelet.upgrade_unfinished", on="masters", needs=("kubelet",))
@@ -64,7 +64,6 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
             *(f"{pod.path}: {pod.image}" for pod in own_manifests(node).values()),
             f"to finish it: {command}",
         ),
-        refs=("K14",),
     )
 
 
@@ -81,4 +80,4 @@ def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
     old, new = tag_of(oldest[node.name]), tag_of(max(oldest.values()))
     summary = f"the control plane of {node.name} has {old}, although the cluster was upgraded to {new}"
     evidence = (*(f"{name}: {tag_of(oldest[name])}" for name in ahead), "to upgrade it: kubeadm upgrade node")
-    return Found("warning", summary, evidence, refs=("K14",))
+    return Found("warning", summary, evidence)

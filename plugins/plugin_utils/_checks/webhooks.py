@@ -73,7 +73,6 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
         )
         + ((f"kube-system lacks pods of {some(waiting)}",) if waiting else ()),
         settling=True,
-        refs=("A09",),
     )
 
 
@@ -105,7 +104,6 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
         f"kube-system lacks pods of {some(tuple(each.workload for each in found))}, because the admission {some(gates)} failed {since}",
         tuple(dict.fromkeys(_IGNORE[each.gate].format(each.name) for each in found))[:SHOWN],
         settling=True,
-        refs=("A09",),
     )
 
 
@@ -125,7 +123,6 @@ def _conversion(node: Node, cluster: Cluster) -> Verdict:
         f"{some(tuple(each.kind for each in recent))} cannot be read, because the conversion webhook does not answer",
         tuple(f"{each.kind}: start the pods behind {each.server or 'its service'}" for each in recent[:SHOWN]),
         settling=True,
-        refs=("A09",),
     )
 
 
@@ -143,7 +140,6 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"the admission webhooks {some(names)} answer again, but are still ignored",
         names[:SHOWN],
-        refs=("A09",),
     )
 
 
@@ -161,5 +157,4 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"objects are accepted unchecked, because the admission webhooks {some(tuple(each.name for each in waiting))} are ignored",
         tuple(f"{each.name}: start the pods of {each.service}, and run again" for each in waiting[:SHOWN]),
-        refs=("A09",),
     )

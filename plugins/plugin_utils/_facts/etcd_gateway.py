@@ -8,6 +8,8 @@ import re
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
+
 __all__ = [
     "Member",
     "Reply",
@@ -117,7 +119,7 @@ def reply(text: str) -> Reply:
     data = _object(body)
     if http == 200:
         return Reply(http, data)
-    message = str(data.get("message") or data.get("error") or complaint or " ".join(body.split())[:300])
+    message = str(data.get("message") or data.get("error") or complaint or excerpt(" ".join(body.split()), 300))
     return Reply(http, data, message)
 
 

@@ -40,7 +40,7 @@ class Probe:
     def url(self) -> str:
         """What it asks."""
         if self.handler == "httpGet":
-            return f"{self.scheme.lower()}://{self.host or '<pod>'}:{self.port}{self.path}"
+            return f"{self.scheme.lower()}://{self.host or 'POD_IP'}:{self.port}{self.path}"
         return f"{self.handler} {self.port}" if self.port else self.handler
 
     @property

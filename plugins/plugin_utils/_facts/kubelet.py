@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
     with_key,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached, unreached
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.former_names import NODE_PREFIX, older_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import (
     Kubeconfig,
@@ -356,4 +357,4 @@ def _admins(section: Section, client: Cert | None, cert_dir: str) -> tuple[Admin
 def _log(section: Section) -> tuple[str, ...]:
     output = section.outputs.get("journal")
     lines = [line.strip() for line in (output.text if output else "").splitlines()]
-    return tuple(line[:600] for line in lines if _ERROR.search(line))[-20:]
+    return tuple(excerpt(line) for line in lines if _ERROR.search(line))[-20:]

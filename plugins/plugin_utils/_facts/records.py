@@ -16,6 +16,8 @@ import hashlib
 import zlib
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
+
 __all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "printable", "read_probe"]
 
 
@@ -113,7 +115,7 @@ def read_probe(text: str) -> ProbeAnswer:
     for number, line in enumerate(lines):
         if line.startswith("@kuberevive 2 "):
             return _Reader(line.split()[2]).read(lines[number + 1 :])
-    head = " ".join(text.split())[:120]
+    head = excerpt(" ".join(text.split()), 120)
     raise ProbeError(f"the node did not return the expected data; its answer begins with: {head or 'nothing at all'}")
 
 

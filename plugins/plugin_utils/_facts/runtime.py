@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 
 import yaml
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, read_units
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
@@ -122,7 +123,7 @@ def parse(section: Section) -> RuntimeFacts:
         lost_images=section.value("images") == "none",
         crashes=_crashes(section, cri_error),
         roots={unit: root for unit in ("docker", "containerd") if (root := section.value(f"root_{unit}"))},
-        ask_error=" ".join(asked.text.split())[:300] if asked and asked.rc != 0 else "",
+        ask_error=excerpt(" ".join(asked.text.split())) if asked and asked.rc != 0 else "",
     )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass, field, replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     first_document,
@@ -42,7 +43,7 @@ def _static_pod(fact: FileFact) -> StaticPod:
     try:
         data = first_document(fact.content)
     except ManifestUnreadable as error:
-        return StaticPod(fact.path, f"is not YAML: {error}"[:132])
+        return StaticPod(fact.path, excerpt(f"is not YAML: {error}", 132))
     if not isinstance(data, dict) or data.get("kind") != "Pod":
         return StaticPod(fact.path, "is not of kind Pod")
     metadata, spec = data.get("metadata") or {}, data.get("spec")

@@ -16,11 +16,19 @@ from markupsafe import Markup
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.expiries import Expiries, expiries
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.overview import Overview, overview
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.timeline import Timeline, timeline
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import Entry, Section, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import end, tone, verdict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
+    WOULD,
+    end,
+    not_attempted,
+    tone,
+    verdict,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import command, plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement
@@ -29,7 +37,7 @@ __all__ = ["Page", "as_html", "as_markdown", "page_of"]
 
 _TEMPLATES = Path(__file__).parent / "templates"
 _MOST = 1500  # findings that are listed one by one; report.json has all of them
-_LINES = 60  # of report.md
+_MANUAL = "https://github.com/kuberevive/kuberevive/blob/HEAD/"  # the repository of galaxy.yml
 
 
 @dataclass
@@ -53,13 +61,17 @@ class Page:
     verdict: str
     ending: str  # why the exit code is 2, or empty
     to_do: list[tuple[str, str]]  # a sentence, and a command or nothing
+    cluster: Overview
     problems: Section
+    forecast: list[Section]  # at the end of --check
     unknown: Section | None
     plan: Section | None
+    undecided: Section | None
     refused: Section | None
     done: Section | None  # None: the run has only inspected the nodes
     causes: list[Effect]
     findings: list[Finding]
+    playbooks: dict[str, str]  # kind of repair -> how the operator calls the playbook that has it
     left_out: int  # findings that are not listed
     timeline: Timeline | None
     certificates: Expiries | None
@@ -77,30 +89,43 @@ def page_of(
     inside: Collection[str] = (),
     again: Collection[str] = rerun.DEFAULT,
     logs: str = "",
+    observed: tuple[Judgement, Cluster] | None = None,
 ) -> Page:
-    """done: what the steps of a run did, at its end; None: before it. The rest: see report_text.as_text."""
+    """done: what the steps of a run did, at its end; None: before it. The rest: see report_text.as_text.
+
+    observed: the cluster as it is, if the first two are a prediction.
+    """
     writer = Writer(cluster)
     refused = writer.refused(judgement.refusals, again)
-    plan = writer.plan(judgement, inside, done)
-    repairs = writer.done(done, again) if done is not None else None
+    plan = writer.plan(PLAN, judgement.steps if done is None else not_attempted(judgement, done), inside)
+    repairs = _repairs(writer, done, again) if done is not None else None
+    observed = observed or (judgement, cluster)
     try:
-        rows = calendar(cluster, ()).rows
+        rows = calendar(observed[1], ()).rows
     except (TypeError, ValueError, OverflowError):  # kuberevive_renew_within is no number: a warning of its own says so
         rows = ()
+    kinds = {finding.repair for finding in judgement.findings if rerun.playbook_for(finding.repair)}
+    words = verdict(judgement, cluster).removeprefix("Verdict: ")
     return Page(
         run=run_id,
         made=f"{cluster.now:%Y-%m-%d %H:%M} UTC",
         tone=tone(judgement),
-        verdict=verdict(judgement, cluster).removeprefix("Verdict: ").capitalize(),
-        ending=end(judgement, would, done or (), repairs=done is not None)[1].partition(" The report above")[0],
+        verdict=words[0].upper() + words[1:],
+        ending=end(judgement, would, done or (), repairs=done is not None)[1]
+        .partition(" The report above")[0]
+        .replace(" above)", " below)"),
         to_do=_to_do(judgement, writer, plan, _stopped(refused, repairs), again, is_end=done is not None),
+        cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
+        forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
         unknown=writer.could_not_tell(judgement),
         plan=plan,
+        undecided=writer.undecided(judgement.undecided),
         refused=refused,
         done=repairs,
         causes=_causes(judgement.findings, writer),
         findings=[finding for __, finding in walk(judgement.findings)][:_MOST],
+        playbooks={kind: rerun.mention(Path(rerun.playbook_for(kind)).stem, again) for kind in kinds},
         left_out=max(0, len(judgement.findings) - _MOST),
         timeline=timeline(done or (), waits),
         certificates=expiries(rows, cluster.now, writer.names) if rows else None,
@@ -108,9 +133,16 @@ def page_of(
     )
 
 
+def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str]) -> Section:
+    if not done:
+        return Section("No repair was made.", [])
+    title = WOULD if all(step.state == "would" for step in done) else "Repairs in this run:"
+    return Section(title, [*writer.done(done, again), *writer.backups(done, again)])
+
+
 def _stopped(refused: Section | None, repairs: Section | None) -> list[Entry]:
     """Repairs that were refused, and those that found out only on the node that they need a consent."""
-    asking = [entry for entry in repairs.entries if entry.command] if repairs else []
+    asking = [entry for entry in repairs.entries if entry.command and entry.tone] if repairs else []
     return [*(refused.entries if refused else ()), *asking]
 
 
@@ -125,20 +157,21 @@ def _to_do(
 ) -> list[tuple[str, str]]:
     """What the reader does next, the first thing first."""
     found: list[tuple[str, str]] = []
-    if plan:
+    if plan or judgement.forecast:
         found.append(("Run the planned repairs.", _shell(again)))
     for entry in stopped:
+        text = "; ".join((entry.text, *entry.also))
         if entry.command:
-            found.append((f"Decide whether to allow this repair: {entry.text}", _shell(entry.command)))
+            found.append((f"Decide whether to allow this repair: {text}. {entry.follows}", _shell(entry.command)))
         elif is_end or not plan:  # else it may be possible after them
-            found.append((f"Solve this by hand: {entry.text}", ""))
+            found.append((f"Solve this by hand: {text}", ""))
     refusals = {(code, refusal.host) for refusal in judgement.refusals for code in refusal.codes}
     alone: dict[str, list[str]] = {}
     for finding in judgement.findings:
         if not (finding.cause or finding.repair or finding.settling or (finding.code, finding.host) in refusals):
             alone.setdefault(finding.code, []).append(finding.host)
     found += [
-        (f"Solve this by hand, there is no repair for it: {code} {writer.names.short(hosts)}", "")
+        (f"Solve this by hand, there is no repair for it: {code} on {writer.names.short(hosts)}", "")
         for code, hosts in alone.items()
     ]
     if judgement.unproven and not judgement.critical:
@@ -174,15 +207,16 @@ def as_html(page: Page) -> str:
     """One file without any reference to another: text from the nodes is never markup, and nothing but our own script runs."""
     script = (_TEMPLATES / "report.js").read_text(encoding="utf-8")
     digest = base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()
-    return _environment(True).get_template("report.html.j2").render(page=page, script=script, digest=digest)
+    return (
+        _environment(True)
+        .get_template("report.html.j2")
+        .render(page=page, manual=_MANUAL, script=script, digest=digest)
+    )
 
 
 def as_markdown(page: Page) -> str:
-    """For a ticket or a chat: at most 60 lines."""
-    lines = _environment(False).get_template("report.md.j2").render(page=page).strip().splitlines()
-    if len(lines) > _LINES:
-        lines = [*lines[: _LINES - 2], "", f"… {len(lines) - _LINES + 2} more lines: see report.html"]
-    return "\n".join(lines) + "\n"
+    """For a ticket or a chat: the first entries of each section."""
+    return _environment(False).get_template("report.md.j2").render(page=page).strip() + "\n"
 
 
 @cache
@@ -195,7 +229,7 @@ def _environment(is_html: bool) -> Environment:
         lstrip_blocks=True,
         finalize=_printable,
     )
-    made.filters.update(code=_code, playbook=rerun.playbook_for, shell=_shell)
+    made.filters.update(code=_code, shell=_shell, tidy=tidy)
     return made
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
@@ -92,7 +93,7 @@ def _not_running(seen: dict[str, str]) -> PodCanary | None:
     status, node, reason, message = pod.get(2, ""), pod.get(6), event.get(2, ""), event.get(6, "")
     if status == "Running":
         return None
-    warning = f"; {reason}: {message[:400]}" if reason else ""
+    warning = f"; {reason}: {excerpt(message)}" if reason else ""
     if not _FAILURES.fullmatch(status) or reason == "FailedScheduling":
         return PodCanary(f"the status of the pod is {status or 'unknown'}{warning}")
     return PodCanary(not_started="it was not scheduled" if node == "<none>" else f"its status is {status}{warning}")

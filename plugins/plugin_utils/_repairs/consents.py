@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-__all__ = ["CONSENTS", "RUN_ID", "removal_consent", "removals"]
+__all__ = ["CONSENTS", "RUN_ID", "meaning", "removal_consent", "removals"]
 
 RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
 _REMOVAL = "backup.remove=RUN"
@@ -124,6 +124,11 @@ CONSENTS: dict[str, str] = {
         "`cluster-info`, or approve the certificates of new nodes automatically"
     ),
 }
+
+
+def meaning(name: str) -> str:
+    """What saying yes to it means, also if it has a value; empty: there is no such consent."""
+    return next((text for known, text in CONSENTS.items() if known.partition("=")[0] == name.partition("=")[0]), "")
 
 
 def removal_consent(run: str) -> str:

@@ -90,7 +90,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         )
     if not facts.rejoinable:
         raise Refuse(
-            "the etcd manifest has no separate line '- --initial-cluster=…', so it cannot be changed safely: add one"
+            "the etcd manifest has no separate line that begins with '- --initial-cluster=', so it cannot be changed safely: add one"
         )
     if facts.dangling:
         raise Refuse(

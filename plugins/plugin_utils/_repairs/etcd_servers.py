@@ -39,7 +39,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if api.unit:
         raise Refuse(f"the flags of the unit {api.unit} are not changed: {title}, and restart one at a time")
     if set(api.etcd_servers) <= set(gone):
-        raise Refuse("it has no other etcd server: set --etcd-servers to the remaining members")
+        raise Refuse("kube-apiserver has no other etcd server: set --etcd-servers to the remaining members")
     if reference(cluster) is None:
         raise Refuse(f"{no_reference(cluster)}, so a new kube-apiserver might not become ready; {LATER}")
     manifest = rewritable(node, cluster, "--etcd-servers")

@@ -48,7 +48,9 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
             f"use the older client certificate {spare.path}, which is still valid", {**args, "relink": spare.path}
         )
     master, authority = _signer(node, cluster)
-    title = f"issue a new client certificate for the kubelet of {name}, signed by the cluster CA on {master.name}"
+    whose = "the kubelet" if name == node.name else f"the kubelet of {name}"
+    where = "the same node" if master.name == node.name else master.name
+    title = f"issue a new client certificate for {whose}, signed by the cluster CA on {where}"
     signing = {"signer": master.name, "signer_ca": authority.path, "signer_key": authority.key_path}
     days = _days(authority, cluster)
     return Planned(title, {**args, **signing, "days": days, "outlasts": _outlasts(kubelet, findings, days, cluster)})

@@ -72,7 +72,7 @@ def adapted(text: str, name: str, addresses: list[str], override: bool = False) 
     """
     line = _LINE.fullmatch(text)
     if line is None:
-        raise Refuse(f"it is not as kubeadm writes it: {_BY_HAND}")
+        raise Refuse(f"the flags file to copy is not as kubeadm writes it: {_BY_HAND}")
     words = {f"--hostname-override={name}"} if override else set()
     for word in line[1].split():
         flag, __, value = word.removeprefix("--").partition("=")
@@ -82,7 +82,7 @@ def adapted(text: str, name: str, addresses: list[str], override: bool = False) 
             value = name
         elif flag not in _COMMON or not value:
             what = f"--{flag}" if word.startswith("--") else "a value"
-            raise Refuse(f"it has {what}, which may be for that node only: {_BY_HAND}")
+            raise Refuse(f"the flags file to copy has {what}, which may be for that node only: {_BY_HAND}")
         words.add(f"--{flag}={value}")
     return f'KUBELET_KUBEADM_ARGS="{" ".join(sorted(words))}"\n'
 

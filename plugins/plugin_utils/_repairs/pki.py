@@ -103,6 +103,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         **signing_args(node, cluster, chosen),
         "all": [c.name for c in chosen],
         "unusable": next((c.name for c in chosen if broken(c) or future(c, now) or is_foreign(c, node)), ""),
+        "ended": any(c.not_after is None or c.not_after < now + timedelta(days=1) for c in chosen),
         # With a new certificate, a lost member could rejoin, or be filled by this one.
         "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
     }
@@ -289,6 +290,11 @@ def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, pki=replace(facts, certs=tuple(refreshed(c) for c in facts.certs)))
 
 
+def _were_unusable(args: Mapping[str, Any]) -> bool:
+    """Certificates are only put back if all of them work for another day."""
+    return bool(args.get("unusable") or args.get("ended"))
+
+
 def _is_working(args: Mapping[str, Any]) -> bool:
     return bool(args["working"])
 
@@ -323,7 +329,7 @@ register(
             ),
             "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
         },
-        undo=Undoing("always"),
+        undo=Undoing("always", unless=_were_unusable),
         doc="""Renew and verify the certificates of a control plane node.
 
 Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file

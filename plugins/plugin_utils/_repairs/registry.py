@@ -103,6 +103,11 @@ class Undoing:
     when: Literal["always", "if_named", "never", "needless"]
     why: str = ""  # for if_named and never
     stops: bool = False  # the undo may stop the etcd member of its node, so the others must have a quorum without it
+    unless: Callable[[Mapping[str, Any]], bool] | None = None  # by the args of a step: its undo is going to be refused
+
+    def is_due(self, args: Mapping[str, Any]) -> bool:
+        """Whether rollback.yml would undo a step with these args right afterwards, without being asked for it by name."""
+        return self.when == "always" and not (self.unless and self.unless(args))
 
 
 @dataclass(frozen=True)

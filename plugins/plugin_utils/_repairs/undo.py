@@ -114,10 +114,13 @@ def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(change.kind for change in changes if not _NO_CHANGE.match(change.text)))
 
 
-def outlook(kind: str, changes: Iterable[Change]) -> str:
-    """Whether this repair of a run can be undone, as long as its files are as it left them, in a few words."""
+def outlook(kind: str, changes: Iterable[Change], is_kept: bool = False) -> str:
+    """Whether this repair of a run can be undone, as long as its files are as it left them, in a few words.
+
+    is_kept: undo_of is known to leave it as it is.
+    """
     registry.load()
-    if _obstacle([change.text for change in changes if change.kind == kind], (), {}):
+    if is_kept or _obstacle([change.text for change in changes if change.kind == kind], (), {}):
         return _OUTLOOK["never"]
     return _OUTLOOK["if_named" if kind == _RESTORE[0] else _undoing(kind).when]
 

@@ -30,7 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Step,
 )
 
-__all__ = ["cluster_of", "findings_of", "foreseen", "judge_and_plan", "settings_of"]
+__all__ = ["cluster_of", "findings_of", "foreseen", "judge_and_plan", "judged", "settings_of"]
 
 _GROUPS = ("masters", "workers")
 
@@ -47,10 +47,15 @@ def judge_and_plan(
     inside: hosts of the play, which were to be inspected.
     """
     cluster = cluster_of(store, groups, settings, check_mode, inside)
+    return judged(cluster), cluster
+
+
+def judged(cluster: Cluster) -> Judgement:
+    """Its findings, and the plan for them."""
     findings, outcomes = findings_of(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    return Judgement(findings, steps, refusals, unknown, outcomes), cluster
+    return Judgement(findings, steps, refusals, unknown, outcomes)
 
 
 def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:

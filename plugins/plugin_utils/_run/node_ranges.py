@@ -1,4 +1,4 @@
-"""Names of many nodes in few words: m1 m2 m3, w1…w97 except w12. Pure."""
+"""Names of many nodes in few words: m1, m2, m3, w1 to w97 except w12. Pure."""
 
 from __future__ import annotations
 
@@ -26,6 +26,7 @@ class NodeNames:
             numbers[name] = int(found[2]) if found else 0
             self._series[name] = series
             self._members.setdefault(series, []).append(name)
+        self._places = {series: place for place, series in enumerate(self._members)}
         for members in self._members.values():
             members.sort(key=lambda name: (numbers[name], name))
 
@@ -34,23 +35,24 @@ class NodeNames:
         chosen = set(names)
         parts: list[tuple[str, int]] = []  # a name or a range, and how many nodes it is
         missing: list[str] = []
-        for series in dict.fromkeys(self._series.get(name, (name, "")) for name in names):
+        found = dict.fromkeys(self._series.get(name, (name, "")) for name in names)
+        for series in sorted(found, key=lambda each: self._places.get(each, len(self._places))):
             members = self._members.get(series, [series[0]])
             runs, gaps = _runs(members, chosen)
             inside, outside = sum(map(len, runs)), sum(map(len, gaps))
             if outside and inside > _FEW * (outside + 1):
-                parts.append((f"{runs[0][0]}…{runs[-1][-1]}", inside))
+                parts.append((f"{runs[0][0]} to {runs[-1][-1]}", inside))
                 missing += [name for gap in gaps for name in gap]
             else:
                 parts += _counted(runs)
         text = _cut(parts)
-        few = " ".join(missing) if len(missing) <= _FEW else f"{len(missing)} of them"
+        few = " and ".join(missing) if len(missing) <= _FEW else f"{len(missing)} of them"
         return f"{text} except {few}" if missing else text
 
     def example(self, names: Collection[str]) -> str:
-        """Up to three of these nodes, else the first one and how many more there are."""
+        """Up to six of these nodes, else the first one and how many more there are."""
         listed = list(dict.fromkeys(names))
-        return self.short(listed) if len(listed) <= _FEW else f"{listed[0]} and {len(listed) - 1} more"
+        return self.short(listed) if len(listed) <= _MOST else f"{listed[0]} and {len(listed) - 1} more"
 
 
 def _runs(members: list[str], chosen: set[str]) -> tuple[list[list[str]], list[list[str]]]:
@@ -74,12 +76,12 @@ def _runs(members: list[str], chosen: set[str]) -> tuple[list[list[str]], list[l
 def _counted(runs: list[list[str]]) -> list[tuple[str, int]]:
     counted: list[tuple[str, int]] = []
     for run in runs:
-        counted += [(f"{run[0]}…{run[-1]}", len(run))] if len(run) > _FEW else [(name, 1) for name in run]
+        counted += [(f"{run[0]} to {run[-1]}", len(run))] if len(run) > _FEW else [(name, 1) for name in run]
     return counted
 
 
 def _cut(parts: list[tuple[str, int]]) -> str:
     if len(parts) <= _MOST:
-        return " ".join(text for text, __ in parts)
+        return ", ".join(text for text, __ in parts)
     kept, rest = parts[: _MOST - 1], parts[_MOST - 1 :]
     return f"{_cut(kept)} and {sum(count for __, count in rest)} more"

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import textwrap
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import WIDTH, Line, Tone, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Line, Tone, filled, width
 
 __all__ = ["event", "layer_of"]
 
@@ -20,12 +18,6 @@ def layer_of(kind: str) -> str:
 def event(layer: str, host: str, text: str, seconds: float = 0, tone: Tone = "") -> list[Line]:
     """What happened, on which node and how long it took. layer, host: empty if it concerns none."""
     took = f" ({seconds:.1f} s)" if seconds >= 1 else ""
-    lines = textwrap.wrap(
-        plain(f"{host}: {text}{took}" if host else f"{text}{took}"),
-        WIDTH,
-        initial_indent=layer.ljust(_MARGIN) if layer else "",
-        subsequent_indent=" " * (_MARGIN + 2 if layer else 2),
-        break_long_words=False,
-        break_on_hyphens=False,
-    )
+    first, rest = (layer.ljust(_MARGIN), " " * (_MARGIN + 2)) if layer else ("", "  ")
+    lines = filled(f"{host}: {text}{took}" if host else f"{text}{took}", width(), first, rest)
     return [Line(line, tone) for line in lines]

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import playbook_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
@@ -28,6 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 
 __all__ = [
     "NOT_ATTEMPTED",
+    "WOULD",
     "cannot_settle",
     "end",
     "ending",
@@ -43,6 +45,7 @@ __all__ = [
 ]
 
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
+WOULD = "A run would make these repairs:"
 _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # so many are named in one sentence
 
@@ -126,7 +129,10 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
             f"{counted(judgement.critical, 'critical finding')}: {causes}. The report above gives the details.",
         )
     if would:
-        return "predicted", f"--check: a run would make {would} repairs (listed above); nothing was changed."
+        return (
+            "predicted",
+            f"--check: a run would make {counted(range(would), 'repair')} (listed above); nothing was changed.",
+        )
     left = {(f.code, f.host) for f in judgement.findings}
     undone = [s for s in done if s.undone and any((c, s.host) in left for c in s.codes)]
     if undone:
@@ -192,10 +198,16 @@ def save(
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "could_not_tell": to_plain(judgement.unknown),
         "steps": to_plain(judgement.steps),
-        "refused": to_plain(judgement.refusals),
+        "refused": [{**to_plain(r), "means": _means(r.consent)} for r in judgement.refusals],
+        "undecided": to_plain(judgement.undecided),
+        "expected": to_plain(judgement.forecast),
         "done": to_plain(list(done)),
     }
     return put(directory, "report.json", json.dumps(data, indent=2, sort_keys=True) + "\n")
+
+
+def _means(consent: str) -> str:
+    return ". ".join(filter(None, map(meaning, consent.split())))
 
 
 def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:
@@ -269,7 +281,7 @@ def tone(judgement: Judgement) -> Tone:
     """That of the verdict."""
     if judgement.critical:
         return "critical"
-    return "warning" if judgement.findings or judgement.unproven else "healthy"
+    return "warning" if judgement.findings or judgement.unproven or judgement.forecast else "healthy"
 
 
 def verdict(judgement: Judgement, cluster: Cluster) -> str:
@@ -286,6 +298,9 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
         seen += f", {briefly(sorted(down))} expected down"
     unknown = f", {counted(judgement.unknown, 'unknown result')}" if judgement.unknown else ""
     vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
+    if judgement.forecast:
+        left = f"{critical} critical, {warnings}" if judgement.findings else "no problem"
+        return f"{left} left after a run{f', and {vital}' if vital and not critical else ''} ({seen}; nothing was changed)."
     if not judgement.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."

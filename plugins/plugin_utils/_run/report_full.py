@@ -3,22 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from dataclasses import replace
+from pathlib import Path
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
+    WOULD,
     grouped,
     not_attempted,
     packages,
-    tone,
-    verdict,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Line, command
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
+    Finding,
     Judgement,
     Outcome,
     Refusal,
@@ -28,6 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 __all__ = ["in_full"]
 
 _PLAN = "Repairs that a run would make, in this order (each node is inspected again first):"
+_OF_THE_RUN = "Checks that only the run can answer:"
 
 
 def in_full(
@@ -41,7 +46,7 @@ def in_full(
     yield Line("")
     if done is not None:
         yield from _done(done, cluster, again)
-    yield from _findings(judgement)
+    yield from _findings(judgement, again)
     yield from _unproven(judgement.unproven)
     yield from _unknown_lines(judgement.unknown)
     if done is None:
@@ -49,22 +54,36 @@ def in_full(
     else:
         yield from _plan(NOT_ATTEMPTED, not_attempted(judgement, done), inside)
     yield from _refused(judgement.refusals, cluster, again)
-    yield from (Line(""), Line(verdict(judgement, cluster), tone(judgement)))
+    if judgement.undecided:
+        yield from (Line(""), Line("Not possible yet:"))
+        yield from (Line(f"  {r.host}: {r.reason} ({', '.join(r.codes)})") for r in judgement.undecided)
+    if judgement.forecast:
+        yield from _expected("Expected to be cleared:", judgement.forecast.cleared)
+        yield from _expected("Only the run can show whether these go away:", judgement.forecast.awaited)
+        yield from _unknown_lines([replace(each, vital="") for each in judgement.forecast.unknown], _OF_THE_RUN)
 
 
-def _findings(judgement: Judgement) -> Iterator[Line]:
+def _expected(title: str, findings: Collection[Finding]) -> Iterator[Line]:
+    if findings:
+        yield from (Line(""), Line(title))
+    yield from (Line(f"  {each.host}  {each.code}: {tidy(each.summary)}") for each in findings)
+
+
+def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
     if judgement.findings:
         yield Line("Problems (root cause first):")
-    else:
+    elif not judgement.forecast:
         yield Line(f"No problems found{', but vital checks had no result' if judgement.unproven else ''}.")
     for depth, finding in walk(judgement.findings):
         indent = "  " + "    " * depth
         arrow = "-> " if depth else ""
-        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.host}  {finding.code}: {finding.summary}"
+        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.host}  {finding.code}: {tidy(finding.summary)}"
         yield Line(title, finding.severity)
-        yield from (Line(f"{indent}         {line}") for line in finding.evidence)
+        yield from (Line(f"{indent}         {tidy(line)}") for line in finding.evidence)
         if playbook := rerun.playbook_for(finding.repair):
-            yield Line(f"{indent}         repaired by {playbook}")
+            yield Line(f"{indent}         repaired by {rerun.mention(Path(playbook).stem, again)}")
+        if finding.refs and not depth:
+            yield Line(f"{indent}         see {' and '.join(finding.refs)}")
 
 
 def _unproven(unproven: Collection[Outcome]) -> Iterator[Line]:
@@ -90,7 +109,7 @@ def _reason(group: list[Outcome]) -> str:
     return f"{', '.join(dict.fromkeys(o.host for o in group))}: {group[0].why}"
 
 
-def _unknown_lines(unknown: Collection[Outcome]) -> Iterator[Line]:
+def _unknown_lines(unknown: Collection[Outcome], title: str = "Other checks without a result:") -> Iterator[Line]:
     """What could not be determined and is not vital; reported once if several nodes have the same."""
     codes: dict[tuple[str, str], list[str]] = {}
     for outcome in unknown:
@@ -100,7 +119,7 @@ def _unknown_lines(unknown: Collection[Outcome]) -> Iterator[Line]:
     for (host, why), those in codes.items():
         hosts.setdefault((", ".join(those), why), []).append(host)
     if hosts:
-        yield from (Line(""), Line("Other checks without a result:"))
+        yield from (Line(""), Line(title))
     for (group, why), on in hosts.items():
         yield Line(f"  {', '.join(on)}  {group}: {why}")
 
@@ -124,6 +143,7 @@ def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[
 
 def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
     if consent:
+        yield from (Line(f"      {name} means: {meaning(name)}") for name in consent.split() if meaning(name))
         yield Line("      to allow it:")
         yield from command(rerun.allowing(again, {*cluster.allow, *consent.split()}))
 
@@ -132,7 +152,7 @@ def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]
     if not done:
         yield Line("No repair was made.")
         return
-    yield Line("Repairs in this run:")
+    yield Line(WOULD if all(step.state == "would" for step in done) else "Repairs in this run:")
     before: tuple[str, str, str] | None = None
     for step in done:
         mark = (step.host, step.title, step.state)

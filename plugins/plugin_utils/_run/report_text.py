@@ -1,51 +1,35 @@
-"""The report for a terminal, on one screen: what many nodes have in common is reported once. Pure."""
+"""The report for a terminal: whole sentences, each of them once. Pure."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from typing import NamedTuple
+from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import Section, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import tone, verdict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
+    NOT_ATTEMPTED,
+    WOULD,
+    not_attempted,
+    tone,
+    verdict,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_full import in_full
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import (
+    WIDTH,
     Line,
     Paint,
     command,
+    filled,
     printed,
     wrapped,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
-    Cluster,
-    Judgement,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
-__all__ = ["SCREEN", "as_text"]
-
-SCREEN = 40  # lines
-
-
-class _View(NamedTuple):
-    """How much of the report is shown."""
-
-    wide: int | None  # lines for a problem with its evidence, or for a refusal
-    other: int | None  # lines for anything else
-    apart: bool = True  # an empty line between sections
-
-
-# The first one with which the report fits on the screen is taken, else the last.
-_VIEWS = (
-    _View(None, None),
-    _View(8, 3),
-    _View(5, 2),
-    _View(3, 1),
-    _View(2, 1),
-    _View(2, 1, apart=False),
-    _View(1, 1),
-    _View(1, 1, apart=False),
-)
+__all__ = ["as_text"]
 
 
 def as_text(
@@ -58,75 +42,102 @@ def as_text(
     again: Collection[str] = rerun.DEFAULT,
     full: bool = False,
     paint: Paint | None = None,
+    columns: int = WIDTH,
+    told: Told | None = None,
+    is_last: bool = True,
 ) -> str:
     """show: plan (findings and steps) | diagnosis (the same, and the command that repairs it) | end (what was done and what is left).
 
     inside: the hosts of --limit.
-
     again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
-    full: everything, on however many screens.
+    full: every finding of every node, with all its evidence.
+    told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
     """
-    planned = [step for step in judgement.steps if not inside or step.host in inside]
-    last = [Line("To repair it:"), *command(again)] if planned and show == "diagnosis" else []
-    shown = done if show == "end" else None
-    lines = (
-        [*in_full(judgement, cluster, shown, inside, again), *last]
-        if full
-        else _one_screen(judgement, cluster, shown, inside, again, last)
-    )
-    return printed([*lines, *([] if last else [Line("")])], paint)
+    writer = Writer(cluster, is_brief=True)
+    if full:
+        lines = list(in_full(judgement, cluster, done if show == "end" else None, inside, again))
+    else:
+        sections = (
+            _at_the_end(writer, judgement, done, inside, again, told)
+            if show == "end"
+            else _before(writer, judgement, inside, again)
+        )
+        lines = [line for each in sections if each for line in _lines(each, columns)]
+    if is_last:
+        lines += [Line(""), Line(verdict(judgement, cluster), tone(judgement))]
+    if show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps):
+        return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
+    return printed([*lines, Line("")], paint)
 
 
-def _one_screen(
+def _before(
+    writer: Writer, judgement: Judgement, inside: Collection[str], again: Collection[str]
+) -> Iterator[Section | None]:
+    yield writer.problems(judgement)
+    yield writer.could_not_tell(judgement)
+    yield writer.plan(PLAN, judgement.steps, inside)
+    yield writer.undecided(judgement.undecided)
+    yield writer.refused(judgement.refusals, again)
+
+
+def _at_the_end(
+    writer: Writer,
     judgement: Judgement,
-    cluster: Cluster,
-    done: Collection[StepReport] | None,
+    done: Collection[StepReport],
     inside: Collection[str],
     again: Collection[str],
-    last: list[Line],
-) -> list[Line]:
-    """At most 40 lines, unless there are too many different problems.
-
-    done: None before the end, when the plan is shown. last: lines after the verdict.
-    """
-    writer = Writer(cluster)
-    sections = [
-        writer.problems(judgement),
-        writer.could_not_tell(judgement),
-        writer.plan(judgement, inside, done),
-        writer.refused(judgement.refusals, again),
-    ]
-    if done is not None:
-        sections.insert(0, writer.done(done, again))
-    end = [Line(verdict(judgement, cluster), tone(judgement)), *last]
-    lines: list[Line] = []
-    for view in _VIEWS:
-        blocks = [*(list(_lines(each, view)) for each in sections if each), end]
-        lines = [line for each in blocks for line in ([Line("")] * view.apart + each)]
-        if not view.apart:
-            lines = _without_details(lines, len(lines) - SCREEN)
-        if len(lines) <= SCREEN:
-            break
-    return lines
-
-
-def _without_details(lines: list[Line], many: int) -> list[Line]:
-    """Without so many lines of evidence, if there are, the last ones first: root causes keep theirs the longest."""
-    details = [number for number, line in enumerate(lines) if line.tone == "detail"]
-    left_out = set(details[-many:]) if 0 < many <= len(details) else set()
-    return [line for number, line in enumerate(lines) if number not in left_out]
+    told: Told | None,
+) -> Iterator[Section | None]:
+    earlier = told or Told()
+    yield from _repairs(writer, done, again, earlier)
+    if judgement.forecast:
+        yield from writer.forecast(judgement.forecast)
+    trees = with_consequences(judgement.findings)
+    old = [(root, *more) for root, more in trees if earlier.has(root) and all(f.id in earlier.ids for f in more)]
+    known = {id(finding) for each in old for finding in each}
+    new = replace(judgement, findings=tuple(f for f in judgement.findings if id(f) not in known))
+    if new.findings or not (old or judgement.forecast or (told and not done)):
+        yield writer.problems(new)
+    if old:
+        title = "Would be left" if judgement.forecast else "Still there"
+        yield Section(f"{title}, as described above:", [Entry(writer.codes(each[0] for each in old))])
+    yield writer.could_not_tell(replace(judgement, unknown=tuple(o for o in judgement.unknown if not earlier.has(o))))
+    left = not_attempted(judgement, done)
+    steps = writer.plan(NOT_ATTEMPTED, [step for step in left if not earlier.has(step)], inside)
+    if numbers := earlier.numbers(left, writer.names):
+        steps = Section(NOT_ATTEMPTED, [Entry(numbers), *(steps.entries if steps else ())])
+    yield steps
+    # After repairs, the plan has left the screen, and a decision needs its reason beside its command.
+    has_repaired = any(step.state != "would" for step in done)
+    refusals = [each for each in judgement.refusals if not earlier.has(each) or (each.consent and has_repaired)]
+    yield writer.refused(refusals, again)
 
 
-def _lines(section: Section, view: _View) -> Iterator[Line]:
-    yield Line(section.title)
-    most = view.wide if section.wide else view.other
+def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str], told: Told) -> Iterator[Section]:
+    """A step of the plan that went well is not named again: only what it has changed."""
+    if not done:
+        yield Section("No repair was made.", [])
+    elif all(step.state == "would" for step in done):
+        numbers = told.numbers(done, writer.names)
+        more = writer.done([step for step in done if not told.has(step)], again)
+        yield Section(WOULD, [Entry(f"{numbers}{', and also' * bool(more)}"), *more] if numbers else more)
+    else:
+        well = [step for step in done if not step.undone and step.lines and told.plan]
+        changes = [Entry(line) for line in writer.changes(well)]
+        others = writer.done([step for step in done if step.undone or not (step.lines and told.plan)], again)
+        yield Section("Repairs in this run:", [*changes, *others, *writer.backups(done, again)])
+
+
+def _lines(section: Section, columns: int) -> Iterator[Line]:
+    yield Line("")
+    yield from map(Line, filled(section.title, columns))
     for entry in section.entries:
-        text = wrapped(entry.text, entry.tone, first=entry.mark, most=most)
+        yield from wrapped(entry.text, entry.tone, first=entry.mark, columns=columns)
+        for text in entry.also:
+            yield from wrapped(text, entry.tone, columns=columns)
         for detail in entry.details:
-            if most is None or len(text) < most:
-                text += wrapped(detail, "detail", most=most and most - len(text))
-        yield from text
-        if entry.follows:
-            yield from wrapped(entry.follows, most=view.other)
-        if entry.command:
-            yield from command(entry.command)
+            yield from wrapped(detail, "detail", first="   -", columns=columns)
+        yield from wrapped(entry.follows, columns=columns)
+        if entry.refs:
+            yield from wrapped(f"see {' and '.join(entry.refs)}", "detail", columns=columns)
+        yield from command(entry.command, columns)

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Literal
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["Part", "StepReport", "StepState", "Wait"]
@@ -47,6 +48,7 @@ class StepReport:
     ended: datetime | None = None
     diff: tuple[str, ...] = ()  # as in Part
     consent: str = ""  # as in Part
+    undoable: bool = False  # rollback.yml would undo it without being asked for it by name
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
@@ -55,7 +57,8 @@ class StepReport:
         if state == "would":
             msg = f"would {step.title}"
         whole = cls(step.kind, step.host, step.title, step.codes, state, done.lines, done.backup, msg)
-        return replace(whole, diff=done.diff, consent=done.consent)
+        undoable = state == "done" and done.changed and step.kind in KINDS and KINDS[step.kind].undo.is_due(step.args)
+        return replace(whole, diff=done.diff, consent=done.consent, undoable=undoable)
 
     @property
     def why(self) -> str:

@@ -63,7 +63,7 @@ class RunStore:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
-        for name in ("", "nodes", "effects", "running", "steps", "proofs", "pods", "waits"):
+        for name in ("", "nodes", "effects", "running", "steps", "proofs", "pods", "waits", "notes"):
             (directory / name).mkdir(mode=0o700, parents=True, exist_ok=True)
 
     @classmethod
@@ -143,6 +143,15 @@ class RunStore:
     def waits(self) -> Iterator[Wait]:
         """Every wait, in order."""
         return (from_plain(Wait, data) for data in self._all("waits"))
+
+    def put_note(self, name: str, value: object) -> None:
+        """Remember something for a later task that prints."""
+        self._write(self.directory / "notes" / quote(name, safe=""), pickle.dumps(value))
+
+    def note(self, name: str) -> Any:
+        """The same, or None."""
+        path = self.directory / "notes" / quote(name, safe="")
+        return pickle.loads(path.read_bytes()) if path.exists() else None
 
     def put_lock(self, taken: float, until: float) -> None:
         """When the run has last taken the lock of the cluster, and how long it is valid: seconds since the epoch; 0: it has none."""

@@ -56,7 +56,7 @@ kr_rejoinable() {
       "--initial-cluster in $1 cannot be changed safely: write the flag without separate quotes"
   fi
   kr_rejoin "$1" | grep -qF -- "--initial-cluster=$KR_ARG_INITIAL_CLUSTER" && return 0
-  kr_usual="write it as kubeadm does, '- --initial-cluster=…'"
+  kr_usual="write it as kubeadm does, as a line that begins with '- --initial-cluster='"
   kr_refuse manifest "$1 has no separate line for --initial-cluster=, so it cannot be changed safely: $kr_usual"
 }
 

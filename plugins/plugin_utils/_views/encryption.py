@@ -73,7 +73,7 @@ def meaning(rules: Iterable[Rule]) -> tuple[str, ...]:
 
 
 def _described(provider: Provider) -> str:
-    keys = ", ".join(f"{k.name} (sha256 {k.fingerprint[:12]}…)" for k in provider.keys)
+    keys = ", ".join(f"{k.name} (sha256 {k.fingerprint[:12]})" for k in provider.keys)
     return f"{provider.kind} {keys or provider.name}".strip()
 
 

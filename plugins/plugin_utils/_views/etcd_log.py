@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import Literal, NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 
 __all__ = [
     "NEWER",
@@ -185,4 +186,4 @@ def _lines(facts: EtcdFacts) -> tuple[str, ...]:
 
 def shown(line: str) -> str:
     line = line.split(',"stacktrace"', maxsplit=1)[0]  # Go's stack tells an operator nothing
-    return line if len(line) <= 400 else line[:400] + "…"
+    return excerpt(line)

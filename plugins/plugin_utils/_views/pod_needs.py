@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
@@ -61,7 +62,7 @@ def image_donors(node: Node, cluster: Cluster) -> list[str]:
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
     """As evidence: the kubelet's last line about the static pod of that component, if it does not run."""
     said = node.kubelet.needs.error_of(component) if node.kubelet is not None else ""
-    return (f"the kubelet: {said[:400]}",) if said else ()
+    return (f"the kubelet: {excerpt(said)}",) if said else ()
 
 
 def missing_images(node: Node) -> tuple[str, ...]:

@@ -35,8 +35,8 @@ def displayed(monkeypatch: pytest.MonkeyPatch, verbosity: int = 0) -> dict[str, 
 def test_colours_are_for_the_terminal_alone(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("NO_COLOR", raising=False)
     shown = displayed(monkeypatch)
-    assert "\x1b[0;31m 1 host.swap_on m1: swap is on\x1b[0m\n" in shown["screen"]
-    assert "\n 1 host.swap_on m1: swap is on\n" in shown["log"]
+    assert "\x1b[0;31m 1 host.swap_on on m1: swap is on\x1b[0m\n" in shown["screen"]
+    assert "\n 1 host.swap_on on m1: swap is on\n" in shown["log"]
 
 
 @pytest.mark.parametrize("value", ["1", "please"])

@@ -114,7 +114,7 @@ def test_an_alarm_that_stops_all_writes_is_reported_once() -> None:
     assert (codes(findings), findings[0].severity, findings[0].refs, kinds(steps)) == (
         ["etcd.no_space@m1"],
         "critical",
-        ("E14",),
+        ("docs/runbooks/mvcc-database-space-exceeded.md",),
         ["etcd_defragment@m1"],
     )
     assert len(findings[0].evidence) == 3

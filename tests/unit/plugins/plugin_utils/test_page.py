@@ -4,20 +4,23 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
+import yaml
 from builders.browser import Browser, browser
 from builders.captured import captured
 from builders.judged import judge
-from builders.situations import crowd
+from builders.situations import crowd, refusing
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.timeline import timeline
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, StepState, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    LAYERS,
     Cluster,
     Finding,
     Judgement,
@@ -75,20 +78,21 @@ def test_text_from_a_node_is_never_markup() -> None:
         assert "<img" not in spans or line.startswith("   "), line  # a command is in a block of its own
 
 
-def test_the_page_of_a_hundred_nodes_is_small_and_refers_to_nothing() -> None:
+def test_the_page_of_a_hundred_nodes_is_small_and_loads_nothing() -> None:
     cluster = crowd(97)
     html = as_html(page_of(judged(cluster), cluster, run_id="run1"))
     assert len(html) < 500_000
-    assert re.findall(r"<(?:link|img|iframe|object|base)\b|\s(?:src|href)=", html) == []
+    assert re.findall(r"<(?:link|img|iframe|object|base)\b|\ssrc=", html) == []
 
 
 @pytest.mark.parametrize("many", [1, 1000])
-def test_markdown_has_at_most_60_lines(many: int) -> None:
+def test_markdown_stays_short_and_cuts_no_command(many: int) -> None:
     cluster = crowd(many)
     findings = tuple(Finding(f"x.{number}", "w1", "warning", "x") for number in range(many))
     reasons = tuple(Refusal("x", "w1", (f"x.{n}",), f"reason {n}", f"x.{n}") for n in range(min(many, 50)))
     text = as_markdown(page_of(Judgement(findings, (), reasons, ()), cluster, run_id="run1", done=DONE * 9))
-    assert 5 < len(text.splitlines()) <= 60
+    assert 5 < len(text.splitlines()) <= 70
+    assert text.count("```") % 2 == 0
 
 
 def test_what_is_to_do_is_the_plan_then_consent_and_nothing_on_a_healthy_cluster() -> None:
@@ -98,6 +102,46 @@ def test_what_is_to_do_is_the_plan_then_consent_and_nothing_on_a_healthy_cluster
     assert "playbooks/recover-power-loss.yml" in first[1]
     healthy = captured("current", "healthy")
     assert page_of(judged(healthy), healthy, run_id="run1").to_do == []
+
+
+@pytest.mark.parametrize("profile", ["current", "legacy"])
+def test_the_page_of_a_healthy_cluster_shows_it(profile: str) -> None:
+    cluster = captured(profile, "healthy")
+    page = page_of(judged(cluster), cluster, run_id="run1")
+    shown = page.cluster
+    assert [row.nodes for row in shown.nodes] == ["m1", "m2", "m3", "w1"]
+    assert {state for row in shown.nodes[:3] for state in row.states} == {"ok"}
+    assert shown.nodes[-1].states[LAYERS.index("etcd")] == "none"
+    version, runtime = {"current": ("1.36.", "containerd"), "legacy": ("1.20.", "docker")}[profile]
+    masters = shown.versions[0]
+    assert (masters.kubelet[:5], masters.apiserver[:5], masters.runtime) == (version, version, runtime)
+    assert sorted(row.role for row in shown.etcd) == ["follower", "follower", "leader"]
+    assert all(re.fullmatch(r"\d+ .iB of 2\.0 GiB", row.size) and row.version for row in shown.etcd)
+    assert ">leader<" in as_html(page)
+
+
+def test_the_page_of_a_broken_cluster_shows_it_and_leads_to_runbooks() -> None:
+    cluster = captured("v1.34", "power-loss")
+    page = page_of(judged(cluster), cluster, run_id="run1")
+    assert [row.states[LAYERS.index("host")] for row in page.cluster.nodes] == ["ok", *["critical"] * 3]
+    assert page.cluster.nodes[0].states[LAYERS.index("rbac")] == "unknown"
+    assert [row.role for row in page.cluster.etcd] == ["does not answer", "has no data", "does not answer"]
+    repository = yaml.safe_load((PICTURES.parents[2] / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
+    assert f'href="{repository}/blob/HEAD/docs/runbooks/no-space-left-on-device.md"' in as_html(page)
+
+
+def test_the_page_shows_unreachable_nodes_strange_members_and_many_workers_in_few_rows() -> None:
+    cluster = refusing()
+    lost = Node("m3", ("masters",), reachable=False, why="no route")
+    cluster = replace(cluster, nodes=tuple(lost if node.name == "m3" else node for node in cluster.nodes))
+    shown = page_of(judged(cluster), cluster, run_id="run1").cluster
+    assert shown.nodes[2].states == ("critical", *["unknown"] * 7)
+    assert [(row.name, row.node, row.role) for row in shown.etcd[2:]] == [
+        ("", "m3", "not inspected"),
+        ("old", "", "only in the member list"),
+    ]
+    many = crowd(97)
+    assert len(page_of(judged(many), many, run_id="run1").cluster.nodes) < 10
 
 
 def test_steps_and_waits_have_their_place_in_time() -> None:

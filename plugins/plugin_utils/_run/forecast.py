@@ -1,0 +1,133 @@
+"""What the operator is told to expect of a run, by predicting its steps. Only for reports: no step is run from it. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, LATER, PHASES
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    Cluster,
+    Finding,
+    Forecast,
+    Judgement,
+    Refusal,
+    Step,
+)
+
+__all__ = ["after_check", "before_run"]
+
+# As the playbooks have them: a full disk prevents a hold, so the holds have a second turn after the hosts.
+_TURNS = (*PHASES[:2], "etcd_hold", *PHASES[2:])
+
+
+def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -> Judgement:
+    """The judgement, with each refusal as it will stand at its turn: earlier steps may make it a step, or needless.
+
+    inside: the hosts of --limit. A consent that is asked for now is always kept.
+    """
+    has_steps = any(not inside or step.host in inside for step in now.steps)
+    if not has_steps or all(each.consent for each in now.refusals):
+        return now
+    try:
+        return _at_their_turns(now, cluster, inside)
+    except (
+        Exception
+    ):  # a mistake in a prediction must not stop a diagnosis or a repair: the refusals are true as they are
+        return now
+
+
+def _at_their_turns(now: Judgement, cluster: Cluster, inside: Collection[str]) -> Judgement:
+    refused = {_key(each): each for each in now.refusals if not each.consent}
+    known = {_key(step): step for step in now.steps}
+    order: dict[tuple[str, str], Step] = {}
+    then = now
+    for phase in _TURNS:
+        refused |= {_key(r): r for r in then.refusals if _key(r) in refused and KINDS[r.kind].phase == phase}
+        due = [s for s in then.steps if s.phase == phase and _key(s) not in order]
+        for step in due:
+            if _key(step) in known or _key(step) in refused:
+                refused.pop(_key(step), None)
+                order[_key(step)] = known.get(_key(step), step)
+        if taken := [step for step in due if not inside or step.host in inside]:
+            cluster = predict(cluster, taken)
+            then = judged(cluster)
+    left = {(finding.code, finding.host) for finding in then.findings}
+    stay = [r for r in refused.values() if any((code, r.host) in left for code in r.codes)]
+    return replace(
+        now,
+        steps=_in_order(now.steps, order),
+        refusals=(*(r for r in stay if not _is_undecided(r)), *(r for r in now.refusals if r.consent)),
+        undecided=tuple(r for r in stay if _is_undecided(r)),
+    )
+
+
+def _in_order(planned: Collection[Step], order: Mapping[tuple[str, str], Step]) -> tuple[Step, ...]:
+    """The predicted steps, and at the end of their phases those of the plan that the prediction did without."""
+    steps = list(order.values())
+    for step in planned:
+        if _key(step) not in order:
+            earlier = (n for n, each in enumerate(steps, 1) if PHASES.index(each.phase) <= PHASES.index(step.phase))
+            steps.insert(max(earlier, default=0), step)
+    return tuple(steps)
+
+
+def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
+    """What would be left after the steps of --check. observed: the same facts, judged without these steps.
+
+    A prediction starts nothing, so it still finds etcd silent after its certificates were renewed. That is not left over:
+    only the run can show it.
+    """
+    before = {finding.id: finding for finding in observed.findings}
+    after = {finding.id: finding for finding in predicted.findings}
+    refused = [r for r in predicted.refusals if not _is_undecided(r)]
+    blocked = {f"{code}@{r.host}" for r in refused for code in r.codes}
+    asking = {f"{code}@{r.host}" for r in refused if r.consent for code in r.codes}
+    undecided = {f"{code}@{r.host}" for r in predicted.refusals if _is_undecided(r) for code in r.codes}
+    planned = {f"{code}@{step.host}" for step in predicted.steps for code in step.codes}
+
+    def is_awaited(finding: Finding) -> bool:
+        chain = [finding, *_causes(finding, after)]
+        root = chain[-1]
+        if root.id in planned or any(each.id in asking for each in chain):
+            return False
+        if root.id in before and any(each.id not in after for each in _causes(before[root.id], before)):
+            return True
+        is_made_by_a_step = root.id not in before and not root.repair
+        return root.id not in blocked and (is_made_by_a_step or root.settling or root.id in undecided)
+
+    awaited = tuple(finding for finding in predicted.findings if is_awaited(finding))
+    left = after.keys() - {finding.id for finding in awaited}
+    lasting = {(o.code, o.host) for o in observed.unknown if not o.cause}
+    stays = {o: o.cause in left or (o.code, o.host) in lasting for o in predicted.unknown}
+    refusals = tuple(r for r in predicted.refusals if any(f"{code}@{r.host}" in left for code in r.codes))
+    return replace(
+        predicted,
+        findings=tuple(finding for finding in predicted.findings if finding.id in left),
+        refusals=refusals,
+        unknown=tuple(o for o in predicted.unknown if stays[o]),
+        forecast=Forecast(
+            cleared=tuple(finding for finding in observed.findings if finding.id not in after),
+            awaited=awaited,
+            unknown=tuple(o for o in predicted.unknown if not stays[o]),
+        ),
+    )
+
+
+def _causes(finding: Finding, known: Mapping[str, Finding]) -> Iterator[Finding]:
+    """Its cause, the cause of that, and so on."""
+    seen = {finding.id}
+    while finding.cause in known and finding.cause not in seen:
+        seen.add(finding.cause)
+        finding = known[finding.cause]
+        yield finding
+
+
+def _key(repair: Step | Refusal) -> tuple[str, str]:
+    return repair.kind, repair.host
+
+
+def _is_undecided(refusal: Refusal) -> bool:
+    return not refusal.consent and refusal.reason.endswith(LATER)

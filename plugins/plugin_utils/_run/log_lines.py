@@ -1,0 +1,49 @@
+"""Log lines within a message, without what tells an operator nothing: times, process numbers, places in the source, IDs. Pure.
+
+report.json keeps the lines as the node wrote them.
+"""
+
+from __future__ import annotations
+
+import re
+
+__all__ = ["tidy"]
+
+_TIME = r"\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?"
+_ID = r"(?:[0-9a-f]{64}|[0-9a-f]{32}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})"
+_STRING = r'(?:[^"\\]|\\.)*'
+_DOCKER = re.compile(rf'\{{"log":"({_STRING})(?:","stream":"\w+","time":"[^"]*"\}})?')
+_ZAP = re.compile(rf'\{{"level":"\w+",(?:"(?:ts|logger|caller)":"?[^",]*"?,)*"msg":"({_STRING})",?(.*?)\}}?$')
+_FIELD = re.compile(rf'"([\w.-]+)":("{_STRING}"|[^,"]+),?')
+_NOISE = re.compile(
+    "|".join(
+        (
+            rf"{_TIME} std(?:out|err) [FP] ",  # a container's log file
+            rf"(?:{_TIME}|[A-Z][a-z]{{2}} [ \d]\d \d\d:\d\d:\d\d) \S+ [\w.@-]+(?:\[\d+\])?: (?<!UTC: )",  # the journal
+            r"\b[IWEF]\d{4} \d\d:\d\d:\d\d\.\d+ +\d+ [\w.-]+:\d+\] ",  # Kubernetes
+            rf"{_TIME} [CEWNID] \| ",  # etcd up to 3.4
+            rf'\btime="{_TIME}" level=\w+ (?:msg=)?',  # containerd and Docker
+            r"\[ *\d+\.\d{6}\] ",  # the kernel
+            r' logger="[^"]*"',
+            rf' \w*(?:ID|Id)=\\*"?(?:\w+://)?{_ID}\\*"?',
+            rf'\({_ID}\)(?=\\*")',  # after the name of a pod
+            rf' \\*"{_ID}\\*"',
+        )
+    )
+)
+
+
+def tidy(text: str) -> str:
+    """The text, with only the message of each log line in it."""
+    text = _DOCKER.sub(lambda found: _unquoted(found[1]), text)
+    return _ZAP.sub(_message, _NOISE.sub("", text))
+
+
+def _unquoted(text: str) -> str:
+    return re.sub(r'\\(["\\])', r"\1", text.removesuffix("\\n"))
+
+
+def _message(entry: re.Match[str]) -> str:
+    """Of a line of etcd in JSON: its message, and its other fields after it."""
+    fields = _FIELD.sub(lambda field: "" if field[1] == "stacktrace" else f" {field[1]}={field[2]}", entry[2])
+    return f"{_unquoted(entry[1])}{fields}"
