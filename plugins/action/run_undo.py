@@ -47,6 +47,8 @@ class ActionModule(StepBase):
             due = run_undo.words(undo)
             lines = [*(f"would {line}" for line in due), *run_undo.kept(undo)]
         except (AnsibleError, StepRefused) as error:
+            if isinstance(error, StepRefused) and error.code == "too_new":  # or it would end as if all were undone
+                return {"changed": False, "failed": True, "due": False, "lines": [], "msg": str(error)}
             due, lines = [], [str(error)]
         finally:
             self.leave()

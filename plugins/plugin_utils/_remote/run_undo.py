@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo i
     undo_of,
     with_etcd,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo_by_time import completed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import exclusion
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step
@@ -66,6 +67,8 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
     if not answer.done:
         raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
+    if "too_new" in answer.values:
+        raise StepRefused("too_new", answer.values["too_new"])
     needed = _NO_QUORUM if _has_member(node) and not _quorum(node, cluster) else ""
     undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed)
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
@@ -136,9 +139,10 @@ def undo_in(
     """The same, from what the node has answered. now: see object_changes. needed: see undo_of."""
     rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
     files = {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
-    return undo_of(
-        changes_of(_text(values, "journal")), files, named, object_changes(_text(values, "objects"), now or {}), needed
-    )
+    times = (line.split(" ", 1) for line in _text(values, "modified").splitlines())
+    ended = max(map(int, values.get("ended", "").split()), default=0)
+    journal, files = completed(_text(values, "journal"), files, {path: int(time) for time, path in times}, ended)
+    return undo_of(changes_of(journal), files, named, object_changes(_text(values, "objects"), now or {}), needed)
 
 
 def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:

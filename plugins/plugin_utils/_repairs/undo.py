@@ -40,6 +40,7 @@ _OUTLOOK = {
     "needless": "nothing to undo",
 }
 CERTIFICATES = "certs_renew"
+_ONLY_BACKUPS = {CERTIFICATES, "kubelet_checkpoint"}  # 0.1.0 recorded nothing else of their changes
 _AN_UNDO = "run_undo"
 _OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the API
 _ADMINISTRATORS = "/clusterrolebindings/kubeadm:cluster-admins"
@@ -111,7 +112,16 @@ def title_of(kind: str) -> str:
 
 def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
     """The kinds of repair that changed something."""
-    return tuple(dict.fromkeys(change.kind for change in changes if not _NO_CHANGE.match(change.text)))
+    changes = tuple(changes)
+    given_up = {change.kind for change in changes if change.text.startswith(("refused:", "failed:"))}
+    return tuple(
+        dict.fromkeys(
+            change.kind
+            for change in changes
+            if not _NO_CHANGE.match(change.text)
+            or (change.text.startswith("backup ") and change.kind in _ONLY_BACKUPS - given_up)
+        )
+    )
 
 
 def outlook(kind: str, changes: Iterable[Change], is_kept: bool = False) -> str:

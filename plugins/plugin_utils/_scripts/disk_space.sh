@@ -219,7 +219,7 @@ kr_name_rest() {
 kr_move_backups() {
   [ -d "/run/kuberevive/$KR_RUN" ] || return 0
   kr_home=/var/lib/kuberevive/$KR_RUN
-  mkdir -p "$kr_home" && chmod 700 /var/lib/kuberevive "$kr_home" || return 0
+  mkdir -p "$kr_home" && chmod 700 /var/lib/kuberevive "$kr_home" && kr_stamp "$kr_home" || return 0
   if [ -d "/run/kuberevive/$KR_RUN/files" ]; then # half a copy must not pass for a backup
     if ! cp -a "/run/kuberevive/$KR_RUN/files" "$kr_home/files.part"; then rm -rf "$kr_home/files.part"; return 0; fi
     if [ ! -e "$kr_home/files" ]; then mv "$kr_home/files.part" "$kr_home/files" || return 0

@@ -14,6 +14,8 @@ KR_BACKUP_ROOTS='/var/lib/kuberevive
 /dev/shm/kuberevive'
 KR_BACKUP=
 KR_FULL=
+# Of the directory of a run (docs/compatibility.md). Raise it with a change that the code before would misread.
+KR_FORMAT=1
 
 kr_have() { command -v "$1" >/dev/null 2>&1; }
 kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; } # what was begun is finished, see kr_as_seen
@@ -76,10 +78,26 @@ kr_backup_dir() {
     case $KR_FULL in *" $kr_dir "*) continue ;; esac
     mkdir -p "$kr_root" 2>/dev/null
     kr_private "$kr_root" || continue
-    if mkdir -p "$kr_dir" 2>/dev/null && chmod 700 "$kr_root" "$kr_dir" && kr_takes "$kr_dir"; then
+    if mkdir -p "$kr_dir" 2>/dev/null && chmod 700 "$kr_root" "$kr_dir" && kr_stamp "$kr_dir" && kr_takes "$kr_dir"; then
       echo "$kr_dir"
       return 0
     fi
+  done
+  return 1
+}
+
+# kr_stamp DIR: says which format this directory of a run has.
+kr_stamp() { [ -s "$1/format" ] || echo "$KR_FORMAT" 2>/dev/null >"$1/format"; }
+
+# kr_too_new RUN: why this code cannot read its directories. Fails if it can. Those of 0.1.0 and 1.0.0 name no format,
+# and a power cut may have left the file empty, or full of NUL bytes.
+kr_too_new() {
+  for kr_stamped in $(kr_places "$1"); do
+    kr_stamp_is=$(tr -cd 0-9 2>/dev/null <"$kr_stamped/format" | cut -c1-9)
+    [ "${kr_stamp_is:-1}" -gt "$KR_FORMAT" ] || continue
+    echo "$kr_stamped has format $kr_stamp_is, but this Kuberevive reads up to format $KR_FORMAT: use the newer" \
+      "version that made this run"
+    return 0
   done
   return 1
 }

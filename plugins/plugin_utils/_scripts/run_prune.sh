@@ -10,8 +10,9 @@ kr_moved_by() {
     while IFS= read -r kr_moved; do [ ! -d "$kr_moved" ] || echo "$kr_moved"; done
 }
 
-# kr_is_needed RUN: it has something that cannot be recreated.
+# kr_is_needed RUN: it has something that cannot be recreated, or may have.
 kr_is_needed() {
+  ! kr_too_new "$1" >/dev/null || return 0
   for kr_place in $(kr_places "$1"); do
     grep -qE '	(encryption_[a-z_]*@|[^	]*	pack )' "$kr_place/journal" 2>/dev/null && return 0
     for kr_mark in "$kr_place"/unfinished-*; do [ ! -e "$kr_mark" ] || return 0; done
@@ -40,6 +41,7 @@ kr_is_used() {
 # kr_remove_run RUN: also what it has moved to other file systems, where the name of the run is in the path.
 kr_remove_run() {
   [ -n "$(kr_places "$1")" ] || return 0
+  ! kr_why=$(kr_too_new "$1") || { kr_note "the backups of run $1 are not removed: $kr_why"; return; }
   ! kr_is_used "$1" || { kr_note "the backups of run $1 are not removed, because a process uses them"; return; }
   # The undo of a restore must know that this data is gone, or it would take other data for it.
   for kr_place in $(kr_places "$1"); do

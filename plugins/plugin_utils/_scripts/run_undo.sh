@@ -2,7 +2,7 @@
 # What earlier runs changed on this node, by their journals and backups. KR_ARG_DO:
 # list    every run: its size in KiB, and the steps that it took
 # tell    of run KR_ARG_ID its journal, its records of objects, and of each file that it changed: what it is now,
-#         before, and as it was written
+#         before, and as it was written, and when it was modified
 # undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_SWITCHES (see kr_switch),
 #         KR_ARG_SETTINGS of the kernel, KR_ARG_HOST_NAME is the machine's again, KR_ARG_ADDRESSES (with their
 #         interfaces) go, KR_ARG_KUBELET: restart, or prove, which also waits until it is healthy at KR_ARG_HEALTHZ
@@ -44,20 +44,31 @@ kr_describe_file() {
     "$(printf '%s\n' "$KR_WRITTEN" | awk -F'\t' -v path="$1" '$2 == path { at = $1 } END { print at }')" "$kr_over" "$1"
 }
 
+# kr_changed_files COMMAND: for each file that the journal names.
+kr_changed_files() {
+  printf %s "$KR_JOURNAL_TEXT" | awk -F'\t' '
+    $3 ~ /^(put|backup) \// { sub(/^[a-z]* /, "", $3); if (!seen[$3]++) print $3 }' |
+    while IFS= read -r kr_path; do "$1" "$kr_path"; done
+}
+
+kr_modified() { stat -c '%Y %n' "$1" 2>/dev/null; }
+
 kr_describe_run() {
-  KR_JOURNAL_TEXT='' KR_WRITTEN='' KR_OBJECTS=''
+  ! kr_why=$(kr_too_new "$KR_ARG_ID") || { kr_value too_new "$kr_why"; return; }
+  KR_JOURNAL_TEXT='' KR_WRITTEN='' KR_OBJECTS='' KR_ENDED=''
   for kr_place in $(kr_places "$KR_ARG_ID"); do
     [ -f "$kr_place/journal" ] || continue
     KR_JOURNAL_TEXT=$KR_JOURNAL_TEXT$(cat "$kr_place/journal")$NL
     KR_WRITTEN=$KR_WRITTEN$(cat "$kr_place/written" 2>/dev/null)$NL
     KR_OBJECTS=$KR_OBJECTS$(cat "$kr_place/objects" 2>/dev/null)$NL
+    KR_ENDED="$KR_ENDED $(stat -c %Y "$kr_place")"
   done
   [ -n "$KR_JOURNAL_TEXT" ] || return 0
   kr_value journal "$(printf %s "$KR_JOURNAL_TEXT" | kr_one_line)"
   kr_value objects "$(printf %s "$KR_OBJECTS" | kr_one_line)"
-  kr_value files "$(printf %s "$KR_JOURNAL_TEXT" | awk -F'\t' '
-    $3 ~ /^(put|backup) \// { sub(/^[a-z]* /, "", $3); if (!seen[$3]++) print $3 }' |
-    while IFS= read -r kr_path; do kr_describe_file "$kr_path"; done | kr_one_line)"
+  kr_value files "$(kr_changed_files kr_describe_file | kr_one_line)"
+  kr_value ended "${KR_ENDED# }"
+  kr_value modified "$(kr_changed_files kr_modified | kr_one_line)"
 }
 
 # kr_each LIST COMMAND: for every line of it.
