@@ -5,11 +5,13 @@
 
 from __future__ import annotations
 
+import re
 import tempfile
 import textwrap
 from pathlib import Path
 
 import generated_docs
+import public_names
 from builders.captured import captured
 from builders.situations import crowd, refusing
 from builders.without import without
@@ -24,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
-__all__ = ["files"]
+__all__ = ["FORMER_ALERTS", "files"]
 
 ROOT = Path(__file__).resolve().parents[1]
 _MODULE = '''#!/usr/bin/python
@@ -36,7 +38,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: {kind}
 short_description: {title}
-version_added: 1.0.0
+version_added: {version}
 description:
 {description}
 options:
@@ -72,6 +74,20 @@ kuberevive:
   type: dict
 """
 '''
+_RULES = ROOT / "extras" / "prometheus" / "kuberevive.rules.yml"
+# By today's name of an alert, that of 0.1.0.
+FORMER_ALERTS = {
+    "KubereviveCertificateExpiring": "KubereviveCertificateEnding",
+    "KubereviveClientCertificateExpiring": "KubereviveClientCertificateEnding",
+    "KubereviveControllerNoLeader": "KubereviveNobodyLeads",
+    "KubereviveEtcdMemberIsolated": "KubereviveEtcdMemberCutOff",
+    "KubereviveEtcdMemberMissing": "KubereviveEtcdMemberGone",
+    "KubereviveKubeletCertificateExpiring": "KubereviveKubeletCertificateEnding",
+    "KubereviveRbacObjectsDecreased": "KubereviveRbacObjectsFell",
+    "KubereviveRbacObjectsMissing": "KubereviveRbacObjectsGone",
+    "KubereviveServingCertificateExpiring": "KubereviveServingCertificateEnding",
+    "KubereviveTargetMissing": "KubereviveNotWatched",
+}
 _ALLOW = registry.Option("kuberevive_allow", "list", "Names of irreversible changes that are allowed.")
 
 
@@ -86,6 +102,7 @@ def files() -> dict[Path, str]:
     made[routing] = f"{head}  action:\n" + "".join(
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
+    made[_RULES.parent / "names-0.1" / _RULES.name] = _rules_with_former_names()
     made |= generated_docs.pages()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
         made |= _report(f"{profile}-{situation}.txt", captured(profile, situation))
@@ -111,15 +128,25 @@ def _report(name: str, cluster: Cluster) -> dict[Path, str]:
         return {path: written.read_text(encoding="utf-8")}
 
 
+def _rules_with_former_names() -> str:
+    """An alert has one name, and a second rule beside it would page twice. So it is a file to load instead."""
+    rules = "".join(line for line in _RULES.read_text(encoding="utf-8").splitlines(True) if line.lstrip()[:1] != "#")
+    head = "---\n# Generated: ../kuberevive.rules.yml with the names that its alerts had in 0.1.0. Load only one of the two files.\n"
+    return head + re.sub(
+        r"Kuberevive\w+", lambda name: FORMER_ALERTS.get(name[0], name[0]), rules.removeprefix("---\n")
+    )
+
+
 def _module(kind: StepKind) -> str:
     title, _, rest = kind.doc.partition("\n")
     paragraphs = [" ".join(each.split()) for each in rest.split("\n\n") if each.strip()]
     options = {**kind.options, "allow": _ALLOW}
     return _MODULE.format(
         kind=kind.kind,
+        version=public_names.since(f"module {kind.kind}"),
         title=title.removesuffix("."),
         description="\n".join(_item(each, "  ") for each in paragraphs or [title]),
-        options="\n".join(_option(name, option) for name, option in options.items()),
+        options="\n".join(_option(kind.kind, name, option) for name, option in options.items()),
         example="\n    within: 60d" if "within" in options else " {}",
     )
 
@@ -131,8 +158,10 @@ def _item(text: str, indent: str) -> str:
     )
 
 
-def _option(name: str, option: registry.Option) -> str:
+def _option(module: str, name: str, option: registry.Option) -> str:
     lines = [f"  {name}:", "    description:", _item(option.doc, "      "), f"    type: {option.kind}"]
+    if (version := public_names.since(f"option {module} {name}")) != public_names.since(f"module {module}"):
+        lines.append(f"    version_added: {version}")
     return "\n".join([*lines, *(["    elements: str"] if option.kind == "list" else [])])
 
 
@@ -140,6 +169,7 @@ if __name__ == "__main__":
     for path, text in files().items():
         path.parent.mkdir(exist_ok=True)
         path.write_text(text, encoding="utf-8")
+    public_names.LIST.write_text(public_names.grown(), encoding="utf-8")  # it reads some of those files
     for story in (ROOT / "molecule").glob("*/scenario.yml"):  # all are run in the same way
         if not (link := story.with_name("molecule.yml")).is_symlink():
             link.symlink_to("../shared/molecule.yml")

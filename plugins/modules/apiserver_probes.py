@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: apiserver_probes
 short_description: Repair the kubelet's probes of a hardened kube-apiserver
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Since 1.32, an AuthenticationConfiguration allows anonymous requests for C(/livez), C(/readyz) and C(/healthz) only. It is
     mounted and set with C(--authentication-config), and C(--anonymous-auth) is removed, because both flags cannot be combined. An
@@ -25,10 +25,12 @@ options:
     description:
       - Allows all anonymous requests again, not only health requests.
     type: bool
+    version_added: 1.0.0
   allow:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

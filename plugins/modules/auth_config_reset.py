@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: auth_config_reset
 short_description: Recreate an invalid ConfigMap extension-apiserver-authentication
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
   - Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
@@ -16,6 +16,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: certs_renew
 short_description: Renew and verify the certificates of a control plane node
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file (other
     directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new certificate with the CA key.
@@ -27,14 +27,17 @@ options:
     description:
       - Renews certificates that expire within this time, such as V(60d).
     type: str
+    version_added: 1.0.0
   all:
     description:
       - Also renews all other certificates, once per run.
     type: bool
+    version_added: 1.0.0
   allow:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: component_restart
 short_description: Restart kube-apiserver so that it uses the certificates and keys on disk
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one. A systemd
     unit is restarted by systemd with the same time limits.
@@ -19,6 +19,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

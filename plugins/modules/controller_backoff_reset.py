@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: controller_backoff_reset
 short_description: Restart the kubelet to reset the CrashLoopBackOff of controllers
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running containers.
   - Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that was an API
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

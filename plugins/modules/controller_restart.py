@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: controller_restart
 short_description: Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Both read their kubeconfig only at startup. After a renewal, they keep running with the expired certificate, and the API
     server rejects them (401) until they are restarted.
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

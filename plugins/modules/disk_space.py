@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: disk_space
 short_description: Free space on a full disk
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal files,
     package caches, core dumps, oversized container and system logs, exited containers. If an etcd member is lost, the target
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

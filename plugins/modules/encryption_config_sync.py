@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: encryption_config_sync
 short_description: Restore the encryption configuration of an API server that decrypts the records in etcd
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary certificate.
     Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: encryption_proof
 short_description: Find out which encryption key decrypts which record in etcd
-version_added: 0.2.0
+version_added: 0.1.0
 description:
   - Fetches the C(EncryptionConfiguration) of each control plane node and every copy next to it, encrypted by the node to a temporary
     certificate of this run. The keys exist only in the memory of the process that runs the task.

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: encryption_rewrite
 short_description: Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - First, all control plane nodes get a configuration with all keys. Then kube-apiserver rewrites all records that are not
     encrypted with the most frequent key. Then all control plane nodes get the configuration with only this key. The API servers
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

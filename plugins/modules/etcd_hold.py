@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_hold
 short_description: Keep an etcd member from starting before it is replaced
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Stops the kubelet, moves the manifests of etcd and kube-apiserver from the manifests directory to C(kuberevive-held) next to
     it, stops both processes, and starts the kubelet again if it was running.
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_member_replace
 short_description: Replace an etcd member that has lost its data, after verifying the quorum
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Waits until the other members have a quorum, checks that there is enough disk space for the new data, and saves a verified
     snapshot on a healthy member. Then removes the lost member, adds it again as a learner, starts it with an empty data directory
@@ -22,6 +22,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

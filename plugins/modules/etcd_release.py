@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_release
 short_description: Let an etcd member start again that was kept from starting
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Moves the unchanged manifests of etcd and kube-apiserver back to the manifests directory. For systemd units, removes the
     drop-in that keeps them from starting, and starts them.
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

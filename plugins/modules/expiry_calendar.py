@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: expiry_calendar
 short_description: List all inspected certificates by expiry date
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and touches no node.
   - Shows a table, next expiry first, with who renews each certificate, and writes it as JSON and CSV.

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: judge
 short_description: Evaluate the inspection results and plan the repairs
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and touches no node.
   - In check mode, it evaluates the state predicted after the steps recorded so far.
@@ -84,6 +84,41 @@ critical:
   type: int
   returned: always
   sample: 1
+warning:
+  description: Number of warnings.
+  type: int
+  returned: always
+settling:
+  description: Number of findings that are expected to resolve by themselves.
+  type: int
+  returned: always
+refused:
+  description: The repairs that are refused, each with its reason.
+  type: list
+  elements: dict
+  returned: always
+done:
+  description: Number of steps that this run has recorded so far.
+  type: int
+  returned: always
+report:
+  description: The path of C(report.json); empty if none was written.
+  type: str
+  returned: always
+not_reached:
+  description: The hosts that could not be inspected.
+  type: list
+  elements: str
+  returned: always
+keep_logs_of:
+  description: The hosts whose logs are saved before a repair.
+  type: list
+  elements: str
+  returned: always
+awaits_restore:
+  description: Whether the cluster stays down until etcd is restored.
+  type: bool
+  returned: always
 unknown:
   description: The checks without a result, each with C(code), C(host), C(why) and C(vital).
   type: list

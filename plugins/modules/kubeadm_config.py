@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubeadm_config
 short_description: Reconstruct the ConfigMap kubeadm-config from the running control plane
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control plane node.
     Then lets kubeadm generate manifests from it in a private directory, adds the settings that they lack, and generates them
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

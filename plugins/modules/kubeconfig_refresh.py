@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubeconfig_refresh
 short_description: Update the client certificate in old copies of admin.conf
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.
   - Only if the old certificate has the subject of admin.conf, was signed by the CA of this cluster and has not changed since it
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_admin_credential
 short_description: Move cluster-admin credentials out of the kubelet's files
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Moves certificates of C(system:masters) or C(kubeadm:cluster-admins) and their keys from the kubelet's certificate directory
     to the backup directory of the run on that node.
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_checkpoint
 short_description: Move damaged state files of the kubelet away
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - The kubelet does not start with these files, and recreates them by itself. If they may contain the devices, CPUs or memory of
     running pods, this needs the consent C(kubelet.checkpoint_broken).
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_config
 short_description: Restore the kubelet's configuration file from another node
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
     the same role.
@@ -19,6 +19,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

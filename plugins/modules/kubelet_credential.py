@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_credential
 short_description: Issue a new client certificate for a kubelet
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - The node generates a key, which never leaves it, and a CSR. A control plane node with the CA key signs the CSR if it is only
     for that node. The node verifies the certificate and configures the kubelet to use it.
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

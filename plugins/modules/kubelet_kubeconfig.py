@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_kubeconfig
 short_description: Recreate the kubelet's kubeconfig
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another node,
     and the path of the node's own certificate.
@@ -19,6 +19,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

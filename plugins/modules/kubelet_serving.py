@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_serving
 short_description: Let a kubelet create a new self-signed serving certificate
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file exists.
   - Backs up C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then verifies with a
@@ -20,6 +20,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_serving_approve
 short_description: Approve a kubelet's CSR for a serving certificate
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS handshake that
     the kubelet serves the new certificate.
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

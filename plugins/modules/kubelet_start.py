@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: kubelet_start
 short_description: Enable and start the kubelet
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy.
   - If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first, because it would
@@ -18,6 +18,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: node_info
 short_description: Inspect a Kubernetes node over SSH without changing it
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Pipes one POSIX sh probe over the connection and parses its answer on the controller.
   - Needs no Python, no temporary file and no free disk space on the node.
@@ -27,6 +27,7 @@ options:
       - M(kuberevive.cluster.judge) needs all of them to count the quorum of etcd.
     type: bool
     default: false
+    version_added: 1.0.0
   max_age:
     description:
       - Seconds for which this run's last inspection of the node is reused. The layers that a step may have changed are read again.

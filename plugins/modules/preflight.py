@@ -5,7 +5,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: preflight
 short_description: Check the inventory and the run's variables before any node is touched
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Fails with one sentence for each problem.
   - Warns of a variable whose name resembles one of this collection.

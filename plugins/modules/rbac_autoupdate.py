@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rbac_autoupdate
 short_description: Enable autoupdate for incomplete bootstrap roles and bindings
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody set
     it on purpose, so this needs the consent C(rbac.autoupdate_off).
@@ -17,6 +17,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

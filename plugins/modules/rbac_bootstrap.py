@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rbac_bootstrap
 short_description: Restart one kube-apiserver, which recreates the bootstrap roles and bindings
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects. It removes
     nothing.
@@ -19,6 +19,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: rbac_objects
 short_description: Recreate missing objects of kubeadm
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
     C(cluster-info) is created from admin.conf and the CA of this node, the ConfigMap of the kubelet from its kubelet
@@ -19,6 +19,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: runtime_config
 short_description: Restore the configuration of the container runtime from another node
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the
     same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. If no other node has one, a CRI plugin
@@ -19,6 +19,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

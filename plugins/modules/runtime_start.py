@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: runtime_start
 short_description: Start the container runtime
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Starts containerd, Docker or CRI-O and waits until it answers on its socket.
   - Starts cri-dockerd if the kubelet uses Docker through it.
@@ -18,6 +18,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

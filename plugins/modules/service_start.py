@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: service_start
 short_description: Enable and start disabled services
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its
     address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this order.
@@ -21,6 +21,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: settle
 short_description: Wait until the repaired components are healthy, and verify them
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - On every node, waits until its kubelet is healthy. On control plane nodes, also until the local kube-apiserver is ready (at its
     own address, with its certificate verified), until the leases of kube-controller-manager, kube-scheduler and of every
@@ -41,6 +41,7 @@ options:
         returns it.
     type: str
     default: ""
+    version_added: 1.0.0
 attributes:
   check_mode:
     description: Can run in check_mode; it waits for nothing then, since nothing was changed.

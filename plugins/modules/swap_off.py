@@ -7,7 +7,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: swap_off
 short_description: Disable swap, also after a reboot
-version_added: 1.0.0
+version_added: 0.1.0
 description:
   - Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that would enable
     them again.
@@ -18,6 +18,7 @@ options:
     description:
       - Names of irreversible changes that are allowed.
     type: list
+    version_added: 1.0.0
     elements: str
 extends_documentation_fragment:
   - kuberevive.cluster.step

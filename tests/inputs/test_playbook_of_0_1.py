@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import public_names
 from builders.ansible_playbook import ansible_playbook
 from builders.replayed import replayed
 
@@ -23,6 +24,8 @@ PLAY = """
       register: judged
     - assert:
         that: [judged.blind | length > 0, judged.blind == judged.unknown, judged.hopeless is sameas true]
+    - assert:
+        that: ["RESULTS | difference(judged.keys()) == []"]
     - include_role: {name: kuberevive.cluster.host, tasks_from: "{{ item }}"}
       loop: [swap_off, step]
       vars:
@@ -39,7 +42,8 @@ PLAY = """
 
 
 def test_its_modules_options_results_and_task_files_work(tmp_path: Path) -> None:
-    (tmp_path / "play.yml").write_text(PLAY, encoding="utf-8")
+    documented = [name.split()[-1] for name in public_names.today() if name.startswith("result judge ")]
+    (tmp_path / "play.yml").write_text(PLAY.replace("RESULTS", str(documented)), encoding="utf-8")
     log = tmp_path / "log"
     done = ansible_playbook("-i", str(replayed(tmp_path, REPAIR)), str(tmp_path / "play.yml"), env={"LOG": str(log)})
     assert done.returncode == 0, done.stdout + done.stderr
