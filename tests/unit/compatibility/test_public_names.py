@@ -105,8 +105,7 @@ def test_an_alert_fires_under_its_former_name(tmp_path: Path) -> None:
     cases = yaml.safe_load((ROOT / "tests" / "rules" / "controllers.test.yml").read_text(encoding="utf-8"))
     text = yaml.safe_dump({**cases, "rule_files": [str(FORMER_RULES)]}, width=10_000)
     assert "KubereviveControllerNoLeader" in text
-    for name, former in generated.FORMER_ALERTS.items():
-        text = text.replace(name, former)
+    text = text.replace("ControllerNoLeader", "NobodyLeads")
     (tmp_path / "test.yml").write_text(text, encoding="utf-8")
     done = subprocess.run(["promtool", "test", "rules", "test.yml"], cwd=tmp_path, capture_output=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

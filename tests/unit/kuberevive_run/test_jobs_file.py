@@ -131,7 +131,12 @@ def test_a_name_that_is_no_file_name() -> None:
 
 @pytest.mark.parametrize(
     ("text", "sentence"),
-    [(None, "there is no jobs file"), ("jobs: [", "is no YAML"), (b"\xff\xfe\xff", "cannot be read")],
+    [
+        (None, "there is no jobs file"),
+        ("jobs: [", "is no YAML"),
+        ("a: 1\nb:\u00a02\nc: 3", "line 3.*no-break spaces"),
+        (b"\xff\xfe\xff", "cannot be read"),
+    ],
 )
 def test_a_file_that_cannot_be_read(tmp_path: Path, text: str | bytes | None, sentence: str) -> None:
     path = tmp_path / "jobs.yml"

@@ -138,7 +138,7 @@ def test_steps_side_by_side_have_one_vault(shell: list[str], tmp_path: Path) -> 
     meanwhile = f'printf() {{ command printf "$@"; [ "$1" != x ] || rm -f {tmp_path}/first/run1/.[a-z]*; }}'
     done = run(shell, f"{tmp_path}/first {tmp_path}/second", f"{meanwhile}\nkr_backup_dir")
     assert done.stdout.split() == [f"{tmp_path}/first/run1", "@done"], done.stderr
-    assert [p.name for p in (tmp_path / "first" / "run1").iterdir()] == ["journal"]
+    assert sorted(p.name for p in (tmp_path / "first" / "run1").iterdir()) == ["format", "journal"]
 
 
 @pytest.mark.parametrize("lacking", ["bytes", "inodes"])

@@ -151,7 +151,8 @@ _KIND: dict[type, str] = {str: "a text", list: "a list", dict: "a mapping"}
 def read(path: Path) -> Any:
     """The file's YAML."""
     try:
-        return yaml.safe_load(path.read_bytes())  # it knows UTF-8 and UTF-16
+        text = path.read_bytes()
+        return yaml.safe_load(text)  # it knows UTF-8 and UTF-16
     except FileNotFoundError:
         raise BadInput(
             f"there is no jobs file {path}: write one (docs/scheduled.md), or name it by --jobs-file"
@@ -161,7 +162,9 @@ def read(path: Path) -> Any:
     except yaml.reader.ReaderError as error:
         raise BadInput(f"the jobs file {path} cannot be read: {str(error).splitlines()[0]}; save it as UTF-8") from None
     except yaml.YAMLError as error:
-        raise BadInput(f"the jobs file {path} is no YAML: {' '.join(str(error).split())}") from None
+        said = " ".join(str(error).replace('in "<byte string>",', "in").split())
+        hint = "; replace its no-break spaces with blanks" if "\N{NO-BREAK SPACE}".encode() in text else ""
+        raise BadInput(f"the jobs file {path} is no YAML: {said}{hint}") from None
 
 
 def metrics_dir(data: Any, path: Path) -> Path | None:
