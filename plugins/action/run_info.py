@@ -57,12 +57,15 @@ class ActionModule(StepBase):
 
     def _run(self, name: str, text: str) -> dict[str, Any]:
         size, __, packed = text.partition(" ")
+        kib = int(size) if size.isdigit() else 0
+        if packed.startswith("! "):
+            return {"run": name, "kib": kib, "repairs": [], "undo": {packed.removeprefix("! "): "unknown"}}
         changes = changes_of(base64.b64decode(packed).decode(errors="replace"))
         kinds = repairs_of(changes)
         # The journal does not say whether the earlier certificates have expired, or were replaced again since.
         kept = dict(undo_in(self._ask({"do": "tell", "id": name}), ()).kept) if CERTIFICATES in kinds else {}
         undo = {title_of(kind): outlook(kind, changes, kind == CERTIFICATES and kind in kept) for kind in kinds}
-        return {"run": name, "kib": int(size) if size.isdigit() else 0, "repairs": list(undo), "undo": undo}
+        return {"run": name, "kib": kib, "repairs": list(undo), "undo": undo}
 
 
 def _show(by_host: dict[str, list[dict[str, Any]]]) -> None:

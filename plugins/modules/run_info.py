@@ -18,6 +18,7 @@ options:
     type: str
     choices: [node, nothing, all]
     default: node
+    version_added: 1.1.0
 attributes:
   check_mode:
     description: Can run in check_mode and returns the same.

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # What earlier runs changed on this node, by their journals and backups. KR_ARG_DO:
-# list    every run: its size in KiB, and the steps that it took
+# list    every run: its size in KiB, and the steps that it took, or "!" and why they cannot be read
 # tell    of run KR_ARG_ID its journal, its records of objects, and of each file that it changed: what it is now,
 #         before, and as it was written, and when it was modified
 # undo    the files KR_ARG_BACK get their earlier content, KR_ARG_AWAY go, KR_ARG_SWITCHES (see kr_switch),
@@ -17,6 +17,7 @@ kr_runs() {
       kr_of=${kr_journal_of%/journal}
       kr_kib=$(kr_limit 20 du -sk "$kr_of" 2>/dev/null | cut -f1)
       kr_steps=$(sort -t "$(printf '\t')" -u -k2 "$kr_journal_of" | head -n 400 | kr_one_line)
+      ! kr_why=$(kr_too_new "${kr_of##*/}") || kr_steps="! $kr_why"
       kr_value "${kr_of##*/}" "${kr_kib:-0} $kr_steps"
     done
   done

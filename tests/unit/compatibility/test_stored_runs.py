@@ -14,6 +14,7 @@ from builders.captured import captured
 from builders.confined import step
 from builders.work import Work
 
+from ansible_collections.kuberevive.cluster.plugins.action.run_info import ActionModule as RunInfo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo, changes_of, repairs_of
@@ -158,6 +159,8 @@ def test_a_newer_format_is_neither_undone_nor_removed(shell: list[str], tmp_path
     work.store = cluster  # only node() is read
     with pytest.raises(StepRefused, match=re.escape(why)):
         run_undo.read(work, node.run, ["all"], cluster)
+    listed = RunInfo.__new__(RunInfo)._run(node.run, node.ask("list").values[node.run])
+    assert listed["undo"] == {why: "unknown"}
     later = "20280101T000000Z-0a1b2c3d"
     (tmp_path / "vault" / later).mkdir()
     pruned = step(shell, tmp_path, "run_prune.sh", run=later, keep="1", mib="1", remove=node.run)
