@@ -11,6 +11,7 @@ import csv
 import json
 import re
 from collections.abc import Iterator
+from dataclasses import fields
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -24,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import CODES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Refusal
 
 __all__ = ["LIST", "documentation", "grown", "listed", "since", "today"]
 
@@ -81,7 +82,9 @@ def _in_code() -> Iterator[str]:
     yield from _keys("certificates.json", json.loads(calendar_text.as_json(certificates, "run1")))
     columns = next(csv.reader(calendar_text.as_csv(certificates).splitlines()))
     yield from (f"key certificates.csv {name}" for name in columns)
-    yield from _keys("report.json", {"done": [to_plain(StepReport("swap_off", "m1", "", (), "done"))]})
+    # The reports among the fixtures have no such rows.
+    for key, row in (("done", StepReport), ("refused", Refusal)):
+        yield from (f"key report.json {key}.{field.name}" for field in fields(row))
 
 
 def _in_files(root: Path) -> Iterator[str]:

@@ -29,6 +29,7 @@ nav:
       - report.md
       - certificate-report.md
       - scheduled.md
+      - compatibility.md
       - safety.md
       - undo.md
       - limits.md

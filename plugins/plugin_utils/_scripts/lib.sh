@@ -78,7 +78,8 @@ kr_backup_dir() {
     case $KR_FULL in *" $kr_dir "*) continue ;; esac
     mkdir -p "$kr_root" 2>/dev/null
     kr_private "$kr_root" || continue
-    if mkdir -p "$kr_dir" 2>/dev/null && chmod 700 "$kr_root" "$kr_dir" && kr_stamp "$kr_dir" && kr_takes "$kr_dir"; then
+    if mkdir -p "$kr_dir" 2>/dev/null && chmod 700 "$kr_root" "$kr_dir" &&
+      kr_stamp "$kr_dir" && kr_takes "$kr_dir"; then
       echo "$kr_dir"
       return 0
     fi
