@@ -84,7 +84,7 @@ class _Section:
         self.data: dict[str, Any] = {}
         self.where = where
         for written, value in data.items():
-            key = _FORMER.get(written, written)
+            key = _FORMER.get(str(written), str(written))
             if key not in known:
                 raise BadInput(f"{where} has the unknown key {written!r}: remove it, or use one of {', '.join(known)}")
             if key != written and data.get(key, value) != value:
