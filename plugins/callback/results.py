@@ -49,7 +49,8 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         if not str(task.action).startswith(_OURS):
             return
         action = str(task.action).removeprefix(_OURS)
-        self._actions.setdefault(action, {})[host] = {key: data[key] for key in _KEPT if key in data}
+        kept = self._actions.setdefault(action, {}).setdefault(host, {})
+        kept.update({key: data[key] for key in _KEPT if key in data})
         written = []
         if action == "judge":
             self._phases.update(data.get("phases", ()))

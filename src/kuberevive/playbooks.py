@@ -41,7 +41,7 @@ class Result:
     exit_code: int
     report: dict[str, Any] = field(default_factory=dict)  # report.json or certificates.json; empty: none was written
     errors: list[str] = field(default_factory=list)
-    actions: dict[str, dict[str, Any]] = field(default_factory=dict)  # the last result of an action on each host
+    actions: dict[str, dict[str, Any]] = field(default_factory=dict)  # what an action returned on each host
     kinds: list[str] = field(default_factory=list)  # the repairs that had their turn
 
 
