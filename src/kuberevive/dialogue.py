@@ -3,22 +3,18 @@
 from __future__ import annotations
 
 import os
-import re
 import shutil
 import textwrap
 from collections.abc import Collection, Sequence
 from typing import Protocol
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in, removals
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import plain
 from kuberevive import process
 from kuberevive.commands import UsageError
 from kuberevive.playbooks import Result
 
 __all__ = ["Terminal", "repair"]
-
-_MEANINGS = {name.partition("=")[0]: meaning.replace("`", "") for name, meaning in CONSENTS.items()}
-_BETWEEN = re.compile(rf" (?=(?:{'|'.join(map(re.escape, _MEANINGS))})(?:[= ]|$))")  # a path may contain spaces, too
 
 
 class _Run(Protocol):
@@ -103,7 +99,7 @@ def _wanted(result: Result) -> dict[str, list[str]]:
     stopped = [(each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ())]
     found: dict[str, list[str]] = {}
     for each, reason in (*refused, *stopped):
-        if each["consent"] and not set(_BETWEEN.split(each["consent"])) <= set(_allowed(result)):
+        if each["consent"] and not set(names_in(each["consent"])) <= set(_allowed(result)):
             found.setdefault(each["consent"], []).append(f"{each['host']}: {reason}")
     return found
 
@@ -112,7 +108,7 @@ def _consents(result: Result, asked: set[str], terminal: Terminal) -> list[str]:
     """Those that the operator gives now. None is asked for twice."""
     given: list[str] = []
     for consent, reasons in _wanted(result).items():
-        names = _BETWEEN.split(consent)
+        names = names_in(consent)
         # The same repair from another host or file may be an alternative: the next preview shows whether it is still needed.
         if consent in asked or _kinds(names) & _kinds(given):
             continue
@@ -122,7 +118,7 @@ def _consents(result: Result, asked: set[str], terminal: Terminal) -> list[str]:
         for reason in dict.fromkeys(reasons):
             terminal.say(reason, "  ")
         for kind in sorted(_kinds(names)):
-            terminal.say(f"Yes means: {_MEANINGS[kind]}.", "  ")
+            terminal.say(f"Yes means: {meaning(kind).replace('`', '')}.", "  ")
         answer = terminal.ask("Allow it? Type yes or no:")
         while answer not in ("yes", "no", "n", ""):
             answer = terminal.ask("Type the whole word, yes or no:")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 
-__all__ = ["CONSENTS", "RUN_ID", "meaning", "removal_consent", "removals"]
+__all__ = ["CONSENTS", "RUN_ID", "meaning", "names_in", "removal_consent", "removals"]
 
 RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
 _REMOVAL = "backup.remove=RUN"
@@ -129,6 +129,12 @@ CONSENTS: dict[str, str] = {
 def meaning(name: str) -> str:
     """What saying yes to it means, also if it has a value; empty: there is no such consent."""
     return next((text for known, text in CONSENTS.items() if known.partition("=")[0] == name.partition("=")[0]), "")
+
+
+def names_in(consent: str) -> list[str]:
+    """A refusal may need several consents, with spaces between them. A path in one of them may contain spaces, too."""
+    known = "|".join(re.escape(name.partition("=")[0]) for name in CONSENTS)
+    return re.split(rf" (?=(?:{known})(?:[= ]|$))", consent) if consent else []
 
 
 def removal_consent(run: str) -> str:

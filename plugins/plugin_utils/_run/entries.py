@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import LATER
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.alike import NodeMessage, Wording
@@ -208,7 +208,7 @@ class Writer:
         entries = []
         for same in _by_repair(refusals):
             entry = self._entry(_codes(same), ((each.host, each.reason) for each in same), tone="warning")
-            entries.append(self._asking(entry, same[0].consent.split(), again))
+            entries.append(self._asking(entry, names_in(same[0].consent), again))
         return Section("Refused:", entries) if entries else None
 
     def _asking(self, entry: Entry, consents: Collection[str], again: Collection[str]) -> Entry:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import playbook_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
@@ -207,7 +207,7 @@ def save(
 
 
 def _means(consent: str) -> str:
-    return ". ".join(filter(None, map(meaning, consent.split())))
+    return ". ".join(filter(None, map(meaning, names_in(consent))))
 
 
 def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:

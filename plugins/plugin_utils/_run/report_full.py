@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
@@ -143,9 +143,9 @@ def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[
 
 def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
     if consent:
-        yield from (Line(f"      {name} means: {meaning(name)}") for name in consent.split() if meaning(name))
+        yield from (Line(f"      {name} means: {meaning(name)}") for name in names_in(consent) if meaning(name))
         yield Line("      to allow it:")
-        yield from command(rerun.allowing(again, {*cluster.allow, *consent.split()}))
+        yield from command(rerun.allowing(again, {*cluster.allow, *names_in(consent)}))
 
 
 def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:

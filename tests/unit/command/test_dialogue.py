@@ -10,7 +10,7 @@ from kuberevive.commands import UsageError
 from kuberevive.dialogue import Terminal, repair
 from kuberevive.playbooks import Result
 
-RESTORE = "etcd.snapshot_restore=m1:/my backups/a.db"
+RESTORE = "etcd.snapshot_restore=m1:/my backups/old copy.db"
 
 
 class Operator(Terminal):
