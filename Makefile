@@ -1,42 +1,47 @@
-# make setup: packages, virtualenv. make test: the whole proof. make demo: the product, shown on the lab.
-PROFILE ?= current
+# make demo: the product, shown on the lab. make unit: the quick loop. make test: the whole proof.
+PROFILE ?= v1.31
 VENV := .venv/bin
 unexport PYTHONDONTWRITEBYTECODE # or each of hundreds of Python processes compiles the tests and the lab again
 
-.PHONY: setup lint unit sanity generated docs dist test test-all demo bench lab-down clean
+.PHONY: venv setup lint unit sanity generated docs dist test test-all demo bench lab-down clean
 
-setup: .venv/.ready
+# Needs only Python.
+venv: .venv/.ready
 
-.venv/.ready: requirements.txt roles/scheduled_renewal/files/requirements.txt lab/setup-host.sh
-	lab/setup-host.sh
+.venv/.ready: requirements.txt roles/scheduled_renewal/files/requirements.txt
 	python3 -c 'import sys; sys.exit(sys.version_info < (3, 11) and "Python 3.11 or newer is needed here: ansible-core 2.19 asks for it")'
 	python3 -m venv .venv
 	$(VENV)/pip install -q --disable-pip-version-check -r requirements.txt
 	touch $@
 
-lint: setup
+# Also Debian's packages for the lab and the tests, as root.
+setup:
+	lab/setup-host.sh --tests
+	$(MAKE) --no-print-directory venv
+
+lint: venv
 	tests/lint.sh
 
 # The quick loop: lint, and the unit tests with one shell of the three. Many of them wait, hence four workers.
 # tests/inputs, which runs whole playbooks, is part of make test.
-unit: setup
+unit: venv
 	tests/lint.sh
 	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 4 --dist worksteal tests/unit
 
 # ansible-test sanity, which is part of make test-all.
-sanity: setup
+sanity: venv
 	tests/sanity.sh
 
 # Documentation and tables that follow from the code.
-generated: setup
+generated: venv
 	PYTHONPATH=collections:tests $(VENV)/python tests/generated.py
 
 # The documentation as a website, in build/site.
-docs: setup
+docs: venv
 	NO_MKDOCS_2_WARNING=1 $(VENV)/mkdocs build --strict -q -f extras/site/mkdocs.yml
 
 # The collection, a wheel of kuberevive-run, and a bundle for a site without a network, in build/dist.
-dist: setup
+dist: venv
 	extras/dist/make.sh
 
 test: setup
@@ -46,7 +51,9 @@ test: setup
 test-all: setup
 	KUBEREVIVE_SHARD=$(SHARD) tests/run.sh --all
 
-demo: setup
+demo:
+	lab/setup-host.sh
+	$(MAKE) --no-print-directory venv
 	tests/demo.sh $(PROFILE)
 
 bench: setup

@@ -1,10 +1,13 @@
 #!/bin/sh
-# Installs what the lab and the tests need from Debian on the machine that runs them. Safe to run again.
+# Installs what the lab needs from Debian on this machine; with --tests, also the programs that unit tests use.
+# Safe to run again.
 set -eu
 
 packages="podman runc containernetworking-plugins mmdebstrap xfsprogs e2fsprogs haproxy iproute2 iptables
-    openssh-client util-linux kmod gcc libc6-dev etcd-server etcd-client conntrack keepalived nftables
-    openssl curl dash busybox shellcheck python3-venv prometheus systemd chromium fonts-dejavu-core"
+    openssh-client util-linux kmod gcc libc6-dev conntrack keepalived nftables openssl curl python3-venv"
+if [ "${1:-}" = --tests ]; then
+    packages="$packages etcd-server etcd-client dash busybox shellcheck prometheus systemd chromium fonts-dejavu-core"
+fi
 
 if [ "$(id -u)" -ne 0 ]; then
     echo "setup-host: the lab makes containers, mounts and loop devices: run it as root" >&2
@@ -35,7 +38,3 @@ if [ -n "$missing" ]; then
     # shellcheck disable=SC2086 # a list of words on purpose
     RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
 fi
-
-for tool in go podman runc mmdebstrap mkfs.xfs mkfs.ext4 haproxy ssh-keygen promtool systemd-analyze; do
-    command -v "$tool" >/dev/null || { echo "setup-host: $tool is missing" >&2; exit 1; }
-done

@@ -3,7 +3,7 @@
 # command, the data still there.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-profile=${1:-current}
+profile=${1:-v1.31}
 name=demo
 out=$(mktemp -d "${TMPDIR:-/tmp}/kuberevive-demo.XXXXXX")
 inventory=$out/inventory.yml
@@ -29,7 +29,7 @@ as_operator() {
   [ "$rc" -eq "$wanted" ] || { printf 'demo: exit code %d was expected\n' "$wanted" >&2; false; }
 }
 
-say "A fresh cluster of the profile '$profile': three masters, one worker (building its binaries takes long, once)"
+say "A fresh cluster of the profile '$profile': three masters, one worker (the first one takes some minutes)"
 lab/lab down --name "$name" >/dev/null 2>&1
 lab/lab up --name "$name" --profile "$profile"
 lab/lab inventory --name "$name" >"$inventory"

@@ -15,8 +15,8 @@ trap 'rm -f "$said" "$last"' EXIT
 rc=0
 .venv/bin/pytest -n 3 --dist worksteal tests/unit tests/inputs | tee "$said" || rc=$?
 tail -n 1 "$said" >"$last"
-# Inside a test, the first build would show no progress for half an hour.
-if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build current legacy >/dev/null; then
+# Inside a test, the first build would show no progress for minutes.
+if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build v1.31 legacy >/dev/null; then
   rc=1
   echo "building the lab's components: 1 failed in ${SECONDS}s" | tee -a "$last"
 fi

@@ -7,6 +7,7 @@ import json
 import shutil
 import tarfile
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from kr_lab import podman
@@ -14,7 +15,7 @@ from kr_lab.build import Profile
 from kr_lab.host import LAB_DIR, LabError, lock, run, step
 from kr_lab.store import STORE, attach, clone, detach, new_disk, ssh_key
 
-__all__ = ["base_key", "bootstrap", "ensure_base", "image_tags", "import_images", "tree_hash"]
+__all__ = ["base_key", "bootstrap", "ensure_base", "ensure_debian", "image_tags", "import_images", "tree_hash"]
 
 _PACKAGES = (
     *("systemd", "systemd-sysv", "dbus", "openssh-server", "sudo", "curl", "ca-certificates", "openssl", "python3"),
@@ -51,7 +52,7 @@ def base_key(profile: Profile) -> str:
     """What the base disk is made of, as a short hash: another key, another disk."""
     public = ssh_key().with_suffix(".pub").read_text(encoding="utf-8")
     data = repr((_RECIPE, _PACKAGES, _HOST_BINARIES, _CNI_NAMES, _MASKED, profile.apt))
-    layers = tree_hash(*(LAB_DIR / "node" / layer for layer in ("common", profile.runtime)))
+    layers = tree_hash(*(LAB_DIR / "node" / layer for layer in profile.layers))
     parts = (profile.key, public, data, layers)
     return f"{profile.name}-{hashlib.sha256('|'.join(parts).encode()).hexdigest()[:12]}"
 
@@ -80,7 +81,7 @@ def ensure_base(profile: Profile) -> Path:
             _discard(old)
         fresh = disk.with_suffix(".new")
         place = STORE / "base" / f"{profile.name}-root"
-        clone(_debian(profile), fresh)
+        clone(ensure_debian(profile.apt), fresh)
         attach(fresh, place)
         try:
             _configure(profile, place)
@@ -93,15 +94,15 @@ def ensure_base(profile: Profile) -> Path:
     return disk
 
 
-def _debian(profile: Profile) -> Path:
+def ensure_debian(extra: Sequence[str]) -> Path:
     """Debian and its packages alone: the slow part, and the same for profiles with the same runtime."""
-    packages = [*_PACKAGES, *profile.apt]
+    packages = [*_PACKAGES, *extra]
     disk = STORE / "base" / f"debian-{hashlib.sha256(' '.join(packages).encode()).hexdigest()[:12]}.ext4"
-    if disk.exists() and time.time() - disk.stat().st_mtime < _DEBIAN_DAYS * 86400:
-        return disk
-    place = STORE / "base" / "debian-root"
-    with new_disk(disk, place), step("base system (Debian bookworm)"):
-        bootstrap(packages, place)
+    with lock("debian"):
+        if not disk.exists() or time.time() - disk.stat().st_mtime > _DEBIAN_DAYS * 86400:
+            place = STORE / "base" / "debian-root"
+            with new_disk(disk, place), step("base system (Debian bookworm)"):
+                bootstrap(packages, place)
     return disk
 
 
@@ -140,7 +141,7 @@ def bootstrap(packages: list[str], root: Path) -> None:
 
 
 def _configure(profile: Profile, root: Path) -> None:
-    for layer in ("common", profile.runtime):
+    for layer in profile.layers:
         shutil.copytree(LAB_DIR / "node" / layer, root, dirs_exist_ok=True)
     (root / "etc/sudoers.d/lab").chmod(0o440)
     for name in _HOST_BINARIES:

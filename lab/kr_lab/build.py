@@ -8,15 +8,16 @@ import os
 import shutil
 import subprocess
 import sys
+import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
 from kr_lab.conda import unpack
-from kr_lab.host import LabError, remove_tree, say
+from kr_lab.host import LabError, each, remove_tree, say
 from kr_lab.images import write_image
-from kr_lab.recipes import Plan, Recipe, load_plan, profile_names
+from kr_lab.recipes import RECIPES, Plan, Recipe, load_plan, load_recipe, profile_names
 
 __all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_profile"]
 
@@ -43,6 +44,7 @@ class Profile:
     images: tuple[Path, ...]
     key: str
     apt: tuple[str, ...]
+    layers: tuple[str, ...]
     control_plane: dict[str, Path]  # the components' own programs, which are in the images too
 
 
@@ -92,8 +94,11 @@ def _run(recipe: Recipe, argv: Sequence[str], cwd: Path, env: Mapping[str, str] 
     return done.stdout
 
 
+_GO = "go-1.26.3"  # the recipe of the compiler
+_COMPILER = threading.Lock()
 # Nothing of the person's own Go settings may change what is built.
 _GO_ENV = {"CGO_ENABLED": "0", "GOFLAGS": "", "GOWORK": "off", "GOOS": "linux", "GOARCH": "amd64"}
+_GO_ENV |= {"GOROOT": "", "GOTOOLCHAIN": "local"}
 _GO_ENV |= {"GOGC": "400", "GOMEMLIMIT": "3GiB"}  # by default, the compiler collects garbage for a quarter of its time
 
 
@@ -119,58 +124,17 @@ def _containerd_stamp(version: str) -> list[str]:
 _STAMPS: dict[str, Callable[[str], list[str]]] = {"kubernetes": _kubernetes_stamp, "containerd": _containerd_stamp}
 
 
-def _openapi_packages(vendor: Path) -> list[str]:
-    """Every package with the marker in any file: its ``doc.go`` alone would miss types the apiserver needs."""
-    found: set[str] = set()
-    for path in (vendor / "k8s.io").rglob("*.go"):
-        if b"+k8s:openapi-gen=" in path.read_bytes():
-            found.add(str(path.parent.relative_to(vendor)))
-    return sorted(found)
-
-
-def _mend_openapi(recipe: Recipe, work: Path) -> None:
-    """Generate the OpenAPI models the way that era's own build did: from a GOPATH."""
-    say(f"building {recipe.title} OpenAPI models …")
-    for name in ("go.mod", "go.sum"):
-        shutil.copy(recipe.folder / name, work)
-    _run(recipe, ["go", "mod", "vendor"], work, _GO_ENV)
-    tool = work / "openapi-gen"
-    argv = ["go", "build", "-trimpath", "-mod=vendor", "-o", str(tool), "k8s.io/kube-openapi/cmd/openapi-gen"]
-    _run(recipe, argv, work, _GO_ENV)
-    gopath = work / "gopath"
-    gopath.mkdir()
-    (gopath / "src").symlink_to(work / "vendor")
-    argv = [
-        str(tool),
-        "--go-header-file=/dev/null",
-        f"--input-dirs={','.join(_openapi_packages(work / 'vendor'))}",
-        "--output-package=k8s.io/kubernetes/pkg/generated/openapi",
-        "--output-file-base=zz_generated.openapi",
-        f"--output-base={gopath / 'src'}",
-        f"--report-filename={work / 'openapi-report'}",
-    ]
-    env = {**_GO_ENV, "GO111MODULE": "off", "GODEBUG": "gotypesalias=0", "GOPATH": str(gopath)}
-    _run(recipe, argv, gopath / "src" / "k8s.io" / "kubernetes", env)
-
-
-_MENDS: dict[str, Callable[[Recipe, Path], None]] = {"openapi": _mend_openapi}
-
-
 def _build_go(recipe: Recipe, place: Path) -> None:
-    source, mode = recipe.folder, "-mod=readonly"
-    work = place / "work"
-    for mend in recipe.mends:
-        work.mkdir(exist_ok=True)
-        _MENDS[mend](recipe, work)
-        source, mode = work, "-mod=vendor"
+    go = str(_binary([_ensure_component(load_recipe(RECIPES / _GO))], "go"))
     stamp = _STAMPS[recipe.stamp](recipe.version) if recipe.stamp else []
-    flags = ["-trimpath", "-buildvcs=false", mode, "-ldflags", " ".join(["-s", "-w", *stamp])]
+    flags = ["-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", " ".join(["-s", "-w", *stamp])]
     if recipe.tags:
         flags += ["-tags", ",".join(recipe.tags)]
-    for number, (binary, package) in enumerate(recipe.packages.items(), 1):
-        say(f"building {recipe.title} {binary} ({number}/{len(recipe.packages)}) …")
-        _run(recipe, ["go", "build", *flags, "-o", str(place / "bin" / binary), package], source, _GO_ENV)
-    remove_tree(work)
+    # One build takes all cores and much memory, and the next one reuses its packages.
+    with _COMPILER:
+        for number, (binary, package) in enumerate(recipe.packages.items(), 1):
+            say(f"building {recipe.title} {binary} ({number}/{len(recipe.packages)}) …")
+            _run(recipe, [go, "build", *flags, "-o", str(place / "bin" / binary), package], recipe.folder, _GO_ENV)
 
 
 def _build_debian(recipe: Recipe, place: Path) -> None:
@@ -199,10 +163,11 @@ def _build_c(recipe: Recipe, place: Path) -> None:
 def _build_conda(recipe: Recipe, place: Path) -> None:
     say(f"fetching {recipe.title} from conda-forge …")
     for name, sha256 in recipe.conda.items():
-        unpack(name, sha256, place / "package")
-        for program in (place / "package/bin").iterdir():
-            program.rename(place / "bin" / program.name)
-        remove_tree(place / "package")
+        package = place / "package"
+        unpack(name, sha256, package)
+        remove_tree(package / "info")
+        shutil.copytree(package, place, symlinks=True, copy_function=os.rename, dirs_exist_ok=True)
+        remove_tree(package)
 
 
 _BUILDERS: dict[str, Callable[[Recipe, Path], None]] = {
@@ -273,7 +238,7 @@ def _ensure_image(name: str, tag: str, components: Sequence[_Built]) -> Path:
 def ensure_profile(profile: str) -> Profile:
     """The profile with all it needs in the cache; what is missing is built."""
     plan = load_plan(profile)
-    components = [_ensure_component(recipe) for recipe in plan.components]
+    components = each(_ensure_component, plan.components)
     tags = _image_tags(plan, components)
     images = tuple(_ensure_image(name, tag, components) for name, tag in sorted(tags.items()))
     parts = [plan.runtime, *plan.node, *plan.apt, *(built.place.name for built in components)]
@@ -286,6 +251,7 @@ def ensure_profile(profile: str) -> Profile:
         images=images,
         key=hashlib.sha256("|".join(parts).encode()).hexdigest()[:12],
         apt=plan.apt,
+        layers=plan.layers,
         control_plane={name: _binary(components, name) for name in CONTROL_PLANE},
     )
 

@@ -184,7 +184,7 @@ def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(prog="lab", description="A real Kubernetes cluster on this machine, to be broken.")
     commands = top.add_subparsers(required=True, metavar="COMMAND")
     one = _add(commands, "up", _up, "bring a healthy cluster up")
-    one.add_argument("--profile", default="current", help="current, legacy or another of lab/recipes/profiles")
+    one.add_argument("--profile", default="v1.31", help="one of lab/recipes/profiles (default: %(default)s)")
     one.add_argument("--masters", type=int, default=3)
     one.add_argument("--workers", type=int, default=1)
     one.add_argument("--encryption", choices=PROVIDERS, default="", help="encrypt secrets at rest (default: not)")

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
 from kr_lab import podman
+from kr_lab.base import ensure_debian
 from kr_lab.build import ensure_profile
 from kr_lab.encryption import check_provider
 from kr_lab.golden import copy_golden, golden_indexes, has_golden, make_golden
@@ -28,6 +30,7 @@ from kr_lab.host import (
 from kr_lab.inventory import inventory, write_known_hosts
 from kr_lab.network import free_index, remove_network
 from kr_lab.power import close_ssh, start
+from kr_lab.recipes import load_plan
 from kr_lab.state import Lab, all_labs, check_name, load
 from kr_lab.store import STORE, attach, close_store, is_mounted, open_store
 from kr_lab.units import check_control_plane
@@ -53,7 +56,10 @@ def up(
         say(f"lab '{name}' was not finished: it is made anew")
         down(standing)
     began = time.monotonic()
-    profile = ensure_profile(profile_name)
+    with ThreadPoolExecutor(1) as beside:  # on a new machine both take minutes
+        debian = beside.submit(ensure_debian, load_plan(profile_name).apt)
+        profile = ensure_profile(profile_name)
+        debian.result()
     with lock("names"):
         kubectl = str(profile.bins["kubectl"])
         what = (profile.name, profile.kubernetes, profile.runtime)

@@ -36,7 +36,6 @@ class Recipe:
     tags: tuple[str, ...]
     stamp: str
     """Go: the way the version is written into the binaries, or an empty string."""
-    mends: tuple[str, ...]
     debian: tuple[str, ...]
     """Debian: the packages whose files make the tree."""
     conda: Mapping[str, str]
@@ -64,6 +63,8 @@ class Plan:
     components: tuple[Recipe, ...]
     node: tuple[str, ...]
     apt: tuple[str, ...]
+    layers: tuple[str, ...]
+    """The folders of lab/node that are copied onto a node, each over the one before."""
     extra_images: Mapping[str, str]
 
     @property
@@ -116,7 +117,6 @@ def load_recipe(folder: Path) -> Recipe:
         packages=_pairs(data.get("packages")),
         tags=_names(data.get("tags")),
         stamp=str(data.get("stamp", "")),
-        mends=_names(data.get("mends")),
         debian=_names(data.get("debian")),
         conda=_pairs(data.get("conda")),
         binaries=_pairs(data.get("binaries")),
@@ -143,6 +143,7 @@ def load_plan(profile: str, recipes: Path = RECIPES) -> Plan:
         components=tuple(load_recipe(recipes / name) for name in _names(data["components"])),
         node=_names(data["node"]),
         apt=_names(data.get("apt")),
+        layers=("common", str(data["runtime"]), *_names(data.get("layers"))),
         extra_images=_pairs(data.get("extra_images")),
     )
     if not any(recipe.name == "kubernetes" for recipe in plan.components):

@@ -9,3 +9,4 @@ prove:
       ! $api -n kube-public get rolebinding kubeadm:bootstrap-signer-clusterinfo
       ! $api get clusterrolebinding kubeadm:node-autoapprove-bootstrap
 logins: true
+everyday: false # only in make test-all: 1.36 has to be compiled; healthy-1-31 plays it each day

@@ -1,7 +1,7 @@
 says: >-
   The power of the whole cluster went, and two of three etcd disks came back empty. A joined member that is empty would be filled by
   the survivor and make a quorum with it, without what only the two had committed: none of them is started, and nothing is replaced.
-profile: current
+profile: v1.31
 breaks:
   - {fault: incident.two_disks_lost}
 finds:

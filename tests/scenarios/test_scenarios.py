@@ -1,6 +1,6 @@
 """Every scenario of molecule/, by Molecule: create, break, diagnose, --check, repair, repair again, verify, destroy.
 
-One of them: pytest tests/scenarios -k compound-current. What it said: tests/output/<scenario>*.
+One of them: pytest tests/scenarios -k compound-1-31. What it said: tests/output/<scenario>*.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 ---
 runtime: docker
 components:
-  - kubernetes-1.20.15
+  - kubernetes-1.20.3
+  - libc-2.36
   - etcd-3.4.23
   - coredns-1.7.0
   - xtables-1.8.9

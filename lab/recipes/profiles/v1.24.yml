@@ -1,10 +1,12 @@
 ---
 runtime: containerd
+layers: [containerd-1]
 components:
-  - kubernetes-1.24.17
-  - etcd-3.6.16
-  - containerd-2.3.7
-  - coredns-1.14.2
+  - kubernetes-1.24.3
+  - libc-2.36
+  - etcd-3.5.21
+  - containerd-1.6.20
+  - coredns-1.8.4
   - xtables-1.8.9
   - pause-1
   - web-1

@@ -1,8 +1,9 @@
 ---
 runtime: containerd
 components:
-  - kubernetes-1.33.13
-  - etcd-3.6.16
+  - kubernetes-1.33.4
+  - libc-2.36
+  - etcd-3.5.21
   - containerd-2.3.7
   - coredns-1.14.2
   - xtables-1.8.9

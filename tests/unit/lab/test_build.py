@@ -49,11 +49,13 @@ def layer_names(archive: Path) -> dict[str, tarfile.TarInfo]:
 def test_profile_is_complete(name: str) -> None:
     plan = load_plan(name)
     made = {binary for recipe in plan.components for binary in (*recipe.packages, *recipe.binaries)}
-    made |= {binary for recipe in plan.components for file in recipe.conda for binary in PREBUILT[file.split("-1.")[0]]}
+    files = [file.split("-1.")[0] for recipe in plan.components for file in recipe.conda]
+    made |= {binary for file in files for binary in PREBUILT.get(file, ())}
     filled = {image for recipe in plan.components for image in (*recipe.images, *recipe.tree_in)}
     assert set(plan.node) <= made
     control_plane = {"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"}
     assert control_plane | {"etcd", "coredns", "pause", "web"} <= filled
+    assert all((RECIPES.parent / "node" / layer).is_dir() for layer in plan.layers)
     assert plan.runtime in {"containerd", "docker"}
     assert ("containerd" in plan.node) == (plan.runtime == "containerd")
 
@@ -120,16 +122,25 @@ def test_kubernetes_stamp_carries_the_version_kubeadm_asks_for() -> None:
     assert "-X k8s.io/client-go/pkg/version.gitMinor=20" in stamp
 
 
-def test_openapi_packages_are_found_by_any_file(tmp_path: Path) -> None:
-    for name, text in {
-        "a/doc.go": "// +k8s:openapi-gen=true",
-        "b/quantity.go": "// +k8s:openapi-gen=true",
-        "c/x.go": "",
-    }.items():
-        path = tmp_path / "k8s.io" / name
-        path.parent.mkdir(parents=True)
-        path.write_text(f"{text}\npackage p\n", encoding="utf-8")
-    assert build._openapi_packages(tmp_path) == ["k8s.io/a", "k8s.io/b"]
+@pytest.mark.parametrize("name", ["v1.31", "legacy"])
+def test_the_profiles_of_make_test_compile_no_kubernetes(name):
+    assert {recipe.kind for recipe in load_plan(name).components if recipe.name == "kubernetes"} == {"conda"}
+
+
+def test_a_conda_package_keeps_what_its_programs_need(tmp_path, monkeypatch):
+    def unpack(name, sha256, place):
+        for path in ("go/bin/go", "go/src/fmt.go", "info/index.json"):
+            (place / path).parent.mkdir(parents=True, exist_ok=True)
+            (place / path).write_text(path)
+        (place / "bin").mkdir()
+        (place / "bin/go").symlink_to("../go/bin/go")
+
+    monkeypatch.setattr(build, "CACHE", tmp_path / "cache")
+    monkeypatch.setattr(build, "unpack", unpack)
+    built = build._ensure_component(load_recipe(RECIPES / build._GO))
+    assert built.binary("go").read_text() == "go/bin/go"
+    assert (built.place / "go/src/fmt.go").exists()
+    assert sorted(path.name for path in built.place.iterdir()) == ["bin", "go"]
 
 
 def test_image_is_one_named_layer(tmp_path: Path) -> None:
@@ -211,7 +222,7 @@ def test_image_names_are_what_kubeadm_prints(cache: Path, tmp_path: Path) -> Non
     printed = "k8s.gcr.io/kube-proxy:v1.20.15\\nregistry.k8s.io/coredns/coredns:v1.8.6\\nlocalhost:5000/pause:3.2\\n"
     kubeadm = cache / "components" / "bin" / "kubeadm"
     kubeadm.parent.mkdir(parents=True)
-    kubeadm.write_text(f'#!/bin/sh\n[ "$5" = v1.20.15 ] && printf "{printed}"\n', encoding="utf-8")
+    kubeadm.write_text(f'#!/bin/sh\n[ "$5" = v1.20.3 ] && printf "{printed}"\n', encoding="utf-8")
     kubeadm.chmod(0o755)
     kubernetes = next(recipe for recipe in plan.components if recipe.name == "kubernetes")
     tags = build._image_tags(plan, [build._Built(kubernetes, kubeadm.parent.parent)])

@@ -1,0 +1,4 @@
+---
+kind: conda
+conda:
+  go-1.26.3-h1a1113d_0.conda: 79ca91d63d14f0eb151a6e3e199b880e277e8485083f7001321b6c3178f877da

@@ -1,0 +1,14 @@
+---
+runtime: containerd
+components:
+  - kubernetes-1.37.2
+  - etcd-3.7.0
+  - containerd-2.3.7
+  - coredns-1.14.2
+  - xtables-1.8.9
+  - pause-1
+  - web-1
+node: [kubeadm, kubectl, kubelet, containerd, containerd-shim-runc-v2, ctr, etcdctl, etcdutl]
+apt: []
+extra_images:
+  web: registry.k8s.io/kuberevive/web:1
