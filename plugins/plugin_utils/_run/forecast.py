@@ -19,8 +19,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 
 __all__ = ["after_check", "before_run"]
 
-# As the playbooks have them: a full disk prevents a hold, so the holds have a second turn after the hosts.
-_TURNS = (*PHASES[:2], "etcd_hold", *PHASES[2:])
+# As the playbooks have them: holds come again after a full disk was cleaned up, and etcd members after a restore.
+_AGAIN = {"host": ("etcd_hold",), "etcd": ("etcd",)}
+_TURNS = tuple(turn for phase in PHASES for turn in (phase, *_AGAIN.get(phase, ())))
 
 
 def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -> Judgement:
@@ -102,7 +103,7 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
     left = after.keys() - {finding.id for finding in awaited}
     lasting = {(o.code, o.host) for o in observed.unknown if not o.cause}
     stays = {o: o.cause in left or (o.code, o.host) in lasting for o in predicted.unknown}
-    refusals = tuple(r for r in predicted.refusals if any(f"{code}@{r.host}" in left for code in r.codes))
+    refusals = tuple(r for r in predicted.refusals if r.consent or any(f"{code}@{r.host}" in left for code in r.codes))
     return replace(
         predicted,
         findings=tuple(finding for finding in predicted.findings if finding.id in left),

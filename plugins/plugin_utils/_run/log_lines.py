@@ -13,8 +13,10 @@ _TIME = r"\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?
 _ID = r"(?:[0-9a-f]{64}|[0-9a-f]{32}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})"
 _STRING = r'(?:[^"\\]|\\.)*'
 _DOCKER = re.compile(rf'\{{"log":"({_STRING})(?:","stream":"\w+","time":"[^"]*"\}})?')
-_ZAP = re.compile(rf'\{{"level":"\w+",(?:"(?:ts|logger|caller)":"?[^",]*"?,)*"msg":"({_STRING})",?(.*?)\}}?$')
-_FIELD = re.compile(rf'"([\w.-]+)":("{_STRING}"|[^,"]+),?')
+_VALUE = rf'"{_STRING}"|\{{[^{{}}]*\}}|\[[^\[\]]*\]|[\w.+-]+'
+_FIELD = re.compile(rf',"([\w.-]+)":({_VALUE})')
+_ZAP = re.compile(rf'\{{"level":"\w+"((?:{_FIELD.pattern})+)\}}?')
+_OF_THE_LOGGER = ("ts", "logger", "caller", "stacktrace")
 _NOISE = re.compile(
     "|".join(
         (
@@ -24,7 +26,8 @@ _NOISE = re.compile(
             rf"{_TIME} [CEWNID] \| ",  # etcd up to 3.4
             rf'\btime="{_TIME}" level=\w+ (?:msg=)?',  # containerd and Docker
             r"\[ *\d+\.\d{6}\] ",  # the kernel
-            r' logger="[^"]*"',
+            r' (?:logger|reflector)="[^"]*"',
+            rf"_{_ID}(?=, renewTime)",  # after the name of the holder of a lease
             rf' \w*(?:ID|Id)=\\*"?(?:\w+://)?{_ID}\\*"?',
             rf'\({_ID}\)(?=\\*")',  # after the name of a pod
             rf' \\*"{_ID}\\*"',
@@ -45,5 +48,6 @@ def _unquoted(text: str) -> str:
 
 def _message(entry: re.Match[str]) -> str:
     """Of a line of etcd in JSON: its message, and its other fields after it."""
-    fields = _FIELD.sub(lambda field: "" if field[1] == "stacktrace" else f" {field[1]}={field[2]}", entry[2])
-    return f"{_unquoted(entry[1])}{fields}"
+    fields = {name: value for name, value in _FIELD.findall(entry[1]) if name not in _OF_THE_LOGGER}
+    message = _unquoted(fields.pop("msg", '""')[1:-1])
+    return " ".join([message, *(f"{name}={value}" for name, value in fields.items())]).lstrip()

@@ -9,7 +9,6 @@ from pathlib import Path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
     WOULD,
@@ -66,7 +65,7 @@ def in_full(
 def _expected(title: str, findings: Collection[Finding]) -> Iterator[Line]:
     if findings:
         yield from (Line(""), Line(title))
-    yield from (Line(f"  {each.host}  {each.code}: {tidy(each.summary)}") for each in findings)
+    yield from (Line(f"  {each.host}  {each.code}: {each.summary}") for each in findings)
 
 
 def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
@@ -77,9 +76,9 @@ def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
     for depth, finding in walk(judgement.findings):
         indent = "  " + "    " * depth
         arrow = "-> " if depth else ""
-        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.host}  {finding.code}: {tidy(finding.summary)}"
+        title = f"{indent}{arrow}{finding.severity.upper():8} {finding.host}  {finding.code}: {finding.summary}"
         yield Line(title, finding.severity)
-        yield from (Line(f"{indent}         {tidy(line)}") for line in finding.evidence)
+        yield from (Line(f"{indent}         {line}") for line in finding.evidence)
         if playbook := rerun.playbook_for(finding.repair):
             yield Line(f"{indent}         repaired by {rerun.mention(Path(playbook).stem, again)}")
         if finding.refs and not depth:

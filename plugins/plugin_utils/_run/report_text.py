@@ -8,6 +8,7 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
     WOULD,
@@ -55,7 +56,8 @@ def as_text(
     """
     writer = Writer(cluster, is_brief=True)
     if full:
-        lines = list(in_full(judgement, cluster, done if show == "end" else None, inside, again))
+        every = in_full(judgement, cluster, done if show == "end" else None, inside, again)
+        lines = [line if line.tone == "command" else Line(tidy(line.text), line.tone) for line in every]
     else:
         sections = (
             _at_the_end(writer, judgement, done, inside, again, told)

@@ -8,6 +8,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
+from builders import etcd_nodes
 from builders.captured import FIXTURES, captured, changed
 from builders.situations import refusing
 
@@ -107,3 +108,16 @@ def test_check_keeps_what_no_step_repairs_with_its_consequences() -> None:
     assert "kubelet.checkpoint_broken" in {refusal.consent for refusal in judgement.refusals}
     assert report.end(judgement, 1)[0] == "broken"
     assert f"predicted: {len(judgement.critical)} critical" in report.verdict(judgement, after)
+
+
+def test_members_that_a_restore_leaves_behind_are_planned_after_it() -> None:
+    alone = etcd_nodes.facts(1, linearizable=False, ask_error="etcdserver: request timed out")
+    lost = (etcd_nodes.facts(number, **etcd_nodes.EMPTY) for number in (2, 3))
+    cluster = etcd_nodes.cluster(alone, *lost, allow=("etcd.quorum_restore=m1",))
+    now = judged(cluster)
+    assert "etcd_member_replace" in {refusal.kind for refusal in now.refusals}
+    told = before_run(now, cluster)
+    assert [(r.kind, r.reason) for r in told.refusals if r.kind == "etcd_member_replace"] == []
+    assert [step.id for step in told.steps if step.phase == "etcd"] == [
+        *("etcd_quorum_restore@m1", "etcd_member_replace@m2", "etcd_member_replace@m3")
+    ]

@@ -138,6 +138,11 @@ def test_a_missing_tool_is_named_whatever_else_is_down() -> None:
             '{"level":"fatal","ts":"2026-11-21T01:01:37.05Z","caller":"e.go:1","msg":"failed","error":"a, b","n":3}',
             'failed error="a, b" n=3',
         ),
+        (
+            'm1: {"level":"error","msg":"a","list":["x","y"]}; m2: {"level":"warn","ts":1.5e+09,"msg":"b"}. Decide',
+            'm1: a list=["x","y"]; m2: b. Decide',
+        ),
+        ("holder m3_e86a9329-fa4c-4343-9c7c-e4ca9e7d3efa, renewTime", "holder m3, renewTime"),
         ("[  123.456789] EXT4-fs error (device sda1)", "EXT4-fs error (device sda1)"),
         (f'"no network" podSandboxID="{ID}" pod="a/b" podUID="{ID[:32]}"', '"no network" pod="a/b"'),
         (
