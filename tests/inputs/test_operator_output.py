@@ -167,3 +167,16 @@ def test_diff_shows_what_check_mode_predicts(tmp_path: Path) -> None:
     assert lines[-1].startswith("Verdict: predicted: ")
     assert "-swap is on (/swap.img), and the kubelet does not start with it" in lines
     assert [line for line in lines if line.startswith("+") and not line.startswith("+++")] == []
+
+
+def test_the_runs_of_all_nodes_are_one_table_that_knows_of_expired_backups(tmp_path: Path) -> None:
+    journal = base64.b64encode(b"t\tcerts_renew@m1\tput /a.crt\n").decode()
+    files = base64.b64encode(b"new\told\tnew\texpired\t/a.crt\n").decode()
+    repair = f"""case $sent in
+      *KR_ARG_DO=list*) echo "@value 20261220T031500Z-0a1b2c3d 256 {journal}" ;;
+      *KR_ARG_DO=tell*) echo "@value journal {journal}"; echo "@value files {files}" ;;
+    esac; echo @done"""
+    rc, lines = play(tmp_path, "runs", repair=repair)
+    assert (rc, lines[1]) == (0, "Run 20261220T031500Z-0a1b2c3d: started 2026-12-20 03:15 UTC, 1 MiB of backups")
+    assert lines[3].startswith("  m1, m2, m3, w1  cannot be undone  renew ")
+    assert sum("Run " in line for line in lines) == 1

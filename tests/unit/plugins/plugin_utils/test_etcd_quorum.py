@@ -202,7 +202,10 @@ def test_survivors_are_visited_before_lost_members() -> None:
         ("etcd.snapshot_restore=w1:/x.db", "write etcd.snapshot_restore=HOST:PATH with a host"),
         ("etcd.member_data_lost=m1", "unknown name"),
         ("backup.remove=20261220T031500Z-0a1b2c3d", ""),
-        ("backup.remove=20261220T031500Z-0a1b2c3d/..", "write backup.remove=RUN with a run that runs.yml lists"),
+        (
+            "backup.remove=20261220T031500Z-0a1b2c3d/..",
+            "write backup.remove=RUN with a run that playbooks/runs.yml lists",
+        ),
         ("backup.remove", "write backup.remove=RUN"),
     ],
 )
