@@ -22,6 +22,8 @@ EXAMPLES: |
   - name: Show the consents of -e kuberevive_allow=a,b
     ansible.builtin.debug:
       msg: "{{ kuberevive_allow | kuberevive.cluster.typed('list') }}"
+    vars:
+      kuberevive_allow: a,b
 
 RETURN:
   _value:

@@ -11,9 +11,9 @@ from chaos import run as chaos
 from scenarios.pool import labs_at_once, say
 from scenarios.story import is_first_shard_of_all, plays_all
 
-_EVERYDAY = (1, 2, 18)  # short ones, of both profiles
+_EVERYDAY = (2, 18)  # short ones; odd seeds need a Kubernetes that has to be compiled
 _OF_DEFECTS = (5, 8, 11, 20, 41, 48, 60, 65, 77, 84, 92, 103, 119, 126, 127, 132, 166, 178)  # each has found one
-_ALL = (*_EVERYDAY, *_OF_DEFECTS)
+_ALL = (1, *_EVERYDAY, *_OF_DEFECTS)
 
 __test__ = is_first_shard_of_all() or not plays_all()
 
