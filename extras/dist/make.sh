@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds into build/dist: the collection for ansible-galaxy, the wheel, and a bundle with the wheel for a site without a network.
+# Builds into build/dist: the collection for ansible-galaxy, the wheel, and a bundle with the wheel
+# for a site without a network.
 # SITE_PYTHON (3.11) and SITE_MACHINE (x86_64): what the machine has on which the bundle will be installed.
 set -euo pipefail
 cd "$(dirname "$0")/../.."

@@ -200,8 +200,8 @@ def test_lost_flags_are_recreated_beside_a_lost_configuration() -> None:
         ("--node-ip=10.0.7.1,fd00::1", "--node-ip=10.0.7.2,fd00::2"),
         ("", ""),
         ("--node-ip=10.0.9.1", "which address of this node"),
-        ("--node-labels=gpu=hunter2", "it has --node-labels, which may be for that node only"),
-        ("--resolv-conf hunter2", "it has --resolv-conf, which"),
+        ("--node-labels=gpu=hunter2", "to copy has --node-labels, which may be for that node only"),
+        ("--resolv-conf hunter2", "to copy has --resolv-conf, which"),
     ],
 )
 def test_flags_of_another_node_get_this_name_and_address(flags: str, expected: str) -> None:
