@@ -23,9 +23,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequenc
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
-    WOULD,
     end,
     not_attempted,
+    repairs_title,
     tone,
     verdict,
 )
@@ -98,7 +98,9 @@ def page_of(
     writer = Writer(cluster)
     refused = writer.refused(judgement.refusals, again)
     plan = writer.plan(PLAN, judgement.steps if done is None else not_attempted(judgement, done), inside)
-    repairs = _repairs(writer, done, again) if done is not None else None
+    repairs = None
+    if done is not None:
+        repairs = Section(repairs_title(done), [*writer.done(done, again), *writer.backups(done, again)])
     observed = observed or (judgement, cluster)
     try:
         rows = calendar(observed[1], ()).rows
@@ -131,13 +133,6 @@ def page_of(
         certificates=expiries(rows, cluster.now, writer.names) if rows else None,
         logs=logs,
     )
-
-
-def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str]) -> Section:
-    if not done:
-        return Section("No repair was made.", [])
-    title = WOULD if all(step.state == "would" for step in done) else "Repairs in this run:"
-    return Section(title, [*writer.done(done, again), *writer.backups(done, again)])
 
 
 def _stopped(refused: Section | None, repairs: Section | None) -> list[Entry]:

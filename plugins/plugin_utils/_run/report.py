@@ -29,7 +29,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 
 __all__ = [
     "NOT_ATTEMPTED",
-    "WOULD",
     "cannot_settle",
     "end",
     "ending",
@@ -39,13 +38,13 @@ __all__ = [
     "order",
     "packages",
     "put",
+    "repairs_title",
     "save",
     "tone",
     "verdict",
 ]
 
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
-WOULD = "A run would make these repairs:"
 _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # so many are named in one sentence
 
@@ -275,6 +274,13 @@ def _some(group: Iterable[str], between: str = "; ") -> str:
     each = list(dict.fromkeys(group))
     rest = f"{between}and {len(each) - _NAMED} more" if len(each) > _NAMED else ""
     return between.join(each[:_NAMED]) + rest
+
+
+def repairs_title(done: Collection[StepReport]) -> str:
+    """The heading above what the steps of a run did."""
+    if not done:
+        return "No repair was made."
+    return "A run would make these repairs:" if all(step.state == "would" for step in done) else "Repairs in this run:"
 
 
 def tone(judgement: Judgement) -> Tone:

@@ -11,10 +11,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
-    WOULD,
     grouped,
     not_attempted,
     packages,
+    repairs_title,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Line, command
@@ -148,10 +148,9 @@ def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterato
 
 
 def _done(done: Collection[StepReport], cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
+    yield Line(repairs_title(done))
     if not done:
-        yield Line("No repair was made.")
         return
-    yield Line(WOULD if all(step.state == "would" for step in done) else "Repairs in this run:")
     before: tuple[str, str, str] | None = None
     for step in done:
         mark = (step.host, step.title, step.state)

@@ -11,8 +11,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
-    WOULD,
     not_attempted,
+    repairs_title,
     tone,
     verdict,
 )
@@ -117,17 +117,18 @@ def _at_the_end(
 
 def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str], told: Told) -> Iterator[Section]:
     """A step of the plan that went well is not named again: only what it has changed."""
+    title = repairs_title(done)
     if not done:
-        yield Section("No repair was made.", [])
+        yield Section(title, [])
     elif all(step.state == "would" for step in done):
         numbers = told.numbers(done, writer.names)
         more = writer.done([step for step in done if not told.has(step)], again)
-        yield Section(WOULD, [Entry(f"{numbers}{', and also' * bool(more)}"), *more] if numbers else more)
+        yield Section(title, [Entry(f"{numbers}{', and also' * bool(more)}"), *more] if numbers else more)
     else:
         well = [step for step in done if not step.undone and step.lines and told.plan]
         changes = [Entry(line) for line in writer.changes(well)]
         others = writer.done([step for step in done if step.undone or not (step.lines and told.plan)], again)
-        yield Section("Repairs in this run:", [*changes, *others, *writer.backups(done, again)])
+        yield Section(title, [*changes, *others, *writer.backups(done, again)])
 
 
 def _lines(section: Section, columns: int) -> Iterator[Line]:
