@@ -40,7 +40,7 @@ generated: venv
 docs: venv
 	NO_MKDOCS_2_WARNING=1 $(VENV)/mkdocs build --strict -q -f extras/site/mkdocs.yml
 
-# The collection, a wheel of kuberevive-run, and a bundle for a site without a network, in build/dist.
+# The collection, the wheel, and a bundle for a site without a network, in build/dist.
 dist: venv
 	extras/dist/make.sh
 

@@ -13,9 +13,10 @@ from pathlib import Path
 from kr_lab import podman
 from kr_lab.build import Profile
 from kr_lab.host import LAB_DIR, LabError, lock, run, step
+from kr_lab.recipes import Plan
 from kr_lab.store import STORE, attach, clone, detach, new_disk, ssh_key
 
-__all__ = ["base_key", "bootstrap", "ensure_base", "ensure_debian", "image_tags", "import_images", "tree_hash"]
+__all__ = ["base_key", "bootstrap", "ensure_base", "image_tags", "import_images", "prepare_base", "tree_hash"]
 
 _PACKAGES = (
     *("systemd", "systemd-sysv", "dbus", "openssh-server", "sudo", "curl", "ca-certificates", "openssl", "python3"),
@@ -81,7 +82,7 @@ def ensure_base(profile: Profile) -> Path:
             _discard(old)
         fresh = disk.with_suffix(".new")
         place = STORE / "base" / f"{profile.name}-root"
-        clone(ensure_debian(profile.apt), fresh)
+        clone(_debian(profile.apt), fresh)
         attach(fresh, place)
         try:
             _configure(profile, place)
@@ -94,7 +95,13 @@ def ensure_base(profile: Profile) -> Path:
     return disk
 
 
-def ensure_debian(extra: Sequence[str]) -> Path:
+def prepare_base(plan: Plan) -> None:
+    """The part of a profile's first base disk that does not have to wait for its programs."""
+    if not any((STORE / "base").glob(f"{plan.name}-*.ext4")):
+        _debian(plan.apt)
+
+
+def _debian(extra: Sequence[str]) -> Path:
     """Debian and its packages alone: the slow part, and the same for profiles with the same runtime."""
     packages = [*_PACKAGES, *extra]
     disk = STORE / "base" / f"debian-{hashlib.sha256(' '.join(packages).encode()).hexdigest()[:12]}.ext4"

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from kr_lab import podman
-from kr_lab.base import ensure_debian
+from kr_lab.base import prepare_base
 from kr_lab.build import ensure_profile
 from kr_lab.encryption import check_provider
 from kr_lab.golden import copy_golden, golden_indexes, has_golden, make_golden
@@ -57,7 +57,7 @@ def up(
         down(standing)
     began = time.monotonic()
     with ThreadPoolExecutor(1) as beside:  # on a new machine both take minutes
-        debian = beside.submit(ensure_debian, load_plan(profile_name).apt)
+        debian = beside.submit(prepare_base, load_plan(profile_name))
         profile = ensure_profile(profile_name)
         debian.result()
     with lock("names"):
