@@ -12,9 +12,12 @@ tests/lint.sh
 said=$(mktemp)
 last=$(mktemp)
 trap 'rm -f "$said" "$last"' EXIT
+# pytest ends with "N failed, N passed, N skipped in N s", unless it was made to exit: then the reason follows.
+# What it quotes of a scenario may have such lines too.
+counts() { tail -n 2 "$said" | awk '/ in [0-9.]+s/ { line = $0 } END { print line }'; }
 rc=0
 .venv/bin/pytest -n 3 --dist worksteal tests/unit tests/inputs | tee "$said" || rc=$?
-tail -n 1 "$said" >"$last"
+counts >"$last"
 # Inside a test, the first build would show no progress for minutes.
 if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build v1.31 legacy >/dev/null; then
   rc=1
@@ -22,9 +25,8 @@ if [ "$rc" -eq 0 ] && ! PYTHONPATH=lab .venv/bin/python -m kr_lab.build v1.31 le
 fi
 if [ "$rc" -eq 0 ]; then
   .venv/bin/pytest --capture=sys tests/scenarios | tee "$said" || rc=$?
-  tail -n 1 "$said" >>"$last"
+  counts >>"$last"
 fi
-# pytest's last line is "N failed, N passed, N skipped in N s"; what it quotes of a scenario may have others.
 awk '
   / in [0-9.]+s/ {
     for (i = 2; i <= NF; i++) {

@@ -114,7 +114,8 @@ def kubectl(lab: Lab, *arguments: str, stdin: str | None = None, timeout: float 
 def _kubeadm(lab: Lab, node: Node, verb: str, config: str, skip: str = "", extra: str = "") -> None:
     """Without preflight: some versions insist there on crictl, with which nothing is done on these nodes."""
     node_sh(lab, node, f"umask 077; cat > {_CONFIG}", stdin=config)
-    script = f"kubeadm {verb} --config {_CONFIG} --skip-phases=preflight{skip} -v=1 {extra}"
+    # It is ended on the node, before our own limit, so that the error has its log.
+    script = f"timeout 410 kubeadm {verb} --config {_CONFIG} --skip-phases=preflight{skip} -v=1 {extra}"
     done = try_sh(lab, node, f"{script} >/var/log/kubeadm.log 2>&1", timeout=420)
     if done.returncode != 0:
         log = node_sh(lab, node, "tail -n 30 /var/log/kubeadm.log; journalctl -u kubelet -n 10 --no-pager")
