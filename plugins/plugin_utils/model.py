@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
@@ -72,6 +73,7 @@ class Node:
     kept_from: dict[str, datetime] = field(
         default_factory=dict
     )  # layer -> when it was read, if that was before seen_at
+    history: History | None = None  # of the second look; None: the node has no problem, or that look has failed
 
     def seen(self, layer: str) -> datetime | None:
         """When that layer was read."""
