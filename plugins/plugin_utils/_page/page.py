@@ -21,7 +21,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.timeline 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     end,
     not_attempted,
@@ -31,6 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report imp
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import command, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement
 
 __all__ = ["Page", "as_html", "as_markdown", "page_of"]

@@ -8,7 +8,6 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
     not_attempted,
@@ -28,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal i
     wrapped,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
 __all__ = ["as_text"]

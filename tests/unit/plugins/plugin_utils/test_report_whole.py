@@ -22,12 +22,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import terminal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.runs_table import runs_table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
 ROOT = Path(__file__).resolve().parents[4]
