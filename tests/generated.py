@@ -88,7 +88,7 @@ FORMER_ALERTS = {
     "KubereviveServingCertificateExpiring": "KubereviveServingCertificateEnding",
     "KubereviveTargetMissing": "KubereviveNotWatched",
 }
-_ALLOW = registry.Option("kuberevive_allow", "list", "Names of irreversible changes that are allowed.")
+_ALLOW = registry.Option("kuberevive_allow", "list", "Names of the consents that you give. The manual lists them in docs/safety.md.")
 
 
 def files() -> dict[Path, str]:

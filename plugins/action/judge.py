@@ -70,7 +70,7 @@ class ActionModule(ActionBase):
             judgement = after_check(judgement, observed[0])
             small |= _counts(judgement)
         elif show in ("plan", "diagnosis"):
-            judgement = before_run(judgement, cluster, inside)
+            judgement = _foretold(judgement, cluster, inside)
         if show != "nothing":
             more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD)}
             self._show(judgement, cluster, show=show, is_last=show != "plan", **more)
@@ -131,6 +131,18 @@ class ActionModule(ActionBase):
         display.display(text(_painted), screen_only=True)
         if C.DEFAULT_LOG_PATH:
             display.display(text(None), log_only=True)
+
+
+def _foretold(judgement: Judgement, cluster: Cluster, inside: set[str]) -> Judgement:
+    """The forecast only improves the report, so a bug in it is shown, and does not stop the repair of a cluster."""
+    try:
+        return before_run(judgement, cluster, inside)
+    except Exception as error:
+        why = f"{type(error).__name__}: {error}"
+        Display().warning(
+            f"the plan may list repairs as refused that earlier steps make possible; report this bug: {why}"
+        )
+        return judgement
 
 
 def _painted(text: str, tone: Tone) -> str:

@@ -18,7 +18,7 @@ description:
 options:
   allow:
     description:
-      - Names of irreversible changes that are allowed.
+      - Names of the consents that you give. The manual lists them in docs/safety.md.
     type: list
     elements: str
 extends_documentation_fragment:

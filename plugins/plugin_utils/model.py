@@ -245,6 +245,7 @@ class Refusal:
     codes: tuple[str, ...]
     reason: str  # one sentence, with what would be needed
     consent: str = ""  # the name that would allow it, or empty: nothing allows it
+    later: bool = False  # an earlier repair of the same run may remove the reason
 
 
 @dataclass(frozen=True)

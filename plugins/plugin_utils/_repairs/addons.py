@@ -9,7 +9,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -57,7 +56,7 @@ def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """The kubelet of a control plane node may use the API server of its own node."""
     if causes := sorted({f.cause for f in findings if f.cause}):
-        raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
+        raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
     _check_all_included(cluster)
     beats, old = heartbeats(cluster), f"https://{facts_of(node, ControllersFacts).proxy_server}"
     alive = [n for n in cluster.workers or cluster.masters if beats and (pulse := beats.node(n)) and pulse.fresh]

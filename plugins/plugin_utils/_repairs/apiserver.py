@@ -14,7 +14,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Served
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -124,7 +123,7 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
     if runtime is None or kubelet is None or api is None:
         raise Refuse("the container runtime, the kubelet or kube-apiserver could not be inspected")
     if "-" in units and not kubelet.running:
-        raise Refuse(f"the kubelet is not running, so it would not start {' and '.join(components)} again; {LATER}")
+        raise Refuse(f"the kubelet is not running, so it would not start {' and '.join(components)} again", later=True)
     if "-" in units and runtime.kind == "none":
         raise Refuse("no container runtime was found on this node")
     return {
@@ -198,7 +197,7 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             " certificate on disk"
         )
     if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, "etcd"):
-        raise Refuse(f"kube-apiserver would not become ready before etcd is restarted; {LATER}")
+        raise Refuse("kube-apiserver would not become ready before etcd is restarted", later=True)
     keep_keys(node, cluster)
     return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, cluster, (_APISERVER,)))
 
@@ -225,11 +224,11 @@ def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     """Only if the cause is repaired; otherwise the container would exit again and the back-off would start over."""
     causes = sorted({f.cause for f in findings if f.cause})
     if causes:
-        raise Refuse(f"its cause must be repaired first: {', '.join(causes)}; {LATER}")
+        raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
     if node.kubelet is not None and not node.kubelet.running:
         raise Refuse("the kubelet is not running; its start resets CrashLoopBackOff anyway")
     if node.kubelet is not None and (first := _restart_needs(node, cluster)):
-        raise Refuse(f"the kubelet could not start again before {' and '.join(first)} is applied; {LATER}")
+        raise Refuse(f"the kubelet could not start again before {' and '.join(first)} is applied", later=True)
     return Planned(
         "restart the kubelet to reset CrashLoopBackOff",
         {

@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
     keep_keys,
     urging_args,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import LATER, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = ["encoded", "replacing_args", "rewritable", "sha256"]
@@ -29,9 +29,9 @@ def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
             f" change {what} manually"
         )
     if api.manifest_held:
-        raise Refuse(f"an earlier run moved the manifest of kube-apiserver away ({api.manifest_held}); {LATER}")
+        raise Refuse(f"an earlier run moved the manifest of kube-apiserver away ({api.manifest_held})", later=True)
     if node.kubelet is not None and not node.kubelet.running:
-        raise Refuse(f"the kubelet is not running, so it would not start the changed kube-apiserver; {LATER}")
+        raise Refuse("the kubelet is not running, so it would not start the changed kube-apiserver", later=True)
     keep_keys(node, cluster)
     return api.manifest
 

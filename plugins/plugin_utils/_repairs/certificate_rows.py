@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import LATER, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import (
     ca_keys,
     ca_unproven,
@@ -54,23 +54,23 @@ class _Row(NamedTuple):
         return "|".join((*self, str(within)))
 
 
-def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, str]]:
+def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Refuse]]:
     """For each certificate (by name), the arguments for its renewal, or why it cannot be renewed."""
     rows: dict[str, str] = {}
-    refused: dict[str, str] = {}
+    refused: dict[str, Refuse] = {}
     for cert in managed(node):
         try:
             row = _row(cert, node, cluster, facts_of(node, PkiFacts))
             rows[cert.name] = row.line(soon(cert, renew_within_on(node, cluster)).days)
         except Refuse as no:
-            refused[cert.name] = no.reason
+            refused[cert.name] = no
     return rows, refused
 
 
 def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple[list[Cert], list[str]]:
     """The certificates that are valid for the old address, and the rows that add the new one. Raises Refuse."""
     if unusable := next((why for cert in managed(node) if cert.kind == "pair" and (why := broken(cert))), ""):
-        raise Refuse(f"{unusable}; {LATER}")
+        raise Refuse(unusable, later=True)
     certs = [cert for cert in managed(node) if f"IP:{old}" in cert.sans]
     if unproven := next((why for cert in certs if (why := ca_unproven(node, cluster, authority_of(cert)))), ""):
         raise Refuse(unproven)
@@ -87,7 +87,7 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
     if problem or ca is None:
         raise Refuse(problem)
     if (proof := dispute(cluster, name)) is not None and proof.key != ca.public_sha256:
-        raise Refuse(f"{ca.path} of {node.name} may not be the CA of the cluster: see pki.ca_differs; {LATER}")
+        raise Refuse(f"{ca.path} of {node.name} may not be the CA of the cluster: see pki.ca_differs", later=True)
     missing = cert.name in missing_names(node, cluster)
     unproven = ca_unproven(node, cluster, name) if foreign or missing else ""
     if unproven and (foreign or not needs_renewal(cert, facts, cluster.now, renew_within_on(node, cluster))):

@@ -8,7 +8,6 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -40,11 +39,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     wanted |= set(COMPONENTS).intersection(node.pki.not_loaded if node.pki is not None else ())
     expired = _expired(node, cluster, wanted)
     if expired:
-        raise Refuse(f"the client certificate in {expired} has expired and must be renewed first; {LATER}")
+        raise Refuse(f"the client certificate in {expired} has expired and must be renewed first", later=True)
     later = ""
     if _MANAGER in wanted and (why := _too_early(cluster)):
         if not cluster.predicted:
-            raise Refuse(why)
+            raise Refuse(why, later=True)
         later = f", once {_ENOUGH:.0%} of the nodes send heartbeats"
     # The controller-manager last.
     args = restart_args(node, cluster, tuple(sorted(wanted, reverse=True)))
@@ -62,12 +61,12 @@ def _too_early(cluster: Cluster) -> str:
     """Why no kube-controller-manager should become the leader now, or empty."""
     beats = heartbeats(cluster)
     if beats is None:
-        return f"leases could not be read from any kube-apiserver, so it is unknown which nodes are healthy; {LATER}"
+        return "leases could not be read from any kube-apiserver, so it is unknown which nodes are healthy"
     leader = beats.component(_MANAGER)
     if leader is not None and leader.fresh:
         return ""  # there is another leader: this one becomes a standby again
     if why := why_unlisted(cluster, "nodes"):
-        return f"it is unknown which nodes are healthy: {why}; {LATER}"
+        return f"it is unknown which nodes are healthy: {why}"
     reachable = [n for n in cluster.nodes if n.reachable]
     pulses = [beats.node(n) for n in reachable]
     # And those that were not inspected (--limit, or not in the inventory), as long as they are Ready.
@@ -82,7 +81,7 @@ def _too_early(cluster: Cluster) -> str:
         return ""
     return (
         f"only {alive} of {total} reachable nodes send heartbeats, and a kube-controller-manager that becomes the leader "
-        f"would evict the pods of the others; it is restarted once {_ENOUGH:.0%} of the nodes do; {LATER}"
+        f"would evict the pods of the others; it is restarted once {_ENOUGH:.0%} of the nodes do"
     )
 
 

@@ -14,7 +14,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_a
     peer_args,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -105,7 +104,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         )
     if gone := next((each.address for each in lost(node) if each.component == "etcd"), ""):
         raise Refuse(
-            f"a new etcd member could not start, because {node.name} no longer has the address {gone}; {LATER}"
+            f"a new etcd member could not start, because {node.name} no longer has the address {gone}", later=True
         )
     peer = quorum_peer(node, cluster)
     others_lost = [

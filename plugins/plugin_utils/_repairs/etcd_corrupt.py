@@ -9,7 +9,6 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Planned,
     Refuse,
     StepKind,
@@ -46,7 +45,7 @@ def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             _CONSENT,
         )
     if other:
-        raise Refuse(f"the etcd member of {other} has to be stopped first: {LATER}")
+        raise Refuse(f"the etcd member of {other} has to be stopped first", later=True)
     urls = {url for name in found.same for url in facts_of(cluster.node(name), EtcdFacts).peer_urls}
     rest = [member for member in found.voters if not urls & set(member.peer_urls)]
     out = {url for n in cluster.masters if n.etcd is not None and _is_stopped(n, cluster) for url in n.etcd.peer_urls}

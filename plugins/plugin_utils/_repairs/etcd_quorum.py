@@ -10,7 +10,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd i
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import api_args, peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Planned,
     Refuse,
     StepKind,
@@ -79,7 +78,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         )
     silent = [n for n in count.good if not revision_known(facts_of(cluster.node(n), EtcdFacts))]
     if silent and len(count.good) > 1:
-        raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data: {LATER}")
+        raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data", later=True)
     consent = _consent(best, cluster, findings)
     others = [n for n in cluster.masters if n.name != node.name and n.etcd is not None and n.etcd.here]
     held = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
@@ -159,7 +158,8 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
             raise Refuse(
                 f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
-                f" newest: {LATER}"
+                f" newest",
+                later=True,
             )
         known = "; ".join(line for f in findings for line in f.evidence)
         kind: str = "newer" if best.kind == "database" and view.quorum(cluster).good else best.kind

@@ -11,7 +11,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
     rewritable,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Planned,
     Refuse,
     StepKind,
@@ -41,7 +40,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if set(api.etcd_servers) <= set(gone):
         raise Refuse("kube-apiserver has no other etcd server: set --etcd-servers to the remaining members")
     if reference(cluster) is None:
-        raise Refuse(f"{no_reference(cluster)}, so a new kube-apiserver might not become ready; {LATER}")
+        raise Refuse(f"{no_reference(cluster)}, so a new kube-apiserver might not become ready", later=True)
     manifest = rewritable(node, cluster, "--etcd-servers")
     text = without_servers(manifest.content, gone)
     if text == manifest.content:

@@ -70,7 +70,7 @@ def _readers(node: Node, cluster: Cluster) -> list[Node]:
     try:
         plan_disarm(node, cluster, ())
     except Refuse as no:
-        raise Refuse(f"the CORRUPT alarm must be disarmed first: {no.reason}", no.consent) from None
+        raise no.after("the CORRUPT alarm must be disarmed first") from None
     return [cluster.node(name) for name in agreement(cluster).same]
 
 

@@ -13,7 +13,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_a
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld, unheld_of_etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -129,7 +128,7 @@ def _plan_tokens(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     if dispute(cluster, ACCOUNTS) or any(
         m.pki is not None and "kube-apiserver" in m.pki.not_loaded for m in cluster.masters
     ):
-        raise Refuse(f"an API server would sign new tokens with the wrong key again; {LATER}")
+        raise Refuse("an API server would sign new tokens with the wrong key again", later=True)
     plan_own_start(node, cluster, ())
     tokens = [token for token in rejected_tokens(node, cluster) if not token.stored]
     args = {"healthz": facts_of(node, KubeletFacts).healthz_at, "files": [token.path for token in tokens]}

@@ -11,7 +11,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import NO_RESTART, plan_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.lists import need_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Planned,
     Refuse,
     StepKind,
@@ -54,7 +53,7 @@ def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
     try:
         plan_start(node, cluster, ())
     except Refuse as no:
-        raise Refuse(f"{reason}: {no.reason}") from None
+        raise Refuse(f"{reason}: {no.reason}", later=no.later) from None
 
 
 def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
@@ -69,11 +68,11 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     kubelet, expects, master = facts_of(node, KubeletFacts), expected(node, cluster), _reading_master(node, cluster)
     need_lists(cluster, "requests", "nodes")  # an address of another node must not be approved
     if master is None:  # the node's addresses are unknown, too
-        raise Refuse(f"CSRs could not be read from any kube-apiserver; {LATER}")
+        raise Refuse("CSRs could not be read from any kube-apiserver", later=True)
     if isinstance(expects, str):
         raise Refuse(f"the CSR cannot be verified: {expects}")
     if not kubelet.healthy:
-        raise Refuse(f"the kubelet is not healthy, so it does not request a certificate; {LATER}")
+        raise Refuse("the kubelet is not healthy, so it does not request a certificate", later=True)
     _check_start(node, cluster, "the kubelet may have to be restarted to create a new CSR, but could not start again")
     pki = master.pki
     newest = newest_right(waiting_of(expects.node, cluster), expects, None, cluster.now, ())

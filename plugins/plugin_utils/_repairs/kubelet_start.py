@@ -32,7 +32,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubele
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import plan_flags_file
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Plan,
     Planned,
     Refuse,
@@ -60,7 +59,7 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     kubelet = facts_of(node, KubeletFacts)
     damaged = (f for f in damaged_units(node, cluster) if f.state != "empty" or not is_local_unit(f.path))
     if units := [file.path for file in damaged if "/kubelet.service" in file.path]:
-        raise Refuse(f"{units[0]} is damaged, so the kubelet would start with the wrong flags; {LATER}")
+        raise Refuse(f"{units[0]} is damaged, so the kubelet would start with the wrong flags", later=True)
     if stopped := sorted({"kubelet", "runtime"} & set(stopped_by_corruption(node))):
         raise Refuse(f"the {stopped[0]} exits because a file system is corrupted: {FSCK}")
     if kubelet.load == "masked":
@@ -71,7 +70,7 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         )
     if node.is_master and node.etcd is None:
         why = node.sections.get("etcd", "not requested")
-        raise Refuse(f"the kubelet would start etcd, whose data could not be inspected ({why}); {LATER}")
+        raise Refuse(f"the kubelet would start etcd, whose data could not be inspected ({why})", later=True)
     if problem := start_problem(node, cluster):
         raise Refuse(problem)
     if setting := rejected_setting(kubelet):
@@ -84,8 +83,7 @@ def plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
                 raise Refuse(why)
             _STOPPED[kind](node, cluster, ())
         except Refuse as no:
-            reason = f"the kubelet cannot start before {kind} is applied, which is refused: {no.reason}"
-            raise Refuse(reason, no.consent) from None
+            raise no.after(f"the kubelet cannot start before {kind} is applied, which is refused") from None
     disabled = kubelet.enabled == "disabled"
     args = {"manifests": kubelet.manifests, "healthz": kubelet.healthz_at, "dead_etcd": _dead_etcd(node)}
     args |= start_args(node, cluster)
@@ -148,14 +146,8 @@ def together(own: str) -> Plan:
     """Refused if the kubelet could not start afterwards: a running kubelet is not stopped, a stopped one not partially repaired."""
 
     def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-        start = _refused_start(node, cluster)
-        try:
-            decided = _STOPPED[own](node, cluster, findings)
-        except Refuse as no:
-            if no.consent and start and not start.consent:  # the consent would only lead to this refusal
-                raise start from None
-            raise
-        if start:
+        decided = _STOPPED[own](node, cluster, findings)
+        if start := _refused_start(node, cluster):
             raise start
         return replace(decided, args={**decided.args, "unheld": unheld(node, cluster)})
 
@@ -167,5 +159,5 @@ def _refused_start(node: Node, cluster: Cluster) -> Refuse | None:
         plan_own_start(node, cluster, ())
     except Refuse as no:
         why = NO_RESTART if facts_of(node, KubeletFacts).healthy else "the kubelet could not start after this repair"
-        return Refuse(f"{why}: {no.reason}", no.consent)
+        return no.after(why)
     return None

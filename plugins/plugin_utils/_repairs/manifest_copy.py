@@ -15,7 +15,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import member_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -47,7 +46,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     ]
     names = {each.component for each in found}
     if "etcd" not in names and (node.etcd is None or (node.etcd.here and not node.etcd.linearizable)):
-        raise Refuse(f"etcd on {node.name} is not known to answer, so a component may exit with any manifest; {LATER}")
+        raise Refuse(
+            f"etcd on {node.name} is not known to answer, so a component may exit with any manifest", later=True
+        )
     if (working := sorted(names & running(node))) and _SHADOWED not in cluster.allow:
         why = f"{' and '.join(working)} would be restarted with a manifest that has never been in effect: compare the files first"
         raise Refuse(why, _SHADOWED)

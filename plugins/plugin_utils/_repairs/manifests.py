@@ -12,7 +12,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -97,11 +96,13 @@ def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[s
     """Without another control plane node. kubeadm-config is read from etcd, because the API server may be the one that is lost."""
     if node.pki is None or node.kubelet is None or node.runtime is None:
         raise Refuse(
-            f"the certificates, the kubelet and the container runtime of {node.name} must be inspected first; {LATER}"
+            f"the certificates, the kubelet and the container runtime of {node.name} must be inspected first",
+            later=True,
         )
     if component != "etcd" and (node.etcd is None or not node.etcd.linearizable):
         raise Refuse(
-            f"kubeadm could generate the manifest of {component} from its configuration, but etcd does not answer; {LATER}"
+            f"kubeadm could generate the manifest of {component} from its configuration, but etcd does not answer",
+            later=True,
         )
     if _GENERATED not in cluster.allow:
         raise Refuse(
@@ -195,7 +196,7 @@ def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
         )
     loose = [n.name for n in cluster.masters if n is not node and etcd_membership.may_start_empty(cluster, n.name)]
     if loose:
-        raise Refuse(f"etcd would fill the lost member of {briefly(loose)} and form a quorum with it; {LATER}")
+        raise Refuse(f"etcd would fill the lost member of {briefly(loose)} and form a quorum with it", later=True)
     peers = [n.etcd for n in cluster.masters if n.etcd is not None and n.etcd.parses and n.name != node.name]
     members = {cert.common_name: url} | {each.name: each.peer_urls[0] for each in peers if each.peer_urls}
     return {"name": cert.common_name, "members": [f"{name}={at}" for name, at in members.items()]}

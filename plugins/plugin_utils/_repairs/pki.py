@@ -75,10 +75,11 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         c for c in managed(node) if needs_renewal(c, facts, now, within) or c.name in lacking or is_foreign(c, node)
     ]
     rows, refused = rows_of(node, cluster)
-    problems = {c.name: refused[c.name] for c in wanted if c.name in refused}
+    problems = {c.name: refused[c.name].reason for c in wanted if c.name in refused}
     doable = [c for c in wanted if c.name in rows]
     if not doable:
-        raise Refuse("; ".join(dict.fromkeys(problems.values())) or "no certificate needs renewal any more")
+        why = "; ".join(dict.fromkeys(problems.values())) or "no certificate needs renewal any more"
+        raise Refuse(why, later=any(refused[name].later for name in problems))
     whole = len(doable) > _FEW and not refused
     chosen = list(managed(node)) if whole else doable
     added = {c.name: new for c in chosen if (new := new_names(c, node, cluster))}

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     clock_problem,
@@ -23,7 +24,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     once,
 )
 
-__all__ = ["plan", "rounds"]
+__all__ = ["if_allowed", "plan", "rounds"]
+
+# These consents change the findings themselves, so planning again with the same findings says nothing about them.
+_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=")
 
 
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
@@ -72,9 +76,43 @@ def _decide_all(
             continue  # reported by a finding of its own; a partial repair would not make it a node again
         try:
             steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
-        except Refuse as no:
-            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent))
+        except Refuse as first:
+            no = _with_consent(first, registry.KINDS[kind], node, cluster, grouped)[0]
+            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later))
     return steps, refusals
+
+
+def if_allowed(refusal: Refusal, cluster: Cluster, findings: tuple[Finding, ...]) -> Step | None:
+    """The step that the consent of this refusal would lead to; None: that is only known later."""
+    own = tuple(f for f in findings if (f.host, f.repair) == (refusal.host, refusal.kind))
+    no = Refuse(refusal.reason, refusal.consent)
+    return _with_consent(no, registry.KINDS[refusal.kind], cluster.node(refusal.host), cluster, own)[1]
+
+
+def _with_consent(
+    no: Refuse, kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]
+) -> tuple[Refuse, Step | None]:
+    """Plans the repair as if the consent was given. Returns the refusal to report, and the step if there would be one.
+
+    Nobody is asked for a consent that only leads to another refusal. If it leads to a second question, both are asked at once.
+    """
+    names = frozenset(names_in(no.consent))
+    if not names or names <= cluster.allow or any(name.startswith(_OF_THE_CLUSTER) for name in names):
+        return no, None
+    try:
+        return no, _decide(kind, node, _allowing(cluster, names), findings)
+    except Refuse as then:
+        if then.later or names & set(names_in(then.consent)):
+            return no, None
+        if not then.consent:
+            return then, None
+        both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}")
+        return _with_consent(both, kind, node, cluster, findings)
+
+
+@once
+def _allowing(cluster: Cluster, names: frozenset[str]) -> Cluster:
+    return replace(cluster, allow=cluster.allow | names)
 
 
 def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Step:
@@ -87,7 +125,7 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
         raise Refuse(f"{kind.kind} could not be planned: {type(error).__name__}: {error}") from error
     asked = [f.consent for f in findings if f.consent]
     if missing := next((each for each in asked if each not in cluster.allow), ""):
-        raise Refuse(f"{planned.title}: this cannot be undone, so it needs consent", missing)
+        raise Refuse(f"{planned.title}: this needs consent", missing)
     seen = node.seen_at.isoformat() if node.seen_at else ""
     used = planned.consent or next(iter(asked), "")
     return Step(kind.kind, kind.phase, node.name, planned.title, _codes(findings), planned.args, used, seen)

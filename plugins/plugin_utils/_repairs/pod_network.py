@@ -8,7 +8,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.lists import need_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -50,10 +49,10 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     beats = heartbeats(cluster)
     own = beats.node(node) if beats is not None else None
     if beats is None or own is None or not own.fresh or not serving(cluster):
-        raise Refuse(f"the kubelet does not report to an API server, so it would not start a new pod; {LATER}")
+        raise Refuse("the kubelet does not report to an API server, so it would not start a new pod", later=True)
     for name in sorted({"kube-controller-manager", "kube-scheduler"} - unelected(cluster)):
         if (pulse := beats.component(name)) is None or not pulse.fresh:
-            raise Refuse(f"{name} has no leader, so a deleted pod would not be replaced; {LATER}")
+            raise Refuse(f"{name} has no leader, so a deleted pod would not be replaced", later=True)
     need_lists(cluster, "workloads")
     if why := why_unknown(cluster, "services"):
         raise Refuse(f"it is unknown whether a deleted pod would be replaced: {why}")

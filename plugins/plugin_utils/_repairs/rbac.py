@@ -13,7 +13,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
     restart_args,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
-    LATER,
     Case,
     Planned,
     Refuse,
@@ -37,9 +36,7 @@ _PLURALS = {
     "Role": "roles",
     "RoleBinding": "rolebindings",
 }
-_SILENT = (
-    f"kube-apiserver is not running on this node, and creates the bootstrap roles and bindings when it starts; {LATER}"
-)
+_SILENT = "kube-apiserver is not running on this node, and creates the bootstrap roles and bindings when it starts"
 _KUBEADM_MANIFESTS = "/etc/kubernetes/manifests"  # the only directory that kubeadm supports
 _INFO = "kube-public/cluster-info"
 
@@ -71,7 +68,7 @@ def admin_args(node: Node) -> dict[str, Any]:
     """How this node's own kube-apiserver is queried with administrator rights. Refuses if it is not listening."""
     api, pki = node.apiserver, node.pki
     if api is None or not api.listening:
-        raise Refuse(_SILENT)
+        raise Refuse(_SILENT, later=True)
     ca = pki.cert("ca") if pki else None
     return {
         **asking_args(node),
@@ -83,9 +80,9 @@ def admin_args(node: Node) -> dict[str, Any]:
 def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     api = node.apiserver
     if api is None or not api.listening:
-        raise Refuse(_SILENT)
+        raise Refuse(_SILENT, later=True)
     if node.etcd is not None and node.etcd.linearizable is False and reference(cluster) is None:
-        raise Refuse(f"no etcd member reaches a quorum, so kube-apiserver would not start again; {LATER}")
+        raise Refuse("no etcd member reaches a quorum, so kube-apiserver would not start again", later=True)
     keep_keys(node, cluster)
     args = restart_args(node, cluster, ("kube-apiserver",))
     others = [m for m in cluster.masters if m.name != node.name and m.apiserver is not None and m.apiserver.listening]

@@ -13,7 +13,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__ = [
     "KINDS",
-    "LATER",
     "PHASES",
     "Case",
     "Option",
@@ -36,8 +35,6 @@ PHASES = (
     *("apiserver_encryption", "apiserver", "rbac", "controllers", "kubelet_serving"),
 )
 
-LATER = "this is checked again later in the run"  # ends the reason of a refusal that an earlier repair may resolve
-
 
 @dataclass(frozen=True)
 class Planned:
@@ -51,11 +48,19 @@ class Planned:
 class Refuse(Exception):
     """The step must not be applied: why, and what would be needed."""
 
-    def __init__(self, reason: str, consent: str = "") -> None:
-        """consent: the name that allows it, or several with spaces between them; empty: it cannot be allowed."""
+    def __init__(self, reason: str, consent: str = "", *, later: bool = False) -> None:
+        """consent: the name that allows it, or several with spaces between them; empty: it cannot be allowed.
+
+        later: an earlier repair of the same run may remove the reason.
+        """
         super().__init__(reason)
         self.reason = reason
         self.consent = consent
+        self.later = later
+
+    def after(self, words: str) -> Refuse:
+        """The same refusal of a repair that depends on this one, with these words before the reason."""
+        return Refuse(f"{words}: {self.reason}", self.consent, later=self.later)
 
 
 # (node, cluster, the findings it is to repair) -> what to do; raises Refuse. Pure.

@@ -7,7 +7,6 @@ from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import LATER
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.alike import NodeMessage, Wording
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
@@ -221,8 +220,7 @@ class Writer:
     def undecided(self, refusals: Collection[Refusal]) -> Section | None:
         """Repairs that are not possible now, and may be after the steps before them."""
         entries = [
-            self._entry(_codes(same), ((each.host, each.reason.removesuffix(LATER).rstrip(";: ")) for each in same))
-            for same in _by_repair(refusals)
+            self._entry(_codes(same), ((each.host, each.reason) for each in same)) for same in _by_repair(refusals)
         ]
         return Section("Not possible yet; the run decides after the steps before them:", entries) if entries else None
 

@@ -1,12 +1,15 @@
-"""What the operator is told to expect of a run, by predicting its steps. Only for reports: no step is run from it. Pure."""
+"""What the operator is told to expect of a run, by predicting its steps. Only for reports: no step is run from it."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
+from functools import cache
+from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, LATER, PHASES
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
@@ -17,11 +20,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Step,
 )
 
-__all__ = ["after_check", "before_run"]
+__all__ = ["after_check", "before_run", "turns"]
 
-# As the playbooks have them: holds come again after a full disk was cleaned up, and etcd members after a restore.
-_AGAIN = {"host": ("etcd_hold",), "etcd": ("etcd",)}
-_TURNS = tuple(turn for phase in PHASES for turn in (phase, *_AGAIN.get(phase, ())))
+_PLAYBOOK = Path(__file__).parents[3] / "playbooks" / "recover_power_loss.yml"
 
 
 def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -> Judgement:
@@ -32,20 +33,11 @@ def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -
     has_steps = any(not inside or step.host in inside for step in now.steps)
     if not has_steps or all(each.consent for each in now.refusals):
         return now
-    try:
-        return _at_their_turns(now, cluster, inside)
-    except (
-        Exception
-    ):  # a mistake in a prediction must not stop a diagnosis or a repair: the refusals are true as they are
-        return now
-
-
-def _at_their_turns(now: Judgement, cluster: Cluster, inside: Collection[str]) -> Judgement:
     refused = {_key(each): each for each in now.refusals if not each.consent}
     known = {_key(step): step for step in now.steps}
     order: dict[tuple[str, str], Step] = {}
     then = now
-    for phase in _TURNS:
+    for phase in turns():
         refused |= {_key(r): r for r in then.refusals if _key(r) in refused and KINDS[r.kind].phase == phase}
         due = [s for s in then.steps if s.phase == phase and _key(s) not in order]
         for step in due:
@@ -60,9 +52,16 @@ def _at_their_turns(now: Judgement, cluster: Cluster, inside: Collection[str]) -
     return replace(
         now,
         steps=_in_order(now.steps, order),
-        refusals=(*(r for r in stay if not _is_undecided(r)), *(r for r in now.refusals if r.consent)),
-        undecided=tuple(r for r in stay if _is_undecided(r)),
+        refusals=(*(r for r in stay if not r.later), *(r for r in now.refusals if r.consent)),
+        undecided=tuple(r for r in stay if r.later),
     )
+
+
+@cache
+def turns() -> tuple[str, ...]:
+    """The phases in the order of the plays of recover-power-loss.yml, which visits some of them twice."""
+    groups = re.findall(r"groups\['kr_(\w+)'\]", _PLAYBOOK.read_text(encoding="utf-8"))
+    return tuple(name.removesuffix("_again") for name in groups)
 
 
 def _in_order(planned: Collection[Step], order: Mapping[tuple[str, str], Step]) -> tuple[Step, ...]:
@@ -83,10 +82,10 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
     """
     before = {finding.id: finding for finding in observed.findings}
     after = {finding.id: finding for finding in predicted.findings}
-    refused = [r for r in predicted.refusals if not _is_undecided(r)]
+    refused = [r for r in predicted.refusals if not r.later]
     blocked = {f"{code}@{r.host}" for r in refused for code in r.codes}
     asking = {f"{code}@{r.host}" for r in refused if r.consent for code in r.codes}
-    undecided = {f"{code}@{r.host}" for r in predicted.refusals if _is_undecided(r) for code in r.codes}
+    undecided = {f"{code}@{r.host}" for r in predicted.refusals if r.later for code in r.codes}
     planned = {f"{code}@{step.host}" for step in predicted.steps for code in step.codes}
 
     def is_awaited(finding: Finding) -> bool:
@@ -128,7 +127,3 @@ def _causes(finding: Finding, known: Mapping[str, Finding]) -> Iterator[Finding]
 
 def _key(repair: Step | Refusal) -> tuple[str, str]:
     return repair.kind, repair.host
-
-
-def _is_undecided(refusal: Refusal) -> bool:
-    return not refusal.consent and refusal.reason.endswith(LATER)

@@ -13,9 +13,9 @@ from builders.captured import FIXTURES, captured, changed
 from builders.situations import refusing
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import LATER, PHASES
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run, turns
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node, Refusal
@@ -26,7 +26,7 @@ PROFILES = sorted(path.parent.name for path in FIXTURES.glob("*/power-loss"))
 def checked(cluster: Cluster) -> tuple[Judgement, Cluster]:
     """As --check of recover-power-loss.yml ends."""
     observed = judged(cluster)
-    for phase in (*PHASES[:2], "etcd_hold", *PHASES[2:]):
+    for phase in turns():
         cluster = predict(cluster, [step for step in judged(cluster).steps if step.phase == phase])
     return after_check(judged(cluster), observed), cluster
 
@@ -42,6 +42,11 @@ def test_what_an_earlier_step_makes_possible_is_a_step_and_not_refused(profile: 
         *("disk_space", "etcd_hold", "certs_renew", "kubelet_credential", "kubelet_start", "etcd_member_replace")
     ]
     assert {step.id for step in now.steps} < {step.id for step in told.steps}
+
+
+def test_the_playbook_visits_the_phases_in_their_order_and_two_of_them_again() -> None:
+    assert tuple(dict.fromkeys(turns())) == PHASES
+    assert [phase for phase in PHASES if turns().count(phase) > 1] == ["etcd_hold", "etcd"]
 
 
 def test_it_stays_refused_if_that_step_is_outside_the_limit() -> None:
@@ -62,7 +67,7 @@ def test_what_no_step_clears_stays_refused_and_every_consent_is_kept(tmp_path: P
 
 
 def test_what_the_run_decides_later_is_not_called_refused() -> None:
-    later = Refusal("x", "m1", ("a.b",), f"etcd does not answer; {LATER}")
+    later = Refusal("x", "m1", ("a.b",), "etcd does not answer", later=True)
     judgement = Judgement((Finding("a.b", "m1", "critical", "b"),), (), (), (), undecided=(later,))
     text = as_text(judgement, captured("current", "healthy"), show="plan")
     assert "the run decides after the steps before them:\n   a.b on m1: etcd does not answer\n" in text
