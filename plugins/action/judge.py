@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Judges what was observed and plans the repairs; says it to the operator. Runs once, touches no node."""
+"""Judges what was observed and plans the repairs; says it to the operator. Runs once, changes no node."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun
@@ -56,6 +57,8 @@ class ActionModule(ActionBase):
         inside = set(variables.get("ansible_play_hosts_all") or [])
         settings = settings_of(self._templar, variables)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
+        if second_look(self, variables, cluster, judgement.findings):
+            judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
         phases = [str(p) for p in args.get("phases") or []]
         steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
         show = str(args.get("show") or "nothing")

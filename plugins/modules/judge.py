@@ -7,7 +7,8 @@ module: judge
 short_description: Evaluate the inspection results and plan the repairs
 version_added: 0.1.0
 description:
-  - Reads what M(kuberevive.cluster.node_info) left in the run's store, and touches no node.
+  - Reads what M(kuberevive.cluster.node_info) left in the run's store, and changes no node.
+  - On nodes with a problem, and on a peer of each, it reads the configuration files and when they changed.
   - In check mode, it evaluates the state predicted after the steps recorded so far.
 options:
   phases:

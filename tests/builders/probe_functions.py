@@ -12,9 +12,10 @@ from pathlib import Path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section, read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
+from builders.confined import confined
 from builders.wire import EDGE
 
-__all__ = ["everything", "probe_output", "probe_section", "tool"]
+__all__ = ["everything", "probe_output", "probe_section", "second_look", "tool"]
 
 _OF_NETWORK = ("/sys/class/net/", "/run/systemd/netif/", "/run/NetworkManager/", "/etc/sysconfig/", "/etc/network/")
 _MAIN = probe_script.read_script(Path(_look.__file__).parent / "main.sh")
@@ -39,6 +40,13 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
         [*shell, "-s"], input=text, capture_output=True, text=True, env=values, timeout=60, check=False
     )
     return done.stdout
+
+
+def second_look(home: Path) -> str:
+    """The functions that only the second look has, to put before a script. It finds our backups below home/vault."""
+    names = ("redact", "changes", "stored")
+    text = "".join(f"{probe_script.read_script(Path(_look.__file__).parent / f'{name}.sh')}\n" for name in names)
+    return confined(text, home)
 
 
 def everything(text: str, depth: int = 1) -> str:

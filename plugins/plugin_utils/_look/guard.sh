@@ -6,6 +6,8 @@
 # mode=plain: a file that holds no secret, as it is.
 # mode=foreign: of any other pod the keys, and of their values only those of the plain words below. A form that
 # breaks the document stays broken.
+# mode=component-lines, config-lines: for a person to read. Each line keeps its number (one that is left out is "#"),
+# and a mistyped line shows its key.
 #
 # guard:            kr_guarded FILE component; kr_stats
 # leaves the node:  - --name=m1.example.org
@@ -24,6 +26,23 @@
 # leaves the node:  staticPodPath: /etc/kubernetes/manifests
 # stays:            staticPodURL: https://me:hunter2@pods.example.org
 # stays:            staticPodURLHeader:\n  Authorization:\n  - Bearer hunter2
+#
+# guard:            kr_guarded FILE component-lines; kr_stats
+# leaves the node:  command:\n\t- --name=m1.example.org
+# leaves the node:  command:\n  --name=m1.example.org
+# leaves the node:  command: [etcd\nimage: registry.k8s.io/etcd
+# stays:            command:\n\t- --root-password=hunter2
+# stays:            command:\n  --root-password=hunter2
+# stays:            env:\n- name: ROOT\n  vaule: hunter2
+# stays:            env:\n- name: ROOT\n  value:hunter2
+# stays:            env:\n- ROOT=hunter2
+# stays:            env:\n- name: ROOT\n  value: |\n\tx: hunter2
+# stays:            hunter2,admin,1000
+#
+# guard:            kr_guarded FILE config-lines; kr_stats
+# leaves the node:  failSwapOn: false
+# stays:            staticPodUrlHeaders:\n  X-Key:\n  - hunter2
+# stays:            token: hunter2
 #
 # guard:            kr_guarded FILE foreign; kr_stats
 # leaves the node:  image: registry.k8s.io/pause:3.9
@@ -45,7 +64,8 @@ KR_GUARD='
   }
   function begin() {
     name = path == "" ? FILENAME : path; foreign = mode == "foreign"
-    out = collected = key = env = ""; size = torn = cut = opened = named = 0; hidden = -1
+    out = collected = key = env = ""; size = torn = cut = opened = named = said = 0; hidden = env_at = -1
+    by_line = sub(/-lines$/, "", mode)
   }
   # If awk saw fewer bytes than the file has, it contains NULs.
   function finish() {
@@ -55,12 +75,13 @@ KR_GUARD='
     else if (torn) say("\t\"")
     printf "%s body %s %s\n%s\n%s\n", edge, (cut ? "-" : size), name, out, edge
   }
-  function say(text) { out = out text "\n" }
+  function say(text) { out = out text "\n"; said++ }
   function secret(text) { return tolower(text) ~ /pass|secret|token|credential|authorization|cookie|api-?_?key|--user/ }
   # Credentials in a URL.
   function clean(text) { gsub(/:\/\/[^\/ "\047]*@/, "://blanked@", text); return text }
   # What is left out as a whole.
   function shut(key) {
+    if (by_line && mode == "config" && tolower(key) ~ /header/) return 1
     return mode == "config" && key == "staticPodURLHeader" || foreign && key ~ /^(annotations|data|stringData)$/
   }
   # A word of a command.
@@ -83,7 +104,8 @@ KR_GUARD='
   function scalar(key, text) {
     if (text == "" || text == "null" || text == "~") return text
     if (foreign) return (key in plain) && text ~ /^[A-Za-z0-9._\/:@-]*$/ && text !~ /:\/\/|=/ ? text : "blanked"
-    if (mode == "config") return clean(text)
+    if (mode == "config" && !by_line) return clean(text)
+    if (env_at >= 0 && key != "name") key = "value"
     if (key == "") return word(text)
     if (key == "value") return (tolower(env) in harmless) && text !~ /@/ ? text : "blanked"
     if (key == "name") env = text
@@ -150,12 +172,23 @@ KR_GUARD='
     match(part, /^[ \t\n]*/); before = substr(part, 1, RLENGTH); text = substr(part, RLENGTH + 1)
     return before (hide ? "\"blanked\"" : value(key, text))
   }
+  # Of a line that is neither a key nor an item: a flag that has lost its dash, or a key without its colon or blank.
+  function mistyped(text) {
+    if (env_at >= 0) return "blanked"
+    if (text ~ /^--[a-z][a-z0-9-]*=/) return word(text)
+    return (match(text, /^([a-z][A-Za-z]*[:=]|[a-z]+[A-Z][A-Za-z]* )/) ? substr(text, 1, RLENGTH) : "") "blanked"
+  }
   function flowed(text, key) { text = flow(text, key); gsub(/\n/, " ", text); return text }
   FNR == 1 { if (name != "") finish(); begin() }
   cut { next }
   { size += length($0) + 1; if (size > 262144) { cut = 1; next } }
   { if (gsub(/[^\002-\377]/, "")) torn = 1; sub(/\r$/, "") }
   mode == "plain" { say($0); next }
+  # A bracket that is never closed must not hide the rest of the file.
+  by_line && collected != "" && match($0, /^ *[^] \t}#]/) && RLENGTH - 1 <= column {
+    say(lead substr(collected, 1, 1) "blanked"); collected = ""
+  }
+  by_line && collected == "" { while (said < FNR - 1) say("#") }
   collected != "" {
     collected = collected "\n" $0; weigh($0)
     if (level > 0) next
@@ -163,10 +196,15 @@ KR_GUARD='
   }
   {
     match($0, /^ */); spaces = RLENGTH; rest = substr($0, spaces + 1)
+    if (by_line && match($0, /^ *\t[ \t]*/)) {
+      if (hidden >= 0) next
+      spaces = RLENGTH; rest = substr($0, spaces + 1)
+    }
+    else if (rest ~ /^[^#]/ && (spaces < env_at || spaces == env_at && rest !~ /^-/)) env_at = -1
     if (rest == "") { say(""); next }
     if (hidden >= 0) {
       if (spaces > hidden) { opened = 0; next }
-      if (opened) torn = 1
+      if (opened && !(by_line && sub(/blanked\n*$/, "\"&", out))) torn = 1
       hidden = -1; opened = 0
     }
     if (rest ~ /^#/) { if (!foreign && !said_too_much(rest)) say($0); next }
@@ -182,8 +220,10 @@ KR_GUARD='
       key = substr(rest, 1, RLENGTH); lead = lead key; rest = substr(rest, RLENGTH + 1)
       gsub(/["\047]|[ \t]*:[ \t]*$/, "", key)
       column = spaces; if (item) { match(lead, /^[ -]*/); column = RLENGTH }
+      if (by_line && key == "env" && rest ~ /^(#|$)/) env_at = column
       if (shut(key) && rest !~ /^[{[]/) { say(lead " blanked"); hidden = column; opened = 0; next }
     }
+    else if (by_line && !item && rest !~ /^[{[]/) { say(lead mistyped(rest)); next }
     else if (!item && rest !~ /^[{[]/) { say((rest ~ /^\t/ ? "\t" : lead) "blanked"); next }
     else column = spaces
     if (rest == "") { say(lead); next }

@@ -82,7 +82,7 @@ def merge(old: Node | None, new: Node) -> Node:
     skew = new.clock_skew if "host" in new.sections else old.clock_skew
     if old.etcd is not None and new.etcd is not None:
         kept["etcd"] = with_earlier(new.etcd, old.etcd)
-    return replace(new, sections=states, clock_skew=skew, kept_from=kept_from, **kept)
+    return replace(new, sections=states, clock_skew=skew, kept_from=kept_from, history=old.history, **kept)
 
 
 def _state(section: Section) -> str:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from functools import cache
 from pathlib import Path
 
-__all__ = ["DISCOVERY", "LIMITS", "assemble", "read_script"]
+__all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble", "read_script"]
 
 _HERE = Path(__file__).parent
 
@@ -23,10 +23,13 @@ LIMITS: dict[str, int] = {
     "rbac": 15,
     "controllers": 18,
 }
+# The same for the second look, which only a node with a problem and its peers get (_remote/second_look.py).
+SECOND: dict[str, int] = {"changes": 25, "stored": 30}
 # And what comes before them: where this node keeps its things. Without an answer to that there is none at all.
 DISCOVERY = 15
 
-_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}  # sections that are longer than one file
+# Sections that are longer than one file.
+_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content"), "changes": ("redact",)}
 
 
 def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None, factor: int = 1) -> str:
@@ -35,13 +38,15 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
     FSYNCS, HASH, HASHES: what this run knows of etcd (_facts/etcd_earlier.py); COMPARE: set to compare its members at any size;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
+    NODE: the name of the node whose mirror pods are wanted.
     factor: scales all time limits.
     """
-    names = [s for s in LIMITS if s in set(sections)]
+    limits = LIMITS | SECOND
+    names = [s for s in limits if s in set(sections)]
     head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]
     head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor}")
     head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see _facts/records.py
-    head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{LIMITS[name] * factor}" for name in names)))
+    head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{limits[name] * factor}" for name in names)))
     shared = [read_script(_HERE / f"{name}.sh") for name in ("process", "kubeconfig", "unit_log", "api", "ladder")]
     shared += [read_script(_HERE / f"{name}.sh") for name in ("list", "rows")]
     discovery = [

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
 from functools import partial
-from typing import Any
+from typing import Any, TypeVar
 
 from ansible.errors import AnsibleError
 
@@ -25,8 +25,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_cor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
 
-__all__ = ["look"]
+__all__ = ["in_parallel", "look", "overrides_of", "run_probe"]
 
+T = TypeVar("T")
 _PATIENCE = 300  # seconds; the probe stops itself after half of that, if the node responds
 # It puts words of its own before the prompt that Ansible waits for.
 _SUDO_RS = "If sudo is sudo-rs there, as from Ubuntu 25.10 on, set ansible_become_exe: sudo.ws for this host"
@@ -52,15 +53,15 @@ def look(
 
     max_age: seconds for which the facts of this run are reused (0 bytes then), except for the layers that a step may have changed.
     """
-    first = _in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
+    first = in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)
     relying = [name for name in masters[1:] if "rbac" in sections and (name in hosts or masters[0] in hosts)]
     if others := [name for name in relying if _has_relied_in_vain(masters[0], name)]:
-        _in_parallel(others, partial(_inspect, action, task_vars, sections, 0))
+        in_parallel(others, partial(_inspect, action, task_vars, sections, 0))
     return first
 
 
-def _in_parallel(hosts: Sequence[str], inspect: Callable[[str], tuple[Node, int]]) -> tuple[Node, int]:
+def in_parallel(hosts: Sequence[str], inspect: Callable[[str], T]) -> T:
     """Processes, not threads: the time limit of a connection is a signal. Their results are in the run store."""
     others = {name: multiprocessing.get_context("fork").Process(target=inspect, args=(name,)) for name in hosts[1:]}
     for process in others.values():
@@ -153,7 +154,7 @@ def _ask(
 ) -> tuple[Node, int]:
     groups = tuple(g for g in ("masters", "workers") if host in task_vars.get("groups", {}).get(g, []))
     own = task_vars.get("hostvars", {}).get(host, task_vars)
-    given = {key: _variable(action, own, name) for key, name in _OVERRIDES.items()}
+    given = overrides_of(action, host, task_vars)
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
     if "etcd" in asked and "masters" in groups:
         given |= _of_etcd(action, known, task_vars)
@@ -161,15 +162,9 @@ def _ask(
     adopt_factor(action, task_vars)
     script = assemble(asked, given, scaled(1))
     sent = datetime.now(timezone.utc)
-    there = action
-    try:
-        there = action if host == task_vars.get("inventory_hostname") else reach(action, host, task_vars)
-        answer = ask(there, script, scaled(_PATIENCE))
-    except AnsibleError as error:  # connection and sudo failures alike
-        return unreachable(host, groups, _reason(there, error, known), datetime.now(timezone.utc)), 0
-    finally:
-        if there is not action:
-            there._connection.close()
+    answer = run_probe(action, host, task_vars, script, known)
+    if isinstance(answer, str):
+        return unreachable(host, groups, answer, datetime.now(timezone.utc)), 0
     received = datetime.now(timezone.utc)
     text = str(answer.get("stdout", ""))
     if answer.get("rc") and "@kuberevive" not in text:
@@ -177,6 +172,27 @@ def _ask(
         return unreachable(host, groups, why, received), len(text)
     node = observe(host, groups, text, asked, sent, received)
     return replace(node, login=_address(_variable(action, own, "ansible_host"))), len(text)
+
+
+def overrides_of(action: Any, host: str, task_vars: Mapping[str, Any]) -> dict[str, str]:
+    """The paths that the operator has set for that host, by their names in the probe."""
+    own = task_vars.get("hostvars", {}).get(host, task_vars)
+    return {key: _variable(action, own, name) for key, name in _OVERRIDES.items()}
+
+
+def run_probe(
+    action: Any, host: str, task_vars: Mapping[str, Any], script: str, known: Node | None
+) -> dict[str, Any] | str:
+    """The answer of that host, or why it could not be asked."""
+    there = action
+    try:
+        there = action if host == task_vars.get("inventory_hostname") else reach(action, host, task_vars)
+        return ask(there, script, scaled(_PATIENCE))
+    except AnsibleError as error:  # connection and sudo failures alike
+        return _reason(there, error, known)
+    finally:
+        if there is not action:
+            there._connection.close()
 
 
 def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> dict[str, str]:

@@ -8,6 +8,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
@@ -35,6 +36,8 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
         look(work, list(dict.fromkeys([host, *groups["masters"]])), task_vars, max_age=_AGE)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
+        if second_look(work, task_vars, cluster, [f for f in judgement.findings if f.host == host]):
+            judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
         findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
         if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
-from builders.probe_functions import everything, probe_output
+from builders.probe_functions import everything, probe_output, second_look
 from builders.sh_files import PROBE
 
 SECRET = "hunter2"
@@ -31,7 +31,7 @@ def guards(text: str) -> list[Guard]:
     found: list[Guard] = []
     for line in text.splitlines():
         if header := _HEADER.fullmatch(line):
-            kind, rest = header[1], header[2].replace("\\n", "\n")
+            kind, rest = header[1], header[2].replace("\\n", "\n").replace("\\t", "\t")
             if kind == "guard":
                 found.append(Guard(header[2]))
             else:
@@ -71,7 +71,7 @@ def test_what_the_examples_say(shell: list[str], tmp_path: Path, name: str, guar
     assert [text for text in guard.stays if SECRET not in everything(text)] == []
     # With busybox also its own awk and grep: their expressions are not quite the others'.
     own = "".join(f'{tool}() {{ busybox {tool} "$@"; }}\n' for tool in ("awk", "grep", "sed") if shell[0] == "busybox")
-    script = own
+    script = own + second_look(tmp_path)
     for number, text in enumerate([*guard.leaves, *guard.stays]):
         file = tmp_path / str(number)
         file.write_text(f"{text}\n", encoding="utf-8")

@@ -1,0 +1,203 @@
+# shellcheck shell=sh
+# Section changes, of the second look: the files that say how each component runs, copies of them, and when files,
+# packages and the node itself last changed.
+
+KR_LISTED=$NL KR_TIMED=''
+
+# kr_config_text FORM PATH: its record, with what may leave the node. Once for each path.
+kr_config_text() {
+  case $KR_LISTED in *"$NL$2$NL"*) return ;; esac
+  KR_LISTED=$KR_LISTED$2$NL
+  kr_state "$2"
+  if [ "$KR_STATE" = missing ]; then KR_TIMED=$KR_TIMED$NL${2%/*}; else KR_TIMED=$KR_TIMED$NL$2; fi
+  if [ "$KR_STATE" != ok ] || [ "$1" = other ]; then kr_stat "$2" data; return; fi
+  KR_SUMMED=$KR_SUMMED$NL$2
+  if [ "$1" != kubeconfig ] && [ -n "$(kr_with_key "$2")" ]; then kr_stat "$2" withheld; return; fi
+  case $1 in
+    manifest | yaml) kr_guarded "$2" component-lines ;;
+    kubelet) kr_guarded "$2" config-lines ;;
+    *) kr_stat "$2"; kr_body "$2" kr_redact "$1" "$2" ;;
+  esac
+}
+
+# kr_config FORM PATH: a file of KR_COMPONENT, and the newest copies that editors, people, package managers, kubeadm
+# and our own runs have made of it.
+kr_config() {
+  case $2 in /*) ;; *) return ;; esac
+  kr_val config "$KR_COMPONENT $1 $2"
+  kr_config_text "$1" "$2"
+  [ "$1" != other ] || return 0
+  kr_form=$1 kr_original=$2
+  set --
+  for kr_copy in "$kr_original"[~._-]* "${kr_original%/*}/.${kr_original##*/}".* \
+    /var/lib/kuberevive/*/files"$kr_original" "$KR_CONF_DIR"/tmp/kubeadm-*/"${kr_original##*/}"; do
+    case $kr_copy in *.sw? | *.rpmnew | *.dpkg-dist | *.dpkg-new | *.part) continue ;; esac # these never were in use
+    [ ! -f "$kr_copy" ] || [ ! -s "$kr_copy" ] || set -- "$@" "$kr_copy"
+  done
+  [ $# -gt 0 ] || return 0
+  # shellcheck disable=SC2012 # by time
+  kr_each_line "$(ls -1tc "$@" | head -n 3)" kr_config_copy
+}
+
+kr_config_copy() {
+  printf 'val\tcopy\t%s\t%s\n' "$kr_original" "$1"
+  kr_config_text "$kr_form" "$1"
+}
+
+# kr_each_line TEXT COMMAND…: the command with each line, in this shell.
+kr_each_line() {
+  kr_lines=$1
+  shift
+  while [ -n "$kr_lines" ]; do
+    kr_line=${kr_lines%%"$NL"*}
+    kr_lines=${kr_lines#"$kr_line"}
+    set -- "${kr_lines#"$NL"}" "$@" # the command may use this function, too
+    [ -z "$kr_line" ] || kr_but_first "$@" "$kr_line"
+    kr_lines=$1
+    shift
+  done
+}
+
+kr_but_first() { shift; "$@"; }
+
+# kr_config_unit UNIT: its file, its drop-ins and its environment files, and when it last ran for long.
+kr_config_unit() {
+  kr_unit_list=$(kr_unit_files "$1")
+  kr_each_line "$kr_unit_list" kr_config unit
+  for kr_d in $KR_UNIT_DIRS; do [ ! -d "$kr_d/$1.service.d" ] || KR_TIMED=$KR_TIMED$NL$kr_d/$1.service.d; done
+  # shellcheck disable=SC2086 # a list of paths
+  kr_each_line "$(IFS=$NL; set -f; sed -n 's/^EnvironmentFile=-\{0,1\}//p' /dev/null $kr_unit_list)" kr_config env
+  ! kr_have journalctl || kr_val "ran.$KR_COMPONENT" "$(kr_unit_events "$1" | kr_last_long_run)"
+}
+
+kr_unit_events() (
+  TZ=UTC0
+  export TZ
+  kr_limit 3 journalctl _PID=1 "UNIT=$1.service" -n 20000 -o short-iso --no-pager 2>/dev/null </dev/null
+)
+
+# kr_last_long_run <JOURNAL: start and end of the last run that has ended, and had lasted 30 seconds. A component that
+# rejects its configuration exits sooner.
+kr_last_long_run() {
+  awk '
+    function second(time) { return substr(time, 12, 2) * 3600 + substr(time, 15, 2) * 60 + substr(time, 18, 2) }
+    /: Started / { began = substr($1, 1, 19) }
+    began != "" && /: Stopp(ing|ed) |[Mm]ain process exited/ {
+      ended = substr($1, 1, 19)
+      if (substr(began, 1, 10) != substr(ended, 1, 10) || second(ended) - second(began) >= 30) last = began " " ended
+      began = ""
+    }
+    END { print last }'
+}
+
+# kr_config_flag --FLAG=VALUE: the file that it names. Of one that may be a secret as a whole only the time is read.
+kr_config_flag() {
+  case $1 in
+    --bootstrap-kubeconfig=* | --*log-*=*) ;; # they come and go, or grow
+    --*kubeconfig=/* | --*-webhook-config-file=/*) kr_config kubeconfig "${1#*=}" ;;
+    --config=/* | --config-file=/*) [ "$KR_COMPONENT" = kubelet ] || kr_config yaml "${1#*=}" ;;
+    --audit-policy-file=/* | --admission-control-config-file=/* | --authentication-config=/* | \
+      --authorization-config=/* | --egress-selector-config-file=/* | --tracing-config-file=/*)
+      kr_config yaml "${1#*=}" ;;
+    --*=/*) [ ! -f "${1#*=}" ] || kr_config other "${1#*=}" ;;
+  esac
+}
+
+# kr_config_flags TEXT: as kr_words makes it.
+kr_config_flags() {
+  kr_each_line "$(printf '%s\n' "$1" | awk '/^--/ { flag = $0; if (/=/) print; next } { print flag "=" $0 }')" \
+    kr_config_flag
+}
+
+# kr_config_begin COMPONENT PROGRAM
+kr_config_begin() {
+  KR_COMPONENT=$1
+  ! kr_since "$2" || kr_val "started.$1" "$KR_SINCE"
+}
+
+# kr_config_of_plane COMPONENT MANIFEST UNIT TEXT
+kr_config_of_plane() {
+  [ -n "$2$3" ] || return 0
+  kr_config_begin "$1" "$1"
+  if [ -n "$2" ]; then kr_config manifest "$2"; else kr_config_unit "$3"; fi
+  kr_config_flags "$4"
+  [ -n "$2" ] && kr_words_now=$(kr_process "$1" static) || return 0
+  # The container of an earlier manifest is only there while no kubelet has acted on the new one.
+  kr_val "container.$1" "$(kr_cgroup "/proc/$(kr_own_process "$1" static)"; kr_container; echo "$KR_CONTAINER")"
+  printf '%s\n' "$kr_words_now" | sed 's/[\\"]/\\&/g; s/.*/- "&"/' |
+    awk -v edge="$KR_EDGE" -v path="command.$1" -v mode=component "$KR_GUARD"
+}
+
+kr_config_of_kubelet() {
+  kr_config_begin kubelet kubelet
+  kr_config_unit kubelet
+  kr_config kubelet "$KUBELET_CONFIG"
+  kr_pick "$KUBELET_TEXT" config-dir
+  if [ -n "$KR_PICK" ]; then
+    for kr_part in "$KR_PICK"/*.conf; do [ ! -f "$kr_part" ] || kr_config kubelet "$kr_part"; done
+  fi
+  kr_config kubeconfig "$KUBELET_KUBECONFIG"
+  kr_config_flags "$KUBELET_TEXT"
+}
+
+# kr_config_of_daemon UNIT FLAG FORM USUAL-FILE: with the files in the directories of drop-ins beside it.
+kr_config_of_daemon() {
+  kr_config_unit "$1"
+  kr_pick "$(kr_unit "$1")" "$2" "$4"
+  set -- "$3" "$KR_PICK"
+  kr_config "$1" "$2"
+  for kr_part in "${2%/*}"/conf.d/*.toml "$2".d/*; do [ ! -f "$kr_part" ] || kr_config "$1" "$kr_part"; done
+}
+
+kr_config_of_runtime() {
+  case $KR_RUNTIME in unknown) ! kr_installed containerd || KR_RUNTIME=containerd ;; esac # an edit may hide the socket
+  case $KR_RUNTIME in
+    containerd)
+      kr_config_begin runtime containerd
+      kr_config_of_daemon containerd config toml /etc/containerd/config.toml ;;
+    docker) kr_config_begin runtime dockerd; kr_config_of_daemon docker config-file json /etc/docker/daemon.json ;;
+    crio) kr_config_begin runtime crio; kr_config_of_daemon crio config toml /etc/crio/crio.conf ;;
+  esac
+}
+
+# Whatever a component is made of or runs on. rpm only knows when the present version came.
+kr_packages() {
+  kr_names='kube|cri-|containerd|docker|moby|runc|crun|etcd|linux-image|kernel|systemd|iptables|libseccomp'
+  kr_val zone "$(date +%z)"
+  cat /var/log/dpkg.log.1 /var/log/dpkg.log 2>/dev/null | grep -E "^[^ ]* [^ ]* (install|upgrade|remove) ($kr_names)" |
+    tail -n 60 | sed "s/^/val${TAB}dpkg$TAB/"
+  kr_have rpm || return 0
+  kr_limit 5 rpm -qa --nodigest --nosignature --qf '%{INSTALLTIME} %{NAME} %{VERSION}-%{RELEASE}\n' 2>/dev/null |
+    grep -E "^[0-9]* ($kr_names)" | sed "s/^/val${TAB}rpm$TAB/"
+}
+
+kr_boots() (
+  ! kr_newest 1 || kr_val booted "$KR_SINCE"
+  kr_have journalctl || return 0
+  TZ=UTC0
+  export TZ
+  kr_limit 2 journalctl --list-boots --no-pager 2>/dev/null </dev/null | tail -n 6 | sed "s/^/val${TAB}boot$TAB/"
+)
+
+kr_section_changes() {
+  KR_SUMMED=
+  kr_val now "$(date +%s)"
+  kr_config_of_runtime
+  kr_config_of_kubelet
+  kr_config_of_plane etcd "$ETCD_MANIFEST" "$ETCD_UNIT" "$ETCD_TEXT"
+  kr_config_of_plane kube-apiserver "$APISERVER_MANIFEST" "$APISERVER_UNIT" "$APISERVER_TEXT"
+  kr_config_of_plane kube-controller-manager "$KCM_MANIFEST" "$KCM_UNIT" "$KCM_TEXT"
+  kr_config_of_plane kube-scheduler "$SCHEDULER_MANIFEST" "$SCHEDULER_UNIT" "$SCHEDULER_TEXT"
+  # The kubelet makes these at its first start: what is older came with the installation.
+  stat -c "val${TAB}set_up$TAB%Y" "$KUBELET_PKI"/* "$KUBELET_ROOT/plugins" "$KUBELET_ROOT/plugins_registry" 2>/dev/null
+  # The time of the inode, because mv and cp -p give a new file an old time.
+  # shellcheck disable=SC2086 # lists of paths
+  (
+    IFS=$NL
+    set -f
+    stat -L -c "val${TAB}time$TAB%Z %n" $KR_TIMED 2>/dev/null
+    kr_out sums sha256sum /dev/null $KR_SUMMED
+  )
+  kr_packages
+  kr_boots
+}

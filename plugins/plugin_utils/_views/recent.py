@@ -1,0 +1,34 @@
+"""Which files of a component changed shortly before it broke. Pure."""
+
+from __future__ import annotations
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
+
+__all__ = ["MONTH", "is_after_setup", "is_recent", "last_good_start", "recent_files"]
+
+DAY = 86400
+MONTH = 30 * DAY
+_SETUP = 30  # seconds after the kubelet's first start in which an installer still writes files
+
+
+def is_after_setup(history: History, at: int) -> bool:
+    """Whether something that happened then is a change, and no part of the installation."""
+    return at > history.set_up + _SETUP
+
+
+def last_good_start(history: History, component: str) -> int:
+    """When it last started and then worked; 0: unknown."""
+    pods = history.stored.pods.get(component, ()) if history.stored else ()
+    return max((pod.ready for pod in pods), default=history.runs.get(component, (0, 0))[0])
+
+
+def is_recent(history: History, component: str, at: int) -> bool:
+    """Within a day, or at any time since its last good start: most files only take effect at the next one."""
+    since = last_good_start(history, component) or history.now - MONTH
+    return is_after_setup(history, at) and at >= min(since, history.now - DAY)
+
+
+def recent_files(history: History, component: str) -> tuple[str, ...]:
+    """Paths of those that are there."""
+    files = history.files.get(component, ())
+    return tuple(f.path for f in files if f.state != "missing" and is_recent(history, component, f.changed))
