@@ -4,16 +4,11 @@ from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
 
-__all__ = ["MONTH", "is_after_setup", "is_recent", "last_good_start", "recent_files"]
+__all__ = ["DAY", "is_recent", "last_good_start", "recent_files"]
 
 DAY = 86400
-MONTH = 30 * DAY
+_MONTH = 30 * DAY
 _SETUP = 30  # seconds after the kubelet's first start in which an installer still writes files
-
-
-def is_after_setup(history: History, at: int) -> bool:
-    """Whether something that happened then is a change, and no part of the installation."""
-    return at > history.set_up + _SETUP
 
 
 def last_good_start(history: History, component: str) -> int:
@@ -24,8 +19,8 @@ def last_good_start(history: History, component: str) -> int:
 
 def is_recent(history: History, component: str, at: int) -> bool:
     """Within a day, or at any time since its last good start: most files only take effect at the next one."""
-    since = last_good_start(history, component) or history.now - MONTH
-    return is_after_setup(history, at) and at >= min(since, history.now - DAY)
+    since = last_good_start(history, component) or history.now - _MONTH
+    return at > history.set_up + _SETUP and at >= min(since, history.now - DAY)
 
 
 def recent_files(history: History, component: str) -> tuple[str, ...]:

@@ -1,0 +1,177 @@
+"""The lines in which two versions of a configuration file differ. Neither has to parse. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from difflib import SequenceMatcher
+
+import yaml
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import BLANKED, ConfigFile, Form
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml
+
+__all__ = ["Difference", "Line", "differences", "is_yaml", "lines_of", "parsed"]
+
+_YAML_LINE = re.compile(r"(\s*(?:- +|-$)?)(?:([\w./-]+|\"[^\"]*\") *:(?: +|$))?(.*)")
+_SETTING = re.compile(r"""(\s*)(?:export +)?([\w."'/-]+)\s*[=:]\s*(.*)""")
+_FLAG = re.compile(r"""(?<![\w/.-])(--[\w.-]+)(?:=[^\s"']*)?""")
+_COMMENT = re.compile(r"""\s+#[^"']*$""")
+_TYPED = re.compile(r"[-+.\d]*|true|false|null|.*: .*")  # quotes change what these mean
+_CONTAINER = re.compile(r"^spec\.(containers\.)?")
+
+
+@dataclass(frozen=True)
+class Difference:
+    """One line that differs. Comments, empty lines and values that each node has of its own never do.
+
+    To take it back: replace the line with old, delete it (old is None), or insert old before it (new is None). Several
+    that are inserted before the same line are listed in their order.
+    """
+
+    file: str
+    line: int  # in the file as it is now, from 1
+    key: str  # the flag (--etcd-servers), or the path of the setting (authentication.x509.clientCAFile)
+    old: str | None  # the whole line of the reference, with this node's own names and addresses; None: it was added
+    new: str | None  # the whole line as it is now, without secrets; None: it was removed
+
+    @property
+    def is_restorable(self) -> bool:
+        """Whether the old line is known in full: it is not if it had a secret."""
+        return BLANKED not in (self.old or "")
+
+
+@dataclass(frozen=True)
+class Line:
+    """A line that is neither empty nor a comment."""
+
+    number: int
+    text: str
+    lead: str  # its indentation, with the dash of an item
+    path: tuple[str, ...]  # the keys or the table that it is in, and its own key
+    value: str  # without quotes that change nothing
+
+    @property
+    def flag(self) -> str:
+        """The flag that is all of its value, or empty."""
+        return self.value.partition("=")[0] if self.value.startswith("--") and "-" in self.lead else ""
+
+
+def is_yaml(form: Form) -> bool:
+    """Whether indentation has a meaning in it."""
+    return form in ("manifest", "yaml", "kubeconfig")
+
+
+def parsed(text: str) -> object:
+    """None if it is no YAML."""
+    try:
+        return first_yaml(text)
+    except (yaml.YAMLError, ValueError):
+        return None
+
+
+def lines_of(text: str, form: Form) -> list[Line]:
+    """By the look of each line, since a parser says nothing about a file with a mistake in it."""
+    rows = enumerate((line.rstrip("\0\r") for line in text.split("\n")), 1)
+    said = [(n, line) for n, line in rows if line.strip() and line.strip()[0] not in "#;" and line != "---"]
+    return list(_of_yaml(said) if is_yaml(form) else _of_settings(said, form))
+
+
+def _of_yaml(rows: list[tuple[int, str]]) -> Iterator[Line]:
+    above: list[tuple[int, str]] = []  # column and key; an item of a list has none
+    for number, text in rows:
+        found = _YAML_LINE.match(_COMMENT.sub("", text).rstrip())
+        lead, key, value = found.groups("") if found else ("", "", text)
+        column = len(lead.expandtabs())
+        above = [*(each for each in above if each[0] < column), (column, key.strip('"'))]
+        yield Line(number, text, lead, tuple(name for __, name in above), _unquoted(value))
+
+
+def _of_settings(rows: list[tuple[int, str]], form: Form) -> Iterator[Line]:
+    table: tuple[str, ...] = ()
+    for number, text in rows:
+        bare = _COMMENT.sub("", text).strip()
+        if form in ("toml", "unit") and re.match(r"\[+[A-Za-z]", bare):
+            name = re.sub(r"""[]["']""", "", bare)
+            table = (name,) if form == "toml" else ()
+            yield Line(number, text, "", (name,), bare.replace("'", '"'))
+        elif found := _SETTING.match(text):
+            value = _COMMENT.sub("", text[found.end(2) :]).strip()
+            value = value[0] + value[1:].strip().replace("'", '"' if form == "toml" else "'")
+            yield Line(number, text, "", (*table, found[2].strip("\"'")), value)
+        else:
+            yield Line(number, text, "", table, bare)
+
+
+def _unquoted(value: str) -> str:
+    is_quoted = len(value) > 1 and value[0] == value[-1] and value[0] in "\"'"
+    if not is_quoted:
+        return value
+    return f'"{value[1:-1]}"' if _TYPED.fullmatch(value[1:-1]) else value[1:-1]
+
+
+def differences(
+    file: ConfigFile, old_text: str, ignored: Callable[[Line], bool] = lambda __: False
+) -> list[Difference]:
+    """What turns the file into the old text again. ignored: lines of either that are not compared."""
+    old, new = ([x for x in lines_of(text, file.form) if not ignored(x)] for text in (old_text, file.text))
+    # Two files that parse may be indented in different styles. In one that does not, each blank may be the mistake.
+    is_exact = is_yaml(file.form) and parsed(file.text) is None
+
+    def meaning(line: Line) -> tuple[object, ...]:
+        if is_exact:
+            return line.lead, line.path[-1], line.value
+        return "-" in line.lead, len(line.path), line.path[-1:], line.value
+
+    if not is_exact and Counter((x.path, x.value) for x in old) == Counter((x.path, x.value) for x in new):
+        return []  # only the order differs
+    blocks = SequenceMatcher(None, list(map(meaning, old)), list(map(meaning, new)), autojunk=False).get_opcodes()
+    pairs = [
+        pair
+        for tag, i, j, k, m in blocks
+        if tag != "equal"
+        for pair in _paired(old[i:j], new[k:m], new[k - 1].number if k else 0)
+    ]
+    moved = set() if is_exact else {_place(a) for a, __, __ in pairs if a} & {_place(b) for __, b, __ in pairs if b}
+    kept = [
+        (None if a and _place(a) in moved - {None} else a, None if b and _place(b) in moved - {None} else b, n)
+        for a, b, n in pairs
+    ]
+    return [_difference(file, a, b, number, is_exact) for a, b, number in kept if a or b]
+
+
+def _place(line: Line) -> tuple[object, ...] | None:
+    """Of a line that means the same anywhere in its list or file: a flag, or a setting of the top level."""
+    is_free = line.flag or (len(line.path) == 1 and line.value and not line.value.startswith(("[", "=", ":", "|", ">")))
+    return (line.path, line.value) if is_free else None
+
+
+def _paired(old: list[Line], new: list[Line], before: int) -> Iterator[tuple[Line | None, Line | None, int]]:
+    """Old line, new line, and its number. Lines with the same key are a pair, others only if as many were replaced."""
+    names = ([line.flag or line.path[-1:] for line in side] for side in (old, new))
+    for __, i, j, k, m in SequenceMatcher(None, *names, autojunk=False).get_opcodes():
+        if j - i == m - k:
+            yield from ((a, b, b.number) for a, b in zip(old[i:j], new[k:m], strict=True))
+        else:
+            yield from ((a, None, (new[k - 1].number if k else before) + 1) for a in old[i:j])
+            yield from ((None, b, b.number) for b in new[k:m])
+
+
+def _difference(file: ConfigFile, old: Line | None, new: Line | None, number: int, is_exact: bool) -> Difference:
+    was = None if old is None else old.text.removesuffix(f" # {BLANKED}")
+    if old and new and was and not is_exact and old.path == new.path and ("-" in old.lead) == ("-" in new.lead):
+        was = new.lead + was[len(old.lead) :]
+    return Difference(file.path, number, _key(file.form, old, new), was, None if new is None else new.text)
+
+
+def _key(form: Form, old: Line | None, new: Line | None) -> str:
+    """Of a line with several flags, the first that differs."""
+    before, now = ({found[0]: found[1] for found in _FLAG.finditer(line.text if line else "")} for line in (old, new))
+    flags = [flag for one, other in ((now, before), (before, now)) for word, flag in one.items() if word not in other]
+    if flags or (new and new.flag):
+        return flags[0] if flags else new.flag if new else ""
+    line = new if new and any(new.path[-1:]) else old or new
+    key = ".".join(filter(None, line.path if line else ()))
+    return _CONTAINER.sub("", key) if form == "manifest" else key

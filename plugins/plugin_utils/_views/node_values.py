@@ -1,0 +1,83 @@
+"""A file of another node, or of the whole cluster, as this node would have it: with its own names and addresses. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import Line, lines_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+
+__all__ = ["as_own", "is_own_value"]
+
+# Their values cannot be derived from those of a peer. With a variable's or a setting's name for each flag.
+_OWN = (
+    *(
+        "initial-cluster",
+        "initial-cluster-state",
+        "node-labels",
+        "provider-id",
+        "register-with-taints",
+        "reserved-cpus",
+    ),
+    *("ETCD_INITIAL_CLUSTER", "ETCD_INITIAL_CLUSTER_STATE", "podCIDR", "providerID", "reservedSystemCPUs"),
+)
+# One node may need these and another not.
+_OPTIONAL = (*_OWN, "hostname-override", "node-ip")
+_NAMES = ("cluster", "current-context", "name", "namespace", "user")  # those in a kubeconfig are arbitrary
+
+
+def is_own_value(file: ConfigFile, line: Line) -> bool:
+    """Whether it says nothing that the line differs from that of another node."""
+    if file.form == "kubeconfig":
+        return line.path[-1] in _NAMES and bool(line.value)
+    return line.flag.removeprefix("--") in _OWN or any(key in _OWN for key in line.path)
+
+
+def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
+    """The peer's text for this node's file. A line that both have stays: it may name the peer for good reason."""
+    if file.form == "kubeconfig" and not (node.is_master and peer.is_master):
+        return text
+    swaps, shared = _swaps(peer, node), {line.text for line in lines_of(file.text, file.form)}
+    words = "|".join(map(re.escape, sorted({*swaps, *swaps.values()}, key=len, reverse=True))) or "(?!)"
+    # Only where a value or the host of a URL begins: a node may be called "master" or "etcd".
+    pattern = re.compile(rf"(?:(?<=[=,\[])|(?<=//)|(?<=: )|(?<==[\"']))({words})(?![\w.-])")
+
+    def adapted(line: str) -> str:
+        names_both = any(word in swaps.values() for word in pattern.findall(line))  # a list of all members
+        line = line if names_both else pattern.sub(lambda found: swaps.get(found[1], found[1]), line)
+        return _with_own_flags(line, file.text)
+
+    return "\n".join(line if line in shared else adapted(line) for line in text.split("\n"))
+
+
+def _swaps(peer: Node, node: Node) -> dict[str, str]:
+    """The peer's names and addresses, each with the one that has the same place on this node."""
+    if peer.kubelet is None or node.kubelet is None:
+        return {}
+    theirs, ours = ([each for each in k.addresses if each[1] not in k.floating] for k in (peer.kubelet, node.kubelet))
+    swaps = {peer.kubelet.hostname: node.kubelet.hostname, peer.kubelet.node_name: node.kubelet.node_name}
+    for interface, address in theirs:
+        alike = [
+            (_in_common(own, address), on == interface, own) for on, own in ours if (":" in own) == (":" in address)
+        ]
+        swaps[address] = max(alike)[2] if alike else address
+    return {old: new for old, new in swaps.items() if old and new and old != new}
+
+
+def _in_common(one: str, other: str) -> int:
+    """How many parts two addresses begin with alike: the most for those of one network."""
+    parts = list(zip(re.split("[.:]", one), re.split("[.:]", other), strict=False))
+    return next((number for number, (a, b) in enumerate(parts) if a != b), len(parts))
+
+
+def _with_own_flags(line: str, own_text: str) -> str:
+    """In a line with several flags, as units have them."""
+    for name in _OPTIONAL:
+        flag = rf"--{name}=[^\s\"']*"
+        own = re.search(flag, own_text)
+        if own is None:
+            line = re.sub(rf" {flag}|{flag} ", "", line) if not line.lstrip().startswith("- ") else line
+        elif name in _OWN:
+            line = re.sub(flag, own[0].replace("\\", "\\\\"), line)
+    return line
