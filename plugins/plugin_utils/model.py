@@ -246,6 +246,7 @@ class Refusal:
     reason: str  # one sentence, with what would be needed
     consent: str = ""  # the name that would allow it, or empty: nothing allows it
     later: bool = False  # an earlier repair of the same run may remove the reason
+    diff: tuple[str, ...] = ()  # what it would change in somebody's files, without secrets
 
 
 @dataclass(frozen=True)

@@ -34,6 +34,10 @@ class Terminal:
         lines = textwrap.wrap(plain(text), width - len(indent), break_long_words=False, break_on_hyphens=False)
         process.write(self._screen, "".join(f"{indent}{line}\n" for line in lines or [""]).encode())
 
+    def show(self, line: str) -> None:
+        """A line of a diff, which is not wrapped."""
+        process.write(self._screen, f"    {plain(line)}\n".encode())
+
     def ask(self, question: str) -> str:
         """The answer in lower case; empty at the end of the input."""
         process.write(self._screen, f"{question} ".encode())
@@ -93,14 +97,14 @@ def _changes(preview: Result) -> list[str]:
     return list(dict.fromkeys([*steps, *undone, *removed]))
 
 
-def _wanted(result: Result) -> dict[str, list[str]]:
-    """The consents that the repairs of this playbook lack, with the reasons."""
+def _wanted(result: Result) -> dict[str, dict[str, Sequence[str]]]:
+    """The consents that the repairs of this playbook lack, with the reasons, and for each reason its diff."""
     refused = [(each, each["reason"]) for each in result.report.get("refused", ()) if each["kind"] in result.kinds]
     stopped = [(each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ())]
-    found: dict[str, list[str]] = {}
+    found: dict[str, dict[str, Sequence[str]]] = {}
     for each, reason in (*refused, *stopped):
         if each["consent"] and not set(names_in(each["consent"])) <= set(_allowed(result)):
-            found.setdefault(each["consent"], []).append(f"{each['host']}: {reason}")
+            found.setdefault(each["consent"], {})[f"{each['host']}: {reason}"] = each.get("diff", ())
     return found
 
 
@@ -115,8 +119,10 @@ def _consents(result: Result, asked: set[str], terminal: Terminal) -> list[str]:
         asked.add(consent)
         terminal.say()
         terminal.say(f"This needs your consent: {', '.join(names)}")
-        for reason in dict.fromkeys(reasons):
+        for reason, diff in reasons.items():
             terminal.say(reason, "  ")
+            for line in diff:
+                terminal.show(line)
         for kind in sorted(_kinds(names)):
             terminal.say(f"Yes means: {meaning(kind).replace('`', '')}.", "  ")
         answer = terminal.ask("Allow it? Type yes or no:")

@@ -78,7 +78,7 @@ def _decide_all(
             steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
         except Refuse as first:
             no = _with_consent(first, registry.KINDS[kind], node, cluster, grouped)[0]
-            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later))
+            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later, no.diff))
     return steps, refusals
 
 
@@ -128,7 +128,8 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
         raise Refuse(f"{planned.title}: this needs consent", missing)
     seen = node.seen_at.isoformat() if node.seen_at else ""
     used = planned.consent or next(iter(asked), "")
-    return Step(kind.kind, kind.phase, node.name, planned.title, _codes(findings), planned.args, used, seen)
+    phase = planned.phase or kind.phase
+    return Step(kind.kind, phase, node.name, planned.title, _codes(findings), planned.args, used, seen)
 
 
 def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> None:
@@ -169,4 +170,4 @@ def _by_step(findings: tuple[Finding, ...]) -> dict[tuple[str, str], tuple[Findi
 
 def _rank(step: Step) -> tuple[int, int, str]:
     kind = registry.KINDS[step.kind]
-    return (registry.PHASES.index(kind.phase), kind.order, step.host)
+    return (registry.PHASES.index(step.phase), kind.order, step.host)

@@ -43,24 +43,26 @@ class Planned:
     title: str
     args: dict[str, Any] = field(default_factory=dict)
     consent: str = ""  # the name in kuberevive_allow that the plan depended on, if it was not its findings'
+    phase: str = ""  # a later one than that of its kind, for a repair that serves several layers
 
 
 class Refuse(Exception):
     """The step must not be applied: why, and what would be needed."""
 
-    def __init__(self, reason: str, consent: str = "", *, later: bool = False) -> None:
+    def __init__(self, reason: str, consent: str = "", *, later: bool = False, diff: tuple[str, ...] = ()) -> None:
         """consent: the name that allows it, or several with spaces between them; empty: it cannot be allowed.
 
-        later: an earlier repair of the same run may remove the reason.
+        later: an earlier repair of the same run may remove the reason. diff: as of Refusal.
         """
         super().__init__(reason)
         self.reason = reason
         self.consent = consent
         self.later = later
+        self.diff = diff
 
     def after(self, words: str) -> Refuse:
         """The same refusal of a repair that depends on this one, with these words before the reason."""
-        return Refuse(f"{words}: {self.reason}", self.consent, later=self.later)
+        return Refuse(f"{words}: {self.reason}", self.consent, later=self.later, diff=self.diff)
 
 
 # (node, cluster, the findings it is to repair) -> what to do; raises Refuse. Pure.

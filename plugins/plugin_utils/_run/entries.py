@@ -46,6 +46,7 @@ class Entry(NamedTuple):
     command: tuple[str, ...] = ()
     also: tuple[str, ...] = ()  # the same as text, of the nodes on which it reads differently
     refs: tuple[str, ...] = ()  # pages of the manual
+    diff: tuple[str, ...] = ()  # shown as it is: indentation may be all that differs
 
 
 class Section(NamedTuple):
@@ -207,8 +208,18 @@ class Writer:
         entries = []
         for same in _by_repair(refusals):
             entry = self._entry(_codes(same), ((each.host, each.reason) for each in same), tone="warning")
-            entries.append(self._asking(entry, names_in(same[0].consent), again))
+            entries.append(self._asking(entry._replace(diff=self._diffs(same)), names_in(same[0].consent), again))
         return Section("Refused:", entries) if entries else None
+
+    def _diffs(self, refusals: Collection[Refusal]) -> tuple[str, ...]:
+        """Each once, below the nodes that have it if they differ."""
+        hosts: dict[tuple[str, ...], list[str]] = {}
+        for each in (each for each in refusals if each.diff):
+            hosts.setdefault(each.diff, []).append(each.host)
+        if len(hosts) == 1:
+            return next(iter(hosts))
+        lines = [line for diff, on in list(hosts.items())[:_FEW] for line in (f"on {self.names.short(on)}:", *diff)]
+        return (*lines, "those of the other nodes are in report.json") if len(hosts) > _FEW else tuple(lines)
 
     def _asking(self, entry: Entry, consents: Collection[str], again: Collection[str]) -> Entry:
         if not consents:

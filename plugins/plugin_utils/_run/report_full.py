@@ -137,6 +137,7 @@ def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[
         yield from (Line(""), Line("Refused:"))
     for refusal in refusals:
         yield Line(f"  {refusal.host}: {refusal.reason} ({', '.join(refusal.codes)})", "warning")
+        yield from (Line(f"      {line}") for line in refusal.diff)
         yield from _allowing(refusal.consent, cluster, again)
 
 

@@ -140,6 +140,7 @@ def _lines(section: Section, columns: int) -> Iterator[Line]:
             yield from wrapped(text, entry.tone, columns=columns)
         for detail in entry.details:
             yield from wrapped(detail, "detail", first="   -", columns=columns)
+        yield from (Line(f"       {line}") for line in entry.diff)
         yield from wrapped(entry.follows, columns=columns)
         if entry.refs:
             yield from wrapped(f"see {' and '.join(entry.refs)}", "detail", columns=columns)

@@ -88,3 +88,19 @@ def test_no_question_about_what_this_playbook_does_not_repair() -> None:
 def test_no_repair_without_a_report() -> None:
     with pytest.raises(UsageError, match="kuberevive_report_dir"):
         repair(lambda allow, check=False: Result(2, actions={"judge": {}}), [], Operator())
+
+
+def test_a_question_shows_its_diff_unwrapped(
+    capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    diff = ["/etc/a.yaml, line 2:", f"-   a:  {'b ' * 90}\x1b", "+ a: b"]
+
+    def run(allow: Sequence[str], *, check: bool = False) -> Result:
+        result = Cluster(RESTORE)(allow, check=check)
+        result.report["refused"][0]["diff"] = diff
+        return result
+
+    operator = Operator("no", "n")
+    monkeypatch.setattr(operator, "_screen", 2)
+    repair(run, [], operator)
+    assert "".join(f"    {line}\n" for line in diff).replace("\x1b", "?") in capfd.readouterr().err
