@@ -22,6 +22,7 @@ plugin_routing:
     ca_update: {redirect: kuberevive.cluster.step}
     certs_renew: {redirect: kuberevive.cluster.step}
     component_restart: {redirect: kuberevive.cluster.step}
+    config_revert: {redirect: kuberevive.cluster.step}
     container_remove: {redirect: kuberevive.cluster.step}
     controller_backoff_reset: {redirect: kuberevive.cluster.step}
     controller_restart: {redirect: kuberevive.cluster.step}

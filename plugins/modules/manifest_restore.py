@@ -12,7 +12,8 @@ description:
   - Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name
     of this one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for etcd if its
     data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with variables that may
-    contain a secret.
+    contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the
+    consent C(config.revert).
   - "On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm
     upgrade). Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are
     the newest on the node. Later changes are lost, and the backup of a run has the fault that the run repaired. So this needs the

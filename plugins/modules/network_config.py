@@ -11,6 +11,7 @@ version_added: 1.0.0
 description:
   - "Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range.
     The node keeps its own range: the one with the address that host-local last gave to a pod there."
+  - A file that was edited by hand is only replaced with the consent C(config.revert).
 options:
   allow:
     description:

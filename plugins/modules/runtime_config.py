@@ -10,8 +10,10 @@ short_description: Restore the configuration of the container runtime from anoth
 version_added: 0.1.0
 description:
   - Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the
-    same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. If no other node has one, a CRI plugin
-    that is turned off is turned on in the same file.
+    same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned off is
+    turned on in the same file, if that has other settings or no other node has one.
+  - A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent
+    C(config.revert).
   - The old file is backed up on the node.
   - A configuration with credentials is never copied to other nodes; the step is refused.
 options:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+    CONTROL_PLANE,
     ManifestUnreadable,
     first_document,
     image_of,
@@ -30,11 +31,17 @@ class StaticPod:
     image: str = ""  # of the container that the pod is named after, or else of its first
     digest: str = field(default="", compare=False)  # of what has left the node, which is less for other pods
     began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
+    content: str = field(default="", compare=False, repr=False)  # without secrets; only of the control plane
 
 
 def static_pods(section: Section) -> tuple[StaticPod, ...]:
     """In the order of their names."""
-    return tuple(_begun(_static_pod(section.file(path)), section) for path in section.all("static_pod"))
+    files = map(section.file, section.all("static_pod"))
+    return tuple(_begun(replace(_static_pod(file), content=_own_content(file)), section) for file in files)
+
+
+def _own_content(file: FileFact) -> str:
+    return file.content if file.path.rpartition("/")[2].startswith(CONTROL_PLANE) else ""
 
 
 def _static_pod(fact: FileFact) -> StaticPod:

@@ -6,8 +6,10 @@ import re
 from collections.abc import Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read, written
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT, is_hand_written
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -29,6 +31,11 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     except ValueError as error:
         raise StepRefused("no_source", f"{error}: write {path} manually") from None
     peer = step.args["peers"][0]
+    there = FileFact(path, "ok", content=read(work, path, "", secret=True))
+    if not step.args.get("may_replace") and is_hand_written(there, files.values()):
+        raise StepRefused(
+            "edited", f"{path} was edited by hand, and this would replace it with that of {peer}", CONSENT
+        )
     yield written(work, _SUBNET.sub(rf"\g<1>{own}", files[peer]), path, peer, step.title)
     yield Part(lines=(f"kept the address range {own}, from which the last pod got {last}",))
 

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_repor
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
-__all__ = ["Source", "agreed", "completed", "copied", "read", "transfer", "written"]
+__all__ = ["Source", "agreed", "completed", "copied", "read", "read_bytes", "transfer", "written"]
 
 _SCRIPT = "file_copy.sh"
 _MARK = b"@data\n"
@@ -113,12 +113,17 @@ def copied(work: StepBase, source: Source, path: str, title: str, *, secret: boo
 
 def read(work: StepBase, path: str, host: str, secret: bool = False) -> str:
     """A small file; empty if it is not there. secret: as of transfer."""
+    return read_bytes(work, path, host, secret).decode(errors="replace")
+
+
+def read_bytes(work: StepBase, path: str, host: str, secret: bool = False) -> bytes:
+    """The same, exactly as it is."""
     password = secrets.token_hex(32) if secret else ""
     answer = work.pipe(
         _SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1, "password": password}, 60, at=host
     )
     data = base64.b64decode(answer.values.get("piece", ""))
-    return (_decrypted(data, password) if secret and data.startswith(b"Salted__") else data).decode(errors="replace")
+    return _decrypted(data, password) if secret and data.startswith(b"Salted__") else data
 
 
 def _decrypted(data: bytes, password: str) -> bytes:

@@ -31,6 +31,10 @@ CONSENTS: dict[str, str] = {
         "delete all backups of that run if the cluster is healthy at the end, also those that cannot be recreated: etcd data and logs that "
         "were moved away, mails, earlier encryption keys. The run can no longer be undone"
     ),
+    "config.revert": (
+        "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its component. What the edit "
+        "was meant to do may be lost; the file is backed up"
+    ),
     "etcd.data_corrupt": "replace an etcd member whose data differs from that of a majority of the members, which all have the same data",
     "etcd.data_dir_empty": "replace the etcd member of a first control plane node that runs as a new, empty cluster next to the real one",
     "etcd.data_inconsistent=HOST": (

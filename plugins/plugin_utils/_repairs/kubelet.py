@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback, own_url, same_host
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT, need_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
     Refuse,
@@ -64,6 +65,7 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
                 "ca_file": kubelet.ca.path if kubelet.ca else "",
                 "node_name": name,
                 "pem": kubelet.current_pem,
+                "may_replace": CONSENT in cluster.allow,
             }
             return Planned(f"recreate {path} with the server and CA of {peer.name} and this node's certificate", args)
     raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
@@ -153,7 +155,9 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         own = kubelet.config
         rejected = f"{own.size} {own.mtime}" if own and not kubelet.config_kind_ok and not kubelet.healthy else ""
         args = {"path": path, "content": content, "last": last, "rejected": rejected}
-        return Planned(f"restore {path} from {peer.name}", args)
+        return Planned(
+            f"restore {path} from {peer.name}", args, need_consent(cluster, own, content, f"that of {peer.name}")
+        )
     why = "; ".join(f"{briefly(names)}: {reason}" for reason, names in reasons.items())
     raise Refuse(f"no other node has a kubelet configuration that can be copied{f': {why}' if why else ''}")
 

@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__ = ["effect_flags", "plan_cgroup", "plan_flags"]
+__all__ = ["effect_flags", "is_obsolete", "plan_cgroup", "plan_flags"]
 
 _CONSENT = "kubelet.cgroup_outdated"
 
@@ -39,6 +39,11 @@ _REMOVED = {
     "iptables-drop-bit": 31,
     "pod-infra-container-image": 35,
 }
+
+
+def is_obsolete(kubelet: KubeletFacts) -> bool:
+    """Whether it exits because of a flag that had no effect any more."""
+    return rejected_flag(kubelet) in _REMOVED
 
 
 def plan_flags(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

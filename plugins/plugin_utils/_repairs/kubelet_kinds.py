@@ -145,7 +145,8 @@ register(
 Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
 the same role.
 
-A file with settings that are specific to its host is not copied.
+A file with settings that are specific to its host is not copied. One that was edited by hand is corrected by
+M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
 
 Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).
@@ -192,7 +193,7 @@ register(
 Recreates a missing, empty or damaged kubelet.conf from public data - the server and CA from the kubeconfig of another
 node, and the path of the node's own certificate.
 
-Refused if the other node has a different CA.
+Refused if the other node has a different CA. A file that was edited by hand is only replaced with the consent C(config.revert).
 
 Stops the kubelet before the file is changed,
 and starts it again if it was running; otherwise, use M(kuberevive.cluster.kubelet_start).

@@ -9,8 +9,10 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import address_pattern
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import main_file, need_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,
@@ -56,21 +58,25 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         )
     if len(cluster.masters) == 1 and "etcd" in lost:
         lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
-    manifests = []
+    manifests, consent = [], ""
     for component, (path, __) in lost.items():
         place = {"component": component, "path": path, "size": _size(node, path)}
         if len(cluster.masters) == 1:
             manifests.append({**place, **_alone(node, cluster, component, address)})
             continue
+        sources = _sources(node, cluster, component)
         first, *others = (
-            {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)}
-            for peer, file in _sources(node, cluster, component)
+            {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)} for peer, file in sources
         )
+        theirs = address_pattern(first["peer_address"]).sub(
+            address, (main_file(sources[0][0], component) or sources[0][1]).content
+        )
+        consent = need_consent(cluster, main_file(node, component), theirs, f"that of {first['peer']}") or consent
         of = {**first, "others": others, "address": address, "name": "", "members": []}
         manifests.append({**place, **of, **(_etcd(node, address, cluster) if component == "etcd" else {})})
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
-    return Planned(f"recreate {names} {how}", {"manifests": manifests})
+    return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
 
 
 def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
@@ -236,7 +242,8 @@ register(
 Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name of this
 one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for
 etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with
-variables that may contain a secret.
+variables that may contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else
+replaced with the consent C(config.revert).
 
 On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm upgrade).
 Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest

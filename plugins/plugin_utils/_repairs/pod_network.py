@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.lists import need_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -104,7 +105,7 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse(
             f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
         )
-    args = {"path": path, "network": network, "peers": list(theirs)}
+    args = {"path": path, "network": network, "peers": list(theirs), "may_replace": CONSENT in cluster.allow}
     args["others"] = [n.name for n in cluster.nodes if n is not node and n.kubelet is not None and n.name not in theirs]
     return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
 
@@ -123,6 +124,8 @@ register(
 
 Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range. The node
 keeps its own range: the one with the address that host-local last gave to a pod there.
+
+A file that was edited by hand is only replaced with the consent C(config.revert).
 """,
     )
 )

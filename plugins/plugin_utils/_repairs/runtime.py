@@ -11,6 +11,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import WITHOUT_CRI, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import (
+    is_hand_written,
+    need_consent,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.host import runtime_runs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
@@ -52,7 +56,7 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     mine = facts_of(node, RuntimeFacts)
     path = mine.config.path if mine.config else ""
     donors = config_donors(node, cluster)
-    if not donors and mine.config is not None and mine.config_problem == WITHOUT_CRI:
+    if mine.config and mine.config_problem == WITHOUT_CRI and (not donors or is_hand_written(mine.config, ())):
         args = {"path": path, "content": _with_cri(mine.config.content), "mode": mine.config.mode or "644", "peer": ""}
         return Planned(
             f"turn on the CRI plugin in {path}", {**args, "unit": mine.unit, "unheld": unheld(node, cluster)}
@@ -79,7 +83,9 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         "peer": name,
         "unheld": unheld(node, cluster),
     }
-    return Planned(f"restore {path} from {name}", args)
+    return Planned(
+        f"restore {path} from {name}", args, need_consent(cluster, mine.config, config.content, f"that of {name}")
+    )
 
 
 def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileFact]:
@@ -131,8 +137,10 @@ RUNTIME_CONFIG = register(
         doc="""Restore the configuration of the container runtime from another node.
 
 Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the same role.
-Refused if theirs differ. Restarts the runtime if it uses the invalid one. If no other node has one, a CRI plugin that is turned off
-is turned on in the same file.
+Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned off is turned on in the same
+file, if that has other settings or no other node has one.
+
+A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
 
 The old file is backed up on the node.
 

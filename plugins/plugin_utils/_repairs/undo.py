@@ -31,7 +31,7 @@ _NO_CHANGE = re.compile(r"((refused|failed|nothing left):|backup|created|snapsho
 _STARTED = re.compile(r"start(?:ed)? (\S+?)(?:\.service)?")
 _OPPOSITE = {
     **{"enable": "disable", "disable": "enable", "mask": "unmask", "unmask": "mask"},
-    **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon"},
+    **{"modprobe": "rmmod", "rmmod": "modprobe", "swapoff": "swapon", "try-restart": "try-restart"},
 }
 _OUTLOOK = {
     "always": "can be undone",
@@ -41,6 +41,7 @@ _OUTLOOK = {
 }
 CERTIFICATES = "certs_renew"
 _ONLY_BACKUPS = {CERTIFICATES, "kubelet_checkpoint"}  # 0.1.0 recorded nothing else of their changes
+_OF_ETCD = "stops etcd"  # in the journal of a repair whose undo only does so for some of its files
 _AN_UNDO = "run_undo"
 _OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the API
 _ADMINISTRATORS = "/clusterrolebindings/kubeadm:cluster-admins"
@@ -82,11 +83,13 @@ class Undo:
     kinds: tuple[str, ...] = ()  # repairs that are undone
     kept: tuple[tuple[str, str], ...] = ()  # repairs that are not, and why
     running: tuple[str, ...] = ()  # services that the run started: to stop them would be an outage
+    of_etcd: bool = False  # among the files are those that etcd runs from
 
     @property
     def may_stop_etcd(self) -> bool:
         """On a control plane node."""
-        return bool(self.back or self.away or self.addresses) and any(_undoing(kind).stops for kind in self.kinds)
+        stops = self.of_etcd or any(_undoing(kind).stops for kind in self.kinds)
+        return bool(self.back or self.away or self.addresses) and stops
 
     @property
     def kubelet(self) -> Literal["", "restart", "prove"]:
@@ -160,7 +163,9 @@ def undo_of(
     done = {kind: [change.text for change in changes if change.kind == kind] for kind in kinds}
     paths = {kind: [path for text in texts if (path := _path(text))] for kind, texts in done.items()}
     kept = {
-        kind: why for kind in done if (why := _reason(kind, named, needed) or _obstacle(done[kind], paths[kind], files))
+        kind: why
+        for kind in done
+        if (why := _reason(kind, named, needed, done[kind]) or _obstacle(done[kind], paths[kind], files))
     }
     while more := {
         kind: f"{path} was also changed by a repair that is not undone"
@@ -193,6 +198,7 @@ def undo_of(
         kinds=tuple(undone),
         kept=tuple((kind, kept[kind]) for kind in done if kind in kept),
         running=tuple(dict.fromkeys(m[1] for change in changes if (m := _STARTED.fullmatch(change.text)))),
+        of_etcd=_OF_ETCD in texts,
     )
 
 
@@ -212,10 +218,10 @@ def _undoing(kind: str) -> registry.Undoing:
     return registry.Undoing("always" if kind == _AN_UNDO else "needless")
 
 
-def _reason(kind: str, named: Collection[str], needed: str) -> str:
+def _reason(kind: str, named: Collection[str], needed: str, texts: Collection[str]) -> str:
     """Why this kind of repair is not undone."""
     undo = _undoing(kind)
-    if undo.stops and needed:
+    if needed and (undo.stops or _OF_ETCD in texts):
         return needed
     if undo.when == "if_named" and kind not in named and "all" not in named:
         return f"{undo.why}; to undo it anyway, name {kind} in kuberevive_undo"

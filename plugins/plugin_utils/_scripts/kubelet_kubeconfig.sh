@@ -27,11 +27,20 @@ kr_same_ca() {
   printf %s "$KR_ARG_CA_DATA" | base64 -d | kr_publics | grep -qxF -e "$(kr_publics <"$KR_ARG_CA_FILE")"
 }
 
+# The credentials come last, so a file that has them in a whole line was not cut off.
+kr_is_edited() {
+  grep -qsE '^ +(client-key|token)[A-Za-z-]*: .' "$KR_ARG_PATH" && [ "$(tail -c 1 "$KR_ARG_PATH" | wc -l)" -eq 1 ] &&
+    [ "$(tr -dc '\000' <"$KR_ARG_PATH" | wc -c)" -eq 0 ]
+}
+
 kr_usable=$(kr_conf_word "$KR_ARG_PATH" usable)
 [ "$?" -ne 3 ] ||
   kr_refuse kubeconfig "$KR_ARG_PATH has an unknown format, so it is not overwritten"
 if [ -n "$kr_usable" ]; then
   kr_journal "nothing left: $KR_ARG_PATH names a server"
+elif [ -z "${KR_ARG_MAY_REPLACE:-}" ] && kr_is_edited; then
+  kr_value consent config.revert
+  kr_refuse edited "$KR_ARG_PATH was edited by hand, and this would replace it"
 else
   kr_same_ca || kr_refuse ca "the CA in the kubeconfig of the other node differs from $KR_ARG_CA_FILE on this node"
   kr_backup "$KR_ARG_PATH"

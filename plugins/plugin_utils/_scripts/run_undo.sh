@@ -124,7 +124,11 @@ kr_switch() {
   if ! kr_said=$(kr_limit 30 "$@" 2>&1 </dev/null); then
     kr_said="$* failed: $(printf '%s\n' "$kr_said" | tail -n 1)"
     # The area may be gone, the module in use: no later run could do better.
-    case $kr_word in swapon | rmmod) kr_note "not undone: $kr_said" ;; *) kr_fail "$kr_said" ;; esac
+    case $kr_word in
+      swapon | rmmod) kr_note "not undone: $kr_said" ;;
+      try-restart) kr_note "$kr_name does not start with its earlier files" ;;
+      *) kr_fail "$kr_said" ;;
+    esac
     return 0
   fi
   kr_journal "$kr_word $kr_name"

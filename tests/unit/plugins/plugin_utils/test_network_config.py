@@ -16,13 +16,14 @@ def config(subnet: str, more: str = "") -> str:
     return f'{{"name": "net", "ipam": {{"subnet": "{subnet}"{more}}}}}'
 
 
-def reconstructed(last: str, clones: tuple[str, ...] = (), **files: str) -> list[str]:
+def reconstructed(last: str, clones: tuple[str, ...] = (), own: str = "", **files: str) -> list[str]:
     written = []
 
     def answers(script: str, args: dict[str, Any], host: str) -> str:
         if args["do"] == "take":
             written.append(args["feed"].decode())
-        return f"@value piece {base64.b64encode(files.get(host, last).encode()).decode()}\n@done\n"
+        text = files.get(host, own if args["path"] == "/10.conf" else last)
+        return f"@value piece {base64.b64encode(text.encode()).decode()}\n@done\n"
 
     step = planned(
         "network_config", {"path": "/10.conf", "network": "net", "peers": list(files), "others": clones}, "w1"
@@ -57,3 +58,11 @@ def test_nothing_is_guessed(last: str, second: str, why: str) -> None:
 def test_two_clones_do_not_get_the_same_range() -> None:
     with pytest.raises(StepRefused, match="another node has the range"):
         reconstructed("10.1.7.9", ("w2",), m1=config("10.1.0.0/24"))
+
+
+def test_a_file_that_was_cut_off_is_replaced_unasked_but_not_one_that_was_edited() -> None:
+    own, theirs = config("10.1.7.0/24"), config("10.1.0.0/24")
+    assert reconstructed("10.1.7.9", own=own[:30], m1=theirs) == [own]
+    with pytest.raises(StepRefused, match="edited by hand") as refusal:
+        reconstructed("10.1.7.9", own=own.replace(",", "", 1) + "\n", m1=theirs)
+    assert refusal.value.consent == "config.revert"

@@ -1,0 +1,53 @@
+#!/usr/bin/python
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: config_revert
+short_description: Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime
+version_added: 1.1.0
+description:
+  - Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that keeps
+    most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the component
+    complains about, or returns to a configuration that is known to work.
+  - The files are backed up. If the component does not come up and stay up, they are restored.
+  - What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken back if
+    a configuration that is known to work says so.
+options:
+  allow:
+    description:
+      - Names of the consents that you give. The manual lists them in docs/safety.md.
+    type: list
+    elements: str
+extends_documentation_fragment:
+  - kuberevive.cluster.step
+"""
+
+EXAMPLES = r"""
+- name: Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime
+  kuberevive.cluster.config_revert: {}
+"""
+
+RETURN = r"""
+lines:
+  description: The changes, one sentence each.
+  returned: success
+  type: list
+  elements: str
+backup:
+  description: The directory on the node with the backups of overwritten and moved files.
+  returned: if there are any
+  type: str
+  sample: /var/lib/kuberevive/20261120T233000Z-1f2e3d4c
+findings:
+  description: The findings that this module repairs, each with C(code), C(severity) and C(summary).
+  returned: if O(step) is not set
+  type: list
+  elements: dict
+kuberevive:
+  description: The step's entry in the report, with kind, host, title, codes, state, lines, backup and msg.
+  returned: if there was something to do
+  type: dict
+"""

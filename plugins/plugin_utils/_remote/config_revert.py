@@ -1,0 +1,69 @@
+"""Takes back bad edits: each file is read with its secrets, changed in memory, and sent back."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read_bytes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import NotApplicable, applied
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+__all__ = ["apply"]
+
+_SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
+
+
+def apply(work: StepBase, step: Step) -> Iterator[Part]:
+    """One component after the other."""
+    for each in step.args["components"]:
+        texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
+        ways = _possible(each["ways"], texts)
+        args = {**each["node"], "paths": list(texts), "sums": list(each["sums"].values()), "ways": len(ways)}
+        for number, (way, new) in enumerate(ways, 1):
+            args[f"title_{number}"], args[f"port_{number}"] = way["title"], way["port"]
+            args[f"contents_{number}"] = [_encoded(text) for text in new.values()]
+            args[f"wal_{number}"] = _wal(each, new)
+        answer = work.pipe(_SCRIPTS, args)
+        taken = ways[int(answer.values["way"]) - 1][0]["diff"] if "way" in answer.values else ()
+        yield replace(work.outcome(answer, step.title), diff=tuple(taken))
+
+
+def _as_inspected(work: StepBase, path: str, checksum: str) -> str:
+    """Encrypted on the way. Bytes that are no UTF-8 stay as they are."""
+    data = read_bytes(work, path, "", secret=True)
+    if hashlib.sha256(data).hexdigest() != checksum:
+        why = "was changed after it was inspected: run again" if data else "could not be read: it needs openssl"
+        raise StepRefused("changed", f"{path} {why}")
+    return data.decode(errors="surrogateescape")
+
+
+def _possible(ways: list[dict[str, Any]], texts: dict[str, str]) -> list[tuple[dict[str, Any], dict[str, str | None]]]:
+    """Each way with the texts of all files; None: it removes the file. Refuses if none is left."""
+    found, why = [], ""
+    for way in ways:
+        try:
+            new = {path: applied(texts[path], hunks) for path, hunks in way["hunks"].items()}
+        except NotApplicable as error:
+            why = why or str(error)
+        else:
+            found.append((way, {**texts, **new, **dict.fromkeys(way["removes"])}))
+    if not found:
+        raise StepRefused("secret", f"{' and '.join(texts)}: {why}: change it manually")
+    return found
+
+
+def _encoded(text: str | None) -> str:
+    return "none" if text is None else f"={base64.b64encode(text.encode(errors='surrogateescape')).decode()}"
+
+
+def _wal(of: Mapping[str, Any], texts: Mapping[str, str | None]) -> str:
+    """Where etcd would have its write-ahead log with these files."""
+    manifest = texts.get(of["etcd_manifest"])
+    return wal_of(manifest) if manifest else str(of["etcd_wal"])

@@ -1,0 +1,232 @@
+"""Repair config_revert: takes back a bad edit of a manifest, a unit, or the configuration of the kubelet or the runtime."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
+    asking_args,
+    keep_keys,
+    urging_args,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_usual import usual_flags, usual_lines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_ways import Trouble, Way, ways_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import (
+    start_problem,
+    unheld,
+    unheld_of_etcd,
+    unheld_of_kubelet,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT, is_torn
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags import is_obsolete
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import Hunk, hunks, shown
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Case,
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import changes_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import COMPONENTS, RUNTIME, failure_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
+
+__all__: list[str] = []
+
+_API = "kube-apiserver"
+_GENERATED = "kubelet.manifest_generated"  # a consent
+_CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+_PHASES = {RUNTIME: "runtime", "kubelet": "kubelet", "etcd": "etcd", _API: "apiserver"}
+# The findings that a bad edit can cause, with the components whose files may have it.
+_ABOUT: dict[str, tuple[str, ...]] = {
+    **dict.fromkeys(("runtime.down", "runtime.config_empty", "runtime.cri_not_loaded"), (RUNTIME,)),
+    **dict.fromkeys(("kubelet.down", "kubelet.config_missing", "kubelet.flag_rejected"), ("kubelet",)),
+    **dict.fromkeys(("kubelet.drop_in_missing", "kubelet.kubeconfig_missing"), ("kubelet",)),
+    **dict.fromkeys(("kubelet.cgroup_driver", "runtime.cgroup_driver", "node.not_ready"), (RUNTIME, "kubelet")),
+    **dict.fromkeys(("kubelet.pods_stuck", "kubelet.resolver_missing"), (RUNTIME, "kubelet")),
+    **dict.fromkeys(("kubelet.named_file_missing", "runtime.image_missing"), COMPONENTS),
+    **dict.fromkeys(("etcd.manifest_broken", "etcd.member_unreachable"), ("etcd",)),
+    **dict.fromkeys(("apiserver.manifest_broken", "apiserver.flag_rejected"), (_API,)),
+    **dict.fromkeys(("apiserver.down", "apiserver.not_ready"), (_API,)),
+    **dict.fromkeys(("controllers.manifest_broken", "controllers.down", "controllers.lease_stale"), _CONTROLLERS),
+}
+# With these, the kubelet does not start whatever its configuration is, so no way could be verified.
+_OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
+
+
+@once
+def _trouble(cluster: Cluster, host: str, component: str) -> Trouble:
+    node = cluster.node(host)
+    usual = usual_flags(node, component), tuple(usual_lines(node, component))
+    return Trouble(changes_of(cluster, node, component), failure_of(cluster, node, component), *usual)
+
+
+@once
+def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
+    """None if the component has another repair, which needs no consent."""
+    node = cluster.node(host)
+    if node.history is None or is_torn(cluster, node, component):
+        return ()
+    kubelet = node.kubelet if component == "kubelet" else None
+    if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
+        return ()
+    return ways_of(_trouble(cluster, host, component))
+
+
+def _components(finding: Finding, cluster: Cluster) -> list[str]:
+    """Those whose files explain the finding. None if something else does."""
+    code, __, host = finding.cause.partition("@")
+    about = [
+        each for each in _ABOUT[finding.code] if not code or (host == finding.host and each in _ABOUT.get(code, ()))
+    ]
+    return [each for each in about if _ways(cluster, finding.host, each)]
+
+
+def _by_an_edit(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A manifest is generated again if that is what the operator has allowed."""
+    if finding.code.endswith(".manifest_broken") and cluster.allow & {CONSENT, _GENERATED} == {_GENERATED}:
+        return False
+    return bool(_components(finding, cluster))
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The consent is for all components of the node. A step has those of one phase: the next phase plans the others again."""
+    named = {each for finding in findings for each in _components(finding, cluster)}
+    components = [each for each in COMPONENTS if each in named]
+    phase = _PHASES.get(components[0], "controllers")
+    due = [each for each in components if _PHASES.get(each, "controllers") == phase]
+    waits_for = " ".join(filter(None, (_check_start(node, cluster, each) for each in due)))
+    if CONSENT not in cluster.allow:
+        diff = tuple(line for each in components for line in _diff(cluster, node, each))
+        raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff)
+    args = {"components": [_args(node, cluster, each) for each in due], "unheld": waits_for}
+    return Planned(_title(cluster, node, due), args, CONSENT, phase)
+
+
+def _title(cluster: Cluster, node: Node, components: list[str]) -> str:
+    return ", and ".join(_ways(cluster, node.name, each)[0].title for each in components)
+
+
+def _diff(cluster: Cluster, node: Node, component: str) -> list[str]:
+    trouble, lines = _trouble(cluster, node.name, component), list[str]()
+    for number, way in enumerate(_ways(cluster, node.name, component)):
+        lines += [f"If that does not help, instead: {way.title}"] * bool(number) + _shown(trouble, way)
+    return lines
+
+
+def _hunks(trouble: Trouble, way: Way) -> dict[str, list[Hunk]]:
+    return {path: hunks(trouble.files[path].text, text or "") for path, text in way.texts.items()}
+
+
+def _shown(trouble: Trouble, way: Way) -> list[str]:
+    return [line for path, each in _hunks(trouble, way).items() for line in shown(path, each)]
+
+
+def _unit(node: Node, component: str) -> str:
+    """Empty for a static pod."""
+    controller = node.controllers.controller(component) if node.controllers is not None else None
+    facts = {RUNTIME: node.runtime, "etcd": node.etcd, _API: node.apiserver}.get(component, controller)
+    return "kubelet" if component == "kubelet" else facts.unit if facts is not None else ""
+
+
+def _check_start(node: Node, cluster: Cluster, component: str) -> str:
+    """Refuses if the component must not be started, or could not be. Returns the hosts whose etcd must be held before."""
+    runtime, kubelet = node.runtime, node.kubelet
+    if runtime is None or kubelet is None or (node.is_master and node.etcd is None):
+        raise Refuse("the container runtime, the kubelet and etcd must be inspected first", later=True)
+    if component == RUNTIME:
+        if runtime.kind == "docker" and runtime.active == "active" and not runtime.live_restore:
+            raise Refuse(
+                "restarting Docker would stop all containers, because live-restore is off: correct its files manually"
+            )
+        return unheld(node, cluster)
+    if component in ("kubelet", "etcd") and (problem := start_problem(node, cluster)):
+        raise Refuse(problem)
+    if component == "kubelet":
+        for name in reported_names(node):
+            if why := may_be_taken(node, name, cluster):
+                raise Refuse(f"the kubelet would register as {name}, but {why}")
+    elif not _unit(node, component) and not kubelet.running:
+        raise Refuse(f"the kubelet is not running, so it would not start {component}", later=True)
+    if component == _API:
+        keep_keys(node, cluster)
+    if component == "etcd":
+        return unheld_of_etcd(node, cluster)
+    return unheld_of_kubelet(node, cluster) if component == "kubelet" else ""
+
+
+def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
+    trouble, ways, unit = (
+        _trouble(cluster, node.name, component),
+        _ways(cluster, node.name, component),
+        _unit(node, component),
+    )
+    runtime, etcd = node.runtime, node.etcd if component == "etcd" else None
+    return {
+        "sums": {path: trouble.files[path].sha256 for way in ways for path in way.texts},
+        "ways": [
+            {
+                "title": way.title,
+                "hunks": {path: [list(each) for each in own] for path, own in _hunks(trouble, way).items()},
+                "removes": [path for path, text in way.texts.items() if text is None],
+                "port": _port(trouble, way, component),
+                "diff": _shown(trouble, way),
+            }
+            for way in ways
+        ],
+        "etcd_manifest": etcd.manifest.path if etcd and etcd.manifest else "",
+        "etcd_wal": etcd.wal_dir if etcd else "",
+        "node": {
+            **asking_args(node),
+            **urging_args(node, cluster),
+            "component": component,
+            "unit": unit,
+            "program": {"docker": "dockerd"}.get(unit, unit) if component == RUNTIME else component,
+            "socket": runtime.socket if runtime and not runtime.shim else "",
+            "healthz": node.kubelet.healthz_at if node.kubelet else "",
+        },
+    }
+
+
+def _port(trouble: Trouble, way: Way, component: str) -> str:
+    """Where it has to listen with that way; empty: that says nothing about it."""
+    text = "\n".join(each or "" for each in {**{p: f.text for p, f in trouble.files.items()}, **way.texts}.values())
+    if component == _API:
+        return str(["6443", *re.findall(r"^[^#\n]*--secure-port[= ](\d+)", text, re.MULTILINE)][-1])
+    urls = (
+        re.findall(r"^[^#\n]*--listen-client-urls[= ][^\s,]+:(\d+)", text, re.MULTILINE) if component == "etcd" else []
+    )
+    return "".join(urls[-1:])
+
+
+register(
+    StepKind(
+        "config_revert",
+        "runtime",
+        1,
+        _plan,
+        answers=tuple(Case(code, when=_by_an_edit) for code in _ABOUT),
+        limit=300,
+        alone=lambda args: any(each["node"]["component"] not in (RUNTIME, "kubelet") for each in args["components"]),
+        leads_to=("kubelet", "etcd", "apiserver", "controllers"),
+        undo=Undoing(
+            "if_named",
+            "the component would fail again. The files of etcd are only restored while the other members have a quorum",
+        ),
+        doc="""Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime.
+
+Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that keeps most of the
+edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the component complains about, or returns
+to a configuration that is known to work.
+
+The files are backed up. If the component does not come up and stay up, they are restored.
+
+What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken back if a
+configuration that is known to work says so.
+""",
+    )
+)

@@ -1,0 +1,155 @@
+# shellcheck shell=sh
+# Gives the files of KR_ARG_COMPONENT other contents, one way after the other, until it comes up and stays up; if it
+# does with none, they get their own contents back. Needs api.sh, kubelet_lib.sh and runtime_lib.sh.
+# KR_ARG_PATHS, KR_ARG_SUMS: the files, and their checksums as inspected. KR_ARG_WAYS: how many there are; for way N:
+# KR_ARG_CONTENTS_N: a line for each file (see kr_content), KR_ARG_TITLE_N, KR_ARG_PORT_N: where the component listens
+# then, KR_ARG_WAL_N: of etcd, where its write-ahead log must be.
+# KR_ARG_UNIT: empty for a static pod. KR_ARG_PROGRAM: the name of its process. KR_ARG_SOCKET: of the runtime.
+# KR_ARG_HEALTHZ: of the kubelet. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health.
+# Writes only: the component's own manifest, unit and configuration.
+
+KR_STEADY=12 # seconds for which one process must work: longer than the pause before systemd or the kubelet restarts it
+
+kr_nth() { printf '%s\n' "$1" | sed -n "$2p"; }
+
+# kr_content PATH: "=" and its content in base64, or "none" if there is no such file.
+kr_content() { if [ -e "$1" ]; then echo "=$(base64 <"$1" | tr -d '\n')"; else echo none; fi; }
+
+# kr_each_file LIST COMMAND: with each path, and its line of that list.
+kr_each_file() {
+  kr_number=0
+  while kr_number=$((kr_number + 1)) && kr_path=$(kr_nth "$KR_ARG_PATHS" "$kr_number") && [ -n "$kr_path" ]; do
+    "$2" "$kr_path" "$(kr_nth "$1" "$kr_number")" || return
+  done
+}
+
+kr_remember() {
+  [ "$(kr_sha256 2>/dev/null <"$1")" = "$2" ] || kr_refuse changed "$1 was changed after it was inspected: run again"
+  KR_OWN=$KR_OWN$(kr_content "$1")$NL KR_RIGHTS=$KR_RIGHTS$(stat -L -c '%a %u:%g' "$1")$NL
+}
+
+kr_back_up_one() { kr_backup "$1"; }
+
+# kr_give_content PATH CONTENT: as of kr_content.
+kr_give_content() {
+  [ "$(kr_content "$1")" != "$2" ] || return 0
+  if [ "$2" = none ]; then rm -f "$1" && kr_wrote "$1"; return; fi
+  kr_rights=$(kr_nth "$KR_RIGHTS" "$kr_number") kr_how=kr_put
+  [ -n "$KR_ARG_UNIT" ] || kr_how=kr_put_manifest
+  printf %s "${2#=}" | base64 -d | "$kr_how" "$1" "${kr_rights% *}" "${kr_rights#* }"
+}
+
+kr_systemctl() { kr_limit 60 systemctl "$@" >/dev/null 2>&1; }
+
+# kr_give_contents CONTENTS: a unit is stopped first, so that a killed run leaves it down for the next one to see.
+kr_give_contents() {
+  [ -z "$KR_ARG_UNIT" ] || kr_systemctl stop "$KR_ARG_UNIT.service"
+  kr_each_file "$1" kr_give_content
+  kr_written=$?
+  [ -n "$KR_ARG_UNIT" ] || return "$kr_written"
+  kr_systemctl daemon-reload
+  [ "$KR_ARG_UNIT" != docker ] || kr_systemctl reset-failed docker.socket
+  kr_systemctl reset-failed "$KR_ARG_UNIT.service"
+  kr_systemctl start --no-block "$KR_ARG_UNIT.service"
+  return "$kr_written"
+}
+
+kr_own_contents_back() {
+  trap - EXIT
+  kr_give_contents "$KR_OWN" ||
+    kr_fail "the earlier files of $KR_ARG_PROGRAM could not be restored from $KR_BACKUP"
+  kr_urge_back
+}
+
+# containerd also answers if it could not load what the kubelet talks to.
+kr_has_cri() {
+  [ "$KR_ARG_UNIT" = containerd ] && kr_have ctr || return 0
+  kr_ctr 10 plugins ls | grep -qE '^io\.containerd\.grpc\.v1 +cri .* ok *$'
+}
+
+kr_does_its_work() {
+  [ -z "$KR_ARG_PORT" ] || kr_listens "$KR_ARG_PORT" || return 1
+  case $KR_ARG_COMPONENT in
+    runtime) kr_runtime_answers && kr_has_cri ;;
+    kubelet) kr_kubelet_healthy "$KR_ARG_HEALTHZ" ;;
+    kube-apiserver) ! kr_have curl || { kr_own_url && kr_ready_at 3 "$KR_URL"; } ;;
+  esac
+}
+
+kr_its_pid() { kr_own_process "$KR_ARG_PROGRAM"; }
+
+# kr_attempt: a word that changes whenever the component is started again, also if it exits too soon to be seen.
+kr_attempt() {
+  if [ -z "$KR_ARG_UNIT" ]; then kr_pod_log "$KR_ARG_COMPONENT"; echo "$KR_LOG"; return; fi
+  kr_limit 10 systemctl show --no-pager -p ExecMainPID "$KR_ARG_UNIT.service"
+}
+
+kr_is_attempted() { [ "$(kr_attempt)" != "$KR_LAST" ]; }
+
+# kr_is_decided: the same process has worked for long enough (KR_UP), or the component keeps exiting.
+kr_is_decided() {
+  if kr_is_attempted; then KR_LAST=$(kr_attempt) KR_STARTS=$((KR_STARTS + 1)); fi
+  kr_tick
+  if KR_PID=$(kr_its_pid) && kr_does_its_work; then
+    [ "$KR_PID" = "$KR_WORKING" ] || KR_WORKING=$KR_PID KR_WORKS_SINCE=$KR_TICK
+    [ $((KR_TICK - KR_WORKS_SINCE)) -ge "$KR_STEADY" ] && KR_UP=yes
+    return
+  fi
+  KR_WORKING=
+  [ -z "$KR_PID" ] || return 1
+  [ "$KR_STARTS" -lt 3 ] || return 0
+  [ -n "$KR_ARG_UNIT" ] || return 1
+  case $(kr_limit 10 systemctl is-active "$KR_ARG_UNIT.service") in failed | inactive) ;; *) return 1 ;; esac
+}
+
+kr_loading() { kr_loaded "$KR_PID"; }
+
+# kr_comes_up NUMBER: with that way.
+kr_comes_up() {
+  eval "KR_ARG_PORT=\$KR_ARG_PORT_$1 kr_contents=\$KR_ARG_CONTENTS_$1"
+  KR_LAST=$(kr_attempt) KR_STARTS=0 KR_UP='' KR_WORKING='' KR_PID=''
+  # shellcheck disable=SC2154 # by eval
+  kr_give_contents "$kr_contents" || exit 4
+  if [ -n "$KR_ARG_UNIT" ]; then kr_between_polls
+  else kr_urge_kubelet 30 replace "$KR_ARG_COMPONENT" kr_is_attempted; fi
+  kr_wait_on kr_loading 0 120 "$KR_ARG_PROGRAM to come up and stay up" kr_is_decided && [ -n "$KR_UP" ]
+}
+
+# kr_has_data NUMBER: without its write-ahead log, etcd would start as a new, empty cluster.
+kr_has_data() {
+  eval "kr_wal=\$KR_ARG_WAL_$1"
+  [ -z "$kr_wal" ] || kr_limit 10 ls "$kr_wal" 2>/dev/null | grep -q '\.wal$' ||
+    kr_refuse empty_etcd "$kr_wal contains no WAL, and etcd would start without its data"
+}
+
+# kr_record: what an undo has to know. It does not restart Docker, which may stop all containers.
+kr_record() {
+  [ "$KR_ARG_COMPONENT" != etcd ] || kr_journal "stops etcd"
+  case $KR_ARG_UNIT in '' | docker) ;; *) kr_journal "try-restart $KR_ARG_UNIT.service" ;; esac
+}
+
+kr_config_revert() {
+  kr_alone control_plane 300
+  KR_OWN='' KR_RIGHTS=''
+  kr_each_file "$KR_ARG_SUMS" kr_remember
+  for kr_way in $(seq "$KR_ARG_WAYS"); do kr_has_data "$kr_way"; done
+  kr_each_file "" kr_back_up_one
+  kr_trap_signals
+  trap kr_own_contents_back EXIT
+  for kr_way in $(seq "$KR_ARG_WAYS"); do
+    eval "kr_title=\$KR_ARG_TITLE_$kr_way"
+    kr_progress
+    # shellcheck disable=SC2154 # by eval
+    if kr_comes_up "$kr_way"; then
+      trap - EXIT
+      kr_record
+      kr_value way "$kr_way"
+      kr_did "$kr_title: $KR_ARG_PROGRAM is running again"
+      return
+    fi
+    kr_note "$kr_title: $KR_ARG_PROGRAM did not stay up with that"
+  done
+  kr_own_contents_back
+  kr_fail "$KR_ARG_PROGRAM did not come up, so its files are as they were"
+}
+kr_config_revert </dev/null

@@ -1,0 +1,83 @@
+"""config_revert.sh on a machine whose containerd only runs with the word "good" in its configuration."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import shlex
+
+import pytest
+from builders.small_steps import Machine
+
+SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
+# Time passes with each look at the clock.
+PRETEND = """
+kr_tick() { KR_TICK=$((${KR_TICK:-0} + 3)); }
+kr_between_polls() { :; }
+kr_alone() { :; }
+kr_loaded() { :; }
+kr_own_process() { %s; }
+"""
+
+
+@pytest.fixture
+def machine(tmp_path, shell):
+    node = Machine(tmp_path, shell)
+    (tmp_path / "config").write_text("bad\n")
+    (tmp_path / "config").chmod(0o640)
+    node.program("ctr", 'echo "io.containerd.grpc.v1  cri  linux/amd64  ok"')
+    node.program(
+        "systemctl",
+        f'echo "$1 $(cat {tmp_path}/config)" >>{tmp_path}/calls\n'
+        f'[ "$1" != is-active ] || {{ grep -q good {tmp_path}/config && echo active || echo failed; }}',
+    )
+    return node
+
+
+def run(machine, *ways, process="", **more):
+    config = machine.root / "config"
+    args = {"component": "runtime", "unit": "containerd", "program": "containerd", "socket": "", "ways": len(ways)}
+    args |= {"paths": config, "sums": hashlib.sha256(b"bad\n").hexdigest()}
+    for number, text in enumerate(ways, 1):
+        args[f"contents_{number}"] = "none" if text is None else f"={base64.b64encode(text.encode()).decode()}"
+        args[f"title_{number}"] = f"way {number}"
+    process = process or f"grep -qs good {shlex.quote(str(config))} && echo 7"
+    return machine.run(SCRIPTS, PRETEND % process, **args | more)
+
+
+def state(machine):
+    config = machine.root / "config"
+    return config.read_text(), config.stat().st_mode & 0o777
+
+
+def test_the_first_way_that_works_stays(machine):
+    answer = run(machine, "worse\n", "good\n", "good, too\n")
+    assert (answer.done, answer.changed, answer.values["way"]) == (True, True, "2")
+    assert state(machine) == ("good\n", 0o640)
+    assert [each.read_text() for each in machine.root.glob("vault/run1/files/**/config")] == ["bad\n"]
+    assert "try-restart containerd.service" in (machine.root / "vault/run1/journal").read_text()
+    assert (machine.root / "calls").read_text().index("stop bad") < (machine.root / "calls").read_text().index("worse")
+
+
+@pytest.mark.parametrize("way", ["worse\n", None])
+def test_if_none_does_the_file_is_as_it_was(machine, way):
+    answer = run(machine, way)
+    assert (answer.changed, answer.failure) == (False, "containerd did not come up, so its files are as they were")
+    assert state(machine) == ("bad\n", 0o640)
+
+
+def test_a_component_that_keeps_restarting_is_not_up(machine):
+    assert run(machine, "good\n", process='echo "$KR_TICK"').failure
+    assert state(machine) == ("bad\n", 0o640)
+
+
+def test_a_step_that_is_ended_restores_the_file(machine):
+    assert not run(machine, "good\n", process="kill -TERM $$").done
+    assert state(machine) == ("bad\n", 0o640)
+
+
+@pytest.mark.parametrize(("code", "args"), [("changed", {"sums": "0" * 64}), ("empty_etcd", {"wal_1": "/nowhere"})])
+def test_refusals_change_nothing(machine, code, args):
+    assert run(machine, "good\n", **args).refused[0] == code
+    assert state(machine) == ("bad\n", 0o640)
+    assert not (machine.root / "calls").exists()
