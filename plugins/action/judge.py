@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -14,10 +15,12 @@ from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.precheck import obstacles, with_obstacles
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun, settling
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
@@ -26,7 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeco
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_restore, repaired, stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Paint, Tone, width
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
@@ -35,6 +38,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Step
 
 _TOLD = "told"  # the note of what the plan has printed
+_OBSTACLES = "obstacles"  # the note of what the prechecks have found
 _OTHERS = 20  # workers whose logs are kept: hundreds fail for the same reason
 
 preload()
@@ -66,7 +70,7 @@ class ActionModule(ActionBase):
         done = list(store.steps())
         again = rerun.of_options(context.CLIARGS)
         small = _small(judgement, cluster, steps)  # the steps that are run never come from a forecast
-        small["stuck"] = stuck(judgement.findings, repaired(cluster, done), phases)
+        small |= _waiting(judgement, cluster, done, phases)
         observed = judgement, cluster
         if show == "end" and cluster.predicted:
             observed = judge_and_plan(store, groups, settings, False, inside)
@@ -75,6 +79,7 @@ class ActionModule(ActionBase):
         elif show in ("plan", "diagnosis"):
             judgement = _foretold(judgement, cluster, inside)
         if show != "nothing":
+            judgement = self._without_vain_questions(judgement, cluster, store, variables)
             more = {"inside": inside, "done": done, "again": again, "told": store.note(_TOLD)}
             self._show(judgement, cluster, show=show, is_last=show != "plan", **more)
             store.put_note(_TOLD, Told.of(judgement) if show == "plan" else None)
@@ -120,6 +125,24 @@ class ActionModule(ActionBase):
             "ending": ending,
             "report": saved,
         }
+
+    def _without_vain_questions(
+        self, judgement: Judgement, cluster: Cluster, store: RunStore, variables: dict[str, Any]
+    ) -> Judgement:
+        """The nodes are asked again only if the questions are others, or a step has run since."""
+        asked = {(r.kind, r.host, r.consent) for r in judgement.refusals if r.consent}, cluster.attempts
+        before, found = store.note(_OBSTACLES) or (None, {})
+        if asked[0] and asked != before:
+            work = StepBase(
+                self._task, self._connection, self._play_context, self._loader, self._templar, self._shared_loader_obj
+            )
+            work.begin(str(variables.get("inventory_hostname", "")), variables)
+            try:
+                found = obstacles(work, judgement, cluster)
+            finally:
+                work.leave()
+            store.put_note(_OBSTACLES, (asked, found))
+        return with_obstacles(judgement, found)
 
     @staticmethod
     def _show(judgement: Judgement, cluster: Cluster, show: str, **more: Any) -> None:
@@ -168,10 +191,20 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         "refused": [to_plain(r) for r in judgement.refusals],
         "unknown": [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown],
         "settling": sum(f.settling for f in judgement.findings),
-        "cannot_settle": report.cannot_settle(judgement),
-        "awaits_restore": awaits_restore(judgement),
         "keep_logs_of": _log_sources(judgement, cluster),
         "not_reached": [f.host for f in judgement.findings if f.code == "host.unreachable"],
+    }
+
+
+def _waiting(judgement: Judgement, cluster: Cluster, done: list[StepReport], phases: list[str]) -> dict[str, Any]:
+    findings = settling.expected(judgement.findings, cluster)
+    cannot_settle = report.cannot_settle(replace(judgement, findings=findings))
+    return {
+        "stuck": settling.stuck(findings, settling.repaired(cluster, done), phases),
+        "cannot_settle": cannot_settle,
+        "may_change": not cannot_settle and (settling.has_repaired(cluster) or any(f.settling for f in findings)),
+        "awaits_restore": settling.awaits_restore(judgement),
+        "awaits_api": settling.awaits_api(judgement, cluster),
     }
 
 

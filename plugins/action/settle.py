@@ -49,7 +49,7 @@ class ActionModule(StepBase):
             (n for n in groups.get("masters", []) if (m := self.store.node(n)) is not None and m.reachable), ""
         )
         args["works"] = "yes" if args["leaders"] and self.host == first else ""  # once is enough
-        if self.host == first:
+        if self.host == first and seconds:
             until = "the cluster is healthy" if args["leaders"] else "the API servers and the kubelets work"
             self.say("wait", f"waiting up to {seconds} s until {until}")
         began = datetime.now(timezone.utc)

@@ -13,7 +13,7 @@ description:
     kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now and after a reboot.
   - With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
     nftables.service loads the file that creates the chain; otherwise the result says so.
-  - Nothing is removed, flushed or turned off. Refused if none of them closes ports on this node.
+  - Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.
 options:
   allow:
     description:

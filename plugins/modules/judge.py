@@ -9,6 +9,7 @@ version_added: 0.1.0
 description:
   - Reads what M(kuberevive.cluster.node_info) left in the run's store, and changes no node.
   - On nodes with a problem, and on a peer of each, it reads the configuration files and when they changed.
+  - Before it prints a request for consent, it asks that node whether the repair could run. That only reads.
   - In check mode, it evaluates the state predicted after the steps recorded so far.
 options:
   phases:
@@ -134,6 +135,16 @@ cannot_settle:
   description: Whether something is wrong that waiting does not cure.
   type: bool
   returned: always
+may_change:
+  description: Whether waiting may help, because the run has changed something or the cluster is still starting.
+  type: bool
+  returned: always
+  version_added: 1.1.0
+awaits_api:
+  description: Whether the repairs so far may still bring API servers or kubelets back.
+  type: bool
+  returned: always
+  version_added: 1.1.0
 hopeless:
   description: An alias of RV(cannot_settle).
   type: bool

@@ -9,7 +9,7 @@ module: kubelet_start
 short_description: Enable and start the kubelet
 version_added: 0.1.0
 description:
-  - Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy.
+  - Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy, or has exited three times.
   - If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first, because it would
     keep the kubelet from starting etcd.
   - Refused if the unit is masked, or if the kubelet would start etcd without its data as a new cluster.

@@ -104,6 +104,8 @@ class Cluster:
     )  # hosts whose certificates the operator wants renewed however long they last
     unseen: tuple[Node, ...] = ()  # the inventory's other hosts, outside --limit or expected down: only names are known
     predicted: frozenset[tuple[str, str]] = frozenset()  # --check: kind and host of the steps that would be done by now
+    # Kind and host of the steps that this run has begun -> done, failed or refused.
+    attempts: dict[tuple[str, str], str] = field(default_factory=dict)
     locked_by: Holder | None = None  # another run that is repairing it
     pod_canaries: dict[str, PodCanary] = field(default_factory=dict)  # by host
 

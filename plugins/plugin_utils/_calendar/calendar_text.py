@@ -21,6 +21,7 @@ _STATES = ("expired", "near", "not_yet_valid", "unreadable", "ok")
 _HEADS = ("EXPIRES (UTC)", "DAYS", "STATE", "NODE", "KIND", "FILE", "SUBJECT", "SIGNED BY", "RENEWED BY")
 _RIGHT = 1  # the column of numbers
 _NAMED = 5  # so many are named in one sentence
+_NEXT = "Next step: run diagnose.yml, which names the cause and the command that repairs it."
 _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 
@@ -38,7 +39,7 @@ def ending(calendar: Calendar) -> str:
         parts.append(f"certificates that the cluster relies on are unusable: {_some(bad)}")
     if unknown:
         parts.append(f"not everything could be inspected on {_some(unknown)}")
-    return "; ".join(parts) + ". The table above gives the details." if parts else ""
+    return "; ".join(parts) + f". The table above gives the details. {_NEXT}" if parts else ""
 
 
 def as_text(calendar: Calendar) -> str:

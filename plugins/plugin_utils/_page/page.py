@@ -20,7 +20,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.overview 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.timeline import Timeline, timeline
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     end,
     not_attempted,
@@ -116,7 +117,7 @@ def page_of(
         ending=end(judgement, would, done or (), repairs=done is not None)[1]
         .partition(" The report above")[0]
         .replace(" above)", " below)"),
-        to_do=_to_do(judgement, writer, plan, _stopped(refused, repairs), again, is_end=done is not None),
+        to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
         forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
@@ -133,47 +134,6 @@ def page_of(
         certificates=expiries(rows, cluster.now, writer.names) if rows else None,
         logs=logs,
     )
-
-
-def _stopped(refused: Section | None, repairs: Section | None) -> list[Entry]:
-    """Repairs that were refused, and those that found out only on the node that they need a consent."""
-    asking = [entry for entry in repairs.entries if entry.command and entry.tone] if repairs else []
-    return [*(refused.entries if refused else ()), *asking]
-
-
-def _to_do(
-    judgement: Judgement,
-    writer: Writer,
-    plan: Section | None,
-    stopped: list[Entry],
-    again: Collection[str],
-    *,
-    is_end: bool,
-) -> list[tuple[str, str]]:
-    """What the reader does next, the first thing first."""
-    found: list[tuple[str, str]] = []
-    if plan or judgement.forecast:
-        found.append(("Run the planned repairs.", _shell(again)))
-    for entry in stopped:
-        text = "; ".join((entry.text, *entry.also))
-        if entry.command:
-            found.append((f"Decide whether to allow this repair: {text}. {entry.follows}", _shell(entry.command)))
-        elif is_end or not plan:  # else it may be possible after them
-            found.append((f"Solve this by hand: {text}", ""))
-    refusals = {(code, refusal.host) for refusal in judgement.refusals for code in refusal.codes}
-    alone: dict[str, list[str]] = {}
-    for finding in judgement.findings:
-        if not (finding.cause or finding.repair or finding.settling or (finding.code, finding.host) in refusals):
-            alone.setdefault(finding.code, []).append(finding.host)
-    found += [
-        (f"Solve this by hand, there is no repair for it: {code} on {writer.names.short(hosts)}", "")
-        for code, hosts in alone.items()
-    ]
-    if judgement.unproven and not judgement.critical:
-        found.append(
-            ("Remove the reasons why vital checks had no result (see below), then run the playbook again.", "")
-        )
-    return found
 
 
 def _causes(findings: Collection[Finding], writer: Writer) -> list[Effect]:

@@ -79,6 +79,7 @@ register(
         _plan_finish,
         answers=(Case("addon.repair_unfinished", consent="addon.repair_unfinished"),),
         scripts="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
+        precheck="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
         undo=Undoing("never", "the objects that it replaced are in the backup directory"),
         doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
 
@@ -96,6 +97,7 @@ register(
         _plan_server,
         answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
         scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
+        precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
         undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
         doc="""Let kube-proxy use the API server that the kubelets use.
 
@@ -112,6 +114,7 @@ register(
         _plan_restore,
         answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing"),),
         scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
+        precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
         undo=Undoing("if_named", "pods depend on the add-on"),
         doc="""Create a deleted CoreDNS or kube-proxy again.
 

@@ -74,6 +74,7 @@ register(
         _plan,
         answers=(Case("network.blocked", consent=_CONSENT), Case("network.kubelet_blocked", consent=_CONSENT)),
         scripts="firewall_open.sh",
+        precheck="firewall_open.sh",
         limit=900,
         undo=Undoing("never", "close the ports with the tool of the firewall: the journal lists them"),
         doc="""Open the ports of Kubernetes on a node for the nodes of the cluster.
@@ -84,7 +85,7 @@ kubelet, with firewalld, ufw, iptables or nftables, whichever is in charge, now 
 With nftables, the rules come first in each chain that refuses connections. They are added again after a reboot if
 nftables.service loads the file that creates the chain; otherwise the result says so.
 
-Nothing is removed, flushed or turned off. Refused if none of them closes ports on this node.
+Nothing is removed, flushed or turned off. If none of them closes ports on this node, no consent is asked for.
 """,
     )
 )

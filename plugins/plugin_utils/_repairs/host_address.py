@@ -101,6 +101,7 @@ register(
         answers=(Case("host.address_changed", when=lambda __, node, cluster: not moves_to(node, cluster)),),
         limit=120,
         alone=True,
+        precheck="host_address.sh",
         undo=Undoing("if_named", "the control plane of this node would stop", stops=True),
         doc="""Give a node its old IP address back until the next boot.
 

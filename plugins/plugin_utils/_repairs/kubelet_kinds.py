@@ -282,10 +282,12 @@ register(
         scripts="api.sh kubelet_lib.sh kubelet_start.sh",
         alone=_ends_apiserver,
         urgent="after_change",
+        needs=("runtime.down",),
+        starts="kubelet",
         undo=Undoing("if_named", "the kubelet would not start after the next boot"),
         doc="""Enable and start the kubelet.
 
-Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy.
+Enables and starts the unit, and waits up to 60 seconds until the kubelet is healthy, or has exited three times.
 
 If etcd is down on a control plane node and kube-apiserver is still running, kube-apiserver is stopped first, because
 it would keep the kubelet from starting etcd.

@@ -138,6 +138,7 @@ register(
         _undone,
         answers=(Case("kubelet.upgrade_unfinished", when=critical),),
         scripts="api.sh upgrade_undo.sh",
+        precheck="api.sh upgrade_undo.sh",
         undo=Undoing("if_named", "the component would not start", stops=True),
         doc="""Restore the manifests from before an interrupted upgrade.
 

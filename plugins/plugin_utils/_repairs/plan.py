@@ -8,6 +8,7 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.prerequisites import skipped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     clock_problem,
@@ -43,7 +44,9 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
         for finding in wanted[step.host, step.kind]
     )
     more, refused = _decide_all(cluster, _by_step(following))
-    return tuple(sorted(steps + more, key=_rank)), tuple(refusals + refused)
+    steps = sorted(steps + more, key=_rank)
+    left_out = skipped(cluster, findings, steps, refusals + refused)
+    return tuple(step for step in steps if step.id not in left_out), (*refusals, *refused, *left_out.values())
 
 
 def rounds(steps: Iterable[Step]) -> list[list[str]]:
@@ -106,7 +109,7 @@ def _with_consent(
             return no, None
         if not then.consent:
             return then, None
-        both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}")
+        both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=no.diff or then.diff)
         return _with_consent(both, kind, node, cluster, findings)
 
 

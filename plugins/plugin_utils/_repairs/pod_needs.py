@@ -110,6 +110,7 @@ register(
             "runtime.image_damaged",
         ),
         limit=600,
+        needs=("runtime.down",),
         alone=True,
         undo=Undoing("never", "images are left in place"),
         doc="""Copy missing or damaged images of the control plane from another node.

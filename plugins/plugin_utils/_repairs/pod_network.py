@@ -76,6 +76,8 @@ register(
             Case(f"kubelet.{name}", when=_needs_pod, consent=_CONSENT, asks=_needs_pod)
             for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
         ),
+        precheck="api.sh x509.sh admin.sh addon_lib.sh network_pod.sh",
+        precheck_at="master",
         alone=True,
         undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
         doc="""Replace the pod of the network plugin on a node, so that it installs its configuration and programs again.

@@ -146,6 +146,11 @@ class StepKind:
     # for it starts what that may have stopped.
     urgent: Literal["", "always", "after_change"] = ""
     then: str = ""  # the kind that must follow on the same host, because this one leaves something stopped
+    needs: tuple[str, ...] = ()  # it is skipped while one of these findings is left on its node, and not being repaired
+    starts: str = ""  # the component whose unit it only starts (see _views/failure.py): skipped if that keeps exiting
+    # Scripts that only read until they call kr_no_obstacle. They run before a consent is asked for, which is needless if they refuse.
+    precheck: str = ""
+    precheck_at: str = ""  # the argument that names the host on which they run; empty: that of the step
     leads_to: tuple[str, ...] = ()  # later phases in which the host may need something because of it
     # (node, args) -> files that it moves, empties or overwrites: refused if another component uses one of them.
     moves: Callable[[Node, Mapping[str, Any]], Iterable[str]] | None = None

@@ -197,6 +197,7 @@ register(
         answers=("runtime.database_corrupted",),
         limit=900,
         leads_to=("kubelet",),
+        precheck="runtime_lib.sh kubelet_lib.sh runtime_database.sh",
         alone=True,
         undo=Undoing("never", "the containers of today are in the new databases"),
         doc="""Start containerd or Docker without a corrupted database.
@@ -301,6 +302,7 @@ RUNTIME_START = register(
         _effect_start,
         answers=(Case("runtime.down", when=_by_a_start),),
         scripts="runtime_lib.sh runtime_start.sh",
+        starts="runtime",
         undo=Undoing("needless"),
         doc="""Start the container runtime.
 

@@ -29,6 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 
 __all__ = [
     "NOT_ATTEMPTED",
+    "SKIPPED",
     "cannot_settle",
     "end",
     "ending",
@@ -40,11 +41,13 @@ __all__ = [
     "put",
     "repairs_title",
     "save",
+    "skipped",
     "tone",
     "verdict",
 ]
 
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
+SKIPPED = "Skipped, because another repair of their node did not succeed:"
 _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # so many are named in one sentence
 
@@ -165,8 +168,18 @@ def not_attempted(judgement: Judgement, done: Collection[StepReport]) -> list[St
     Not on a node where a repair has failed or was refused: that has to be resolved first.
     """
     stopped = {step.host for step in done if step.undone}
+    return [step for step in _untried(judgement, done) if step.host not in stopped]
+
+
+def skipped(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+    """What is still planned on the nodes where a repair has failed or was refused."""
+    stopped = {step.host for step in done if step.undone}
+    return [step for step in _untried(judgement, done) if step.host in stopped]
+
+
+def _untried(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
     tried = {(step.kind, step.host) for step in done}
-    return [step for step in judgement.steps if step.host not in stopped and (step.kind, step.host) not in tried]
+    return [step for step in judgement.steps if (step.kind, step.host) not in tried]
 
 
 def ending(judgement: Judgement, would: int, done: Collection[StepReport] = ()) -> str:

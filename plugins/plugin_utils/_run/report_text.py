@@ -8,10 +8,14 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
+    SKIPPED,
+    end,
     not_attempted,
     repairs_title,
+    skipped,
     tone,
     verdict,
 )
@@ -65,9 +69,14 @@ def as_text(
             else _before(writer, judgement, inside, again)
         )
         lines = [line for each in sections if each for line in _lines(each, columns)]
+    has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
+    would = sum(step.state == "would" for step in done)
+    if show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]:
+        first = next_steps(judgement, cluster, done, inside, again)[:1]
+        lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
     if is_last:
         lines += [Line(""), Line(verdict(judgement, cluster), tone(judgement))]
-    if show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps):
+    if has_plan:
         return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
     return printed([*lines, Line("")], paint)
 
@@ -109,6 +118,7 @@ def _at_the_end(
     if numbers := earlier.numbers(left, writer.names):
         steps = Section(NOT_ATTEMPTED, [Entry(numbers), *(steps.entries if steps else ())])
     yield steps
+    yield writer.plan(SKIPPED, skipped(judgement, done), inside)
     # After repairs, the plan has left the screen, and a decision needs its reason beside its command.
     has_repaired = any(step.state != "would" for step in done)
     refusals = [each for each in judgement.refusals if not earlier.has(each) or (each.consent and has_repaired)]

@@ -16,7 +16,17 @@ from ansible import context
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
 
-__all__ = ["DEFAULT", "allowing", "another", "assignment", "mention", "of_options", "own_variables", "playbook_for"]
+__all__ = [
+    "DEFAULT",
+    "allowing",
+    "another",
+    "assignment",
+    "mention",
+    "of_options",
+    "own_variables",
+    "playbook_for",
+    "with_values",
+]
 
 _COLLECTION = "kuberevive.cluster."
 _REPAIR = "recover-power-loss.yml"
@@ -83,7 +93,7 @@ def another(again: Collection[str], playbook: str, **values: str | Collection[st
     first, *words = (word for word in again if not _sets(word, "kuberevive_allow"))
     name = mention(playbook, again)
     command = (first, *(word for word in words if word.startswith("-")), name) if first == _ANSIBLE else (name, *words)
-    return _with(command, values)
+    return with_values(command, values)
 
 
 def mention(playbook: str, again: Collection[str] = ()) -> str:
@@ -108,7 +118,7 @@ def playbook_for(kind: str) -> str:
 
 def allowing(command: Collection[str], names: Collection[str]) -> tuple[str, ...]:
     """The same, with consent to these repairs."""
-    return _with(command, {"kuberevive_allow": sorted(names)})
+    return with_values(command, {"kuberevive_allow": sorted(names)})
 
 
 def assignment(name: str, value: str | Collection[str]) -> str:
@@ -130,7 +140,7 @@ def own_variables(given: str) -> dict[str, Any]:
     return {name: value for name, value in found if str(name).startswith("kuberevive_")}
 
 
-def _with(command: Collection[str], values: Mapping[str, str | Collection[str]]) -> tuple[str, ...]:
+def with_values(command: Collection[str], values: Mapping[str, str | Collection[str]]) -> tuple[str, ...]:
     """The command with these variables in place of their earlier values."""
     words = [word for word in command if not any(_sets(word, name) for name in values)]
     for name, value in values.items():

@@ -1,7 +1,9 @@
 # shellcheck shell=sh
 # For repairs of add-ons, by default in kube-system. Needs admin.sh. The backups stay on the node.
 
-kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" --cache-dir=/run/kuberevive/kubectl; }
+KR_CACHE=/run/kuberevive/kubectl
+[ -z "${KR_ARG_PRECHECK:-}" ] || KR_CACHE=/dev/null # it writes nothing on the node
+kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" --cache-dir="$KR_CACHE"; }
 
 # kr_addon_keep NAME WORD…: backs up those of the objects that exist, as kubectl names them, into KR_KEPT_MAP.
 kr_addon_keep() {

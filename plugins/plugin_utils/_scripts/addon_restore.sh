@@ -48,6 +48,7 @@ case $(kr_limit 20 kubeadm version -o short 2>/dev/null) in
   "${kr_minor:-?}".*) ;;
   *) kr_refuse version "this node has no kubeadm $kr_minor, and another version would install other add-ons" ;;
 esac
+kr_no_obstacle
 trap '[ ! -f "${KR_UNFINISHED:-}" ] || kr_addon_put_back "$KR_UNFINISHED"' EXIT
 kr_trap_signals
 for kr_addon in $KR_ARG_ADDONS; do

@@ -68,15 +68,35 @@ kr_by_iptables() {
     kr_note "no file of rules is read at boot: what closed the ports may do it again then"
 }
 
-# kr_closes: a rule or the policy of the chain that connections to this node pass. kr_its: that is the one of nftables
-# which is called so. One that nft has written it may not be able to read, and before nftables it had chains of its own.
-kr_closes() {
-  kr_rules=$(kr_limit 20 iptables -w -S INPUT 2>/dev/null) || return 1
-  case $(kr_limit 20 iptables -V 2>/dev/null) in *nf_tables*) kr_its=ip:filter:INPUT ;; esac
-  case $kr_rules in
-    *'-P INPUT DROP'* | *'-j DROP'* | *'-j REJECT'*) return 0 ;;
-  esac
+# kr_reaches_refusal LIST PATTERN CHAIN: whether that chain, or one that it leads to, has a line with the pattern. The
+# function LIST prints the rules of a chain. Those of Kubernetes and of network plugins are their owners' business.
+kr_reaches_refusal() {
+  kr_lister=$1 kr_pattern=$2 kr_passed=' '
+  shift 2
+  while [ $# -gt 0 ]; do
+    kr_next=$1
+    shift
+    case $kr_passed in *" $kr_next "*) continue ;; esac
+    kr_passed="$kr_passed$kr_next "
+    # What all firewalls drop, packets of no connection, closes no port.
+    kr_rules=$("$kr_lister" "$kr_next" 2>/dev/null | grep -vE 'ct state invalid|state INVALID -j')
+    ! printf '%s\n' "$kr_rules" | grep -qE -- "$kr_pattern" || return 0
+    # shellcheck disable=SC2046 # names of chains
+    set -- "$@" $(printf '%s\n' "$kr_rules" | awk '
+      { gsub(/[,}]/, " "); for (i = 1; i < NF; i++) if ($i ~ /^(-j|-g|jump|goto)$/) print $(i + 1) }' |
+      grep -E '^[A-Za-z0-9_.-]+$' | grep -vE '^(ACCEPT|LOG|MARK|RETURN)$|^(KUBE-|cali-|CILIUM_|WEAVE|FLANNEL-|ANTREA-)')
+  done
   return 1
+}
+
+kr_iptables_rules() { kr_limit 20 iptables -w -S "$1"; }
+
+# kr_closes: iptables refuses connections to this node. kr_its: its chain is the one of nftables which is called so.
+# One that nft has written it may not be able to read, and before nftables it had chains of its own.
+kr_closes() {
+  kr_iptables_rules INPUT >/dev/null 2>&1 || return 1
+  case $(kr_limit 20 iptables -V 2>/dev/null) in *nf_tables*) kr_its=ip:filter:INPUT ;; esac
+  kr_reaches_refusal kr_iptables_rules '^-P INPUT DROP|-j (DROP|REJECT)( |$)' INPUT
 }
 
 # kr_base_chains: FAMILY:TABLE:CHAIN of each chain of nftables that connections to this node come to first.
@@ -87,15 +107,20 @@ kr_base_chains() {
     /type filter hook input/ && table ~ /^(inet|ip):/ { print table ":" chain }'
 }
 
-# kr_closed_chains: those of them that refuse connections. That of iptables is left to its own tool. What all firewalls
-# drop, packets of no connection, closes no port.
+# kr_closed_chains: those of them that refuse connections. That of iptables is left to its own tool.
 kr_closed_chains() {
   for kr_chain in $(kr_base_chains); do
     [ "$kr_chain" != "$kr_its" ] || continue
-    ! kr_chain_rules | grep -v 'ct state invalid' |
-      grep -qE 'policy drop|[[:space:]](drop|reject)([[:space:]]|$)' || echo "$kr_chain"
+    ! kr_reaches_refusal kr_rules_beside 'policy drop|[[:space:]](drop|reject)([[:space:],]|$)' "${kr_chain##*:}" ||
+      echo "$kr_chain"
   done
 }
+
+# kr_rules_beside NAME: of that chain in the table of kr_chain.
+kr_rules_beside() (
+  kr_chain=${kr_chain%:*}:$1
+  kr_chain_rules
+)
 
 # kr_chain_words: kr_chain as nft wants it.
 kr_chain_words() { printf %s "$kr_chain" | tr ':' ' '; }
@@ -152,16 +177,6 @@ kr_put_rules() {
   kr_unstage
 }
 
-# kr_led_to: the chains that those pass connections on to, but for Kubernetes' own.
-kr_led_to() {
-  {
-    ! kr_have iptables || kr_limit 20 iptables -w -S INPUT
-    for kr_chain in $(kr_base_chains); do kr_chain_rules; done
-  } 2>/dev/null | awk '
-    { for (i = 1; i < NF; i++) if ($i ~ /^(-j|-g|jump|goto)$/ && $(i + 1) !~ /^(ACCEPT|LOG|MARK|RETURN|KUBE-.*)$/)
-        if (!seen[$(i + 1)]++) { printf "%s%s", more, $(i + 1); more = ", " } }'
-}
-
 kr_tools='' kr_chains='' kr_its=''
 if kr_have firewall-cmd && kr_limit 20 firewall-cmd -q --state 2>/dev/null; then kr_tools=firewalld
 elif kr_have ufw && kr_limit 20 ufw status 2>/dev/null | grep -q '^Status: active'; then kr_tools=ufw
@@ -170,12 +185,10 @@ else
   kr_chains=$(kr_closed_chains)
   [ -z "$kr_chains" ] || kr_tools="$kr_tools nftables"
 fi
-if [ -z "$kr_tools" ]; then
-  kr_led=$(kr_led_to)
-  kr_refuse no_firewall "neither firewalld nor ufw is active on this node, and the first chains of iptables and \
-nftables close no port${kr_led:+; it could not be determined whether those do that they lead to ($kr_led)}: check \
-${kr_led:+these, }routes, and firewalls between the nodes"
-fi
+[ -n "$kr_tools" ] || kr_refuse no_firewall "neither firewalld, ufw, iptables nor nftables closes a port of this node: \
+allow TCP ports $KR_LIST from the other nodes in the firewalls or security groups between them, and check the routes \
+and the host policies of the network plugin"
+kr_no_obstacle
 for kr_tool in $kr_tools; do
   "kr_by_$kr_tool"
   [ "$kr_tool" != nftables ] || kr_tool="nftables, $(printf %s "$kr_chains" | tr ':\n' ' ,')"

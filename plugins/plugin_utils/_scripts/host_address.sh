@@ -54,6 +54,8 @@ kr_from_old() {
   kr_did "connections to $kr_to come from $KR_ARG_ADDRESS again"
 }
 
+[ -z "${KR_ARG_PRECHECK:-}" ] || kr_has_it || kr_address_ask
+kr_no_obstacle
 if [ "$KR_ARG_DO" = ask ]; then
   kr_address_ask
 elif ! kr_has_it; then

@@ -35,6 +35,9 @@ kr_kubelet_healthy() {
   else grep -qiE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "${1##*:}") [0-9A-F:]+ 0A " /proc/net/tcp /proc/net/tcp6; fi
 }
 
+# kr_kubelet_comes_up ADDRESS:PORT: waits until it is healthy.
+kr_kubelet_comes_up() { kr_wait_unit 60 "the kubelet to be healthy" kubelet kr_kubelet_healthy "$1"; }
+
 # kr_kubelet_anew WHY: restarts it; containers keep running.
 kr_kubelet_anew() {
   kr_limit 90 systemctl restart kubelet.service </dev/null >/dev/null 2>&1 ||
@@ -46,7 +49,7 @@ kr_kubelet_anew() {
 # kr_new_kubelet WHY ADDRESS:PORT: the same, and waits until it is healthy.
 kr_new_kubelet() {
   kr_kubelet_anew "$1"
-  kr_wait 60 "the kubelet to be healthy" kr_kubelet_healthy "$2" ||
+  kr_kubelet_comes_up "$2" ||
     kr_fail "the kubelet does not become healthy after its restart"
 }
 

@@ -26,7 +26,7 @@ kr_serving_take() {
 
 kr_serving_start() { kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1 || return 1; }
 
-kr_serving_healthy() { kr_wait 60 "the kubelet to be healthy" kr_kubelet_healthy "$KR_ARG_HEALTHZ"; }
+kr_serving_healthy() { kr_kubelet_comes_up "$KR_ARG_HEALTHZ"; }
 
 # kr_put_back WHY: the old pair again, and a kubelet that runs with it; the certificate first, see below.
 kr_put_back() {

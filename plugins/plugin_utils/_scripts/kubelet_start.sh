@@ -100,7 +100,7 @@ if [ -n "$KR_DUE" ]; then
     kr_fail "kubelet.service does not start: $(kr_last_log_lines)"
   kr_journal "started kubelet.service"
   kr_did "started the kubelet"
-  kr_wait 60 "the kubelet to be healthy" kr_kubelet_healthy "$KR_ARG_HEALTHZ" ||
+  kr_kubelet_comes_up "$KR_ARG_HEALTHZ" ||
     kr_fail "the kubelet does not become healthy: $(kr_last_log_lines)"
   # The rest of the run relies on what etcd then logs about its data.
   [ -z "$KR_OWED" ] || kr_wait 60 "the kubelet to start etcd" kr_static etcd ||

@@ -29,6 +29,10 @@ kr_refuse() {
   exit 3
 }
 
+# kr_no_obstacle: all before it has only read, and found no reason to refuse. A precheck (precheck.py) ends here.
+kr_no_obstacle() { [ -z "${KR_ARG_PRECHECK:-}" ] || { echo @done; exit 0; }; }
+[ -z "${KR_ARG_PRECHECK:-}" ] || KR_NO_JOURNAL=1
+
 # kr_fail TEXT: the step did not do its work.
 kr_fail() {
   printf '@failed %s\n' "$1"

@@ -18,6 +18,7 @@ kr_network_replaced() { kr_network_pods | grep -F "${1%/*}/" | grep -vF "$1/" | 
 kr_old_pods=$(kr_network_pods) || kr_fail "the pods of $KR_ARG_NODE could not be listed"
 [ -n "$kr_old_pods" ] ||
   kr_refuse no_pod "no pod of a DaemonSet on $KR_ARG_NODE mounts /etc/cni/net.d: check the network plugin manually"
+kr_no_obstacle
 for kr_old in $kr_old_pods; do
   kr_old=${kr_old%/*}
   kr_space=${kr_old%%/*} kr_pod=${kr_old##*/}

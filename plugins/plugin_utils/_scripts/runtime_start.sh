@@ -43,7 +43,7 @@ kr_shim_start() {
     for kr_s in $kr_sockets; do kr_limit 30 systemctl restart "$kr_s" 2>/dev/null; done
   fi
   kr_limit 60 systemctl start "$KR_ARG_SHIM.service" 2>/dev/null
-  if ! kr_wait 30 "$KR_ARG_SHIM to serve $KR_ARG_SHIM_SOCKET" kr_shim_serves; then
+  if ! kr_wait_unit 30 "$KR_ARG_SHIM to serve $KR_ARG_SHIM_SOCKET" "$KR_ARG_SHIM" kr_shim_serves; then
     kr_last=$(kr_limit 5 journalctl -u "$KR_ARG_SHIM" -n 4 --no-pager -o cat 2>/dev/null | tr '\n' ' ')
     kr_fail "$KR_ARG_SHIM does not serve $KR_ARG_SHIM_SOCKET: $kr_last"
   fi

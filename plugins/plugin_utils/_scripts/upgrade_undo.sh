@@ -20,8 +20,9 @@ kr_upgrade_rows() {
 kr_upgrade_check() {
   [ -n "$KR_SAVED" ] || kr_refuse no_backup "kubeadm has no backup of $KR_NAME with $kr_old in $KR_ARG_CONF_DIR/tmp"
   ! kr_since "${KR_NAME%.yaml}" || kr_refuse changed "${KR_NAME%.yaml} is running by now: finish the upgrade"
-  kr_backup "$KR_PATH"
 }
+
+kr_upgrade_keep() { kr_upgrade_check; kr_backup "$KR_PATH"; }
 
 kr_upgrade_back() {
   kr_put_manifest "$KR_PATH" 600 root:root <"$KR_SAVED"
@@ -30,6 +31,8 @@ kr_upgrade_back() {
   kr_wait 120 "${KR_NAME%.yaml} to start" kr_since "${KR_NAME%.yaml}" || kr_fail "${KR_NAME%.yaml} has not started"
 }
 
-kr_alone control_plane 300
 kr_upgrade_rows kr_upgrade_check
+kr_no_obstacle
+kr_alone control_plane 300
+kr_upgrade_rows kr_upgrade_keep
 kr_upgrade_rows kr_upgrade_back

@@ -51,6 +51,38 @@ kr_wait_on() {
   done
 }
 
+# kr_wait_unit SECONDS TEXT UNIT COMMAND…: kr_wait for a unit that was just started. Each time it has exited, it is
+# started again after a moment, sooner than systemd would. Fails at its third exit.
+kr_wait_unit() {
+  KR_EXITS=0 kr_unit_seconds=$1 kr_unit_text=$2
+  shift 2
+  kr_wait "$kr_unit_seconds" "$kr_unit_text" kr_is_up_or_out "$@" && [ "$KR_EXITS" -lt 3 ]
+}
+
+kr_is_up_or_out() {
+  kr_watched=$1.service
+  shift
+  "$@" && return 0
+  case $(kr_limit 10 systemctl show --no-pager -p SubState "$kr_watched" </dev/null) in
+    SubState=auto-restart* | SubState=failed) ;;
+    *) return 1 ;;
+  esac
+  # The kubelet exits while a runtime that has just started loads its containers. That is no reason to give up.
+  { [ "$kr_watched" = kubelet.service ] && kr_runtime_is_new; } || KR_EXITS=$((KR_EXITS + 1))
+  [ "$KR_EXITS" -lt 3 ] || return 0
+  sleep "$KR_FACTOR"
+  kr_limit 10 systemctl reset-failed "$kr_watched" </dev/null
+  kr_limit 10 systemctl restart --no-block "$kr_watched" </dev/null
+  return 1
+}
+
+kr_runtime_is_new() {
+  kr_tick
+  kr_limit 10 systemctl show --no-pager -p ActiveEnterTimestampMonotonic containerd.service docker.service \
+    crio.service </dev/null | awk -F = -v since="$((KR_TICK - 60 * KR_FACTOR))" '
+    $2 > 0 && $2 / 1000000 > since { found = 1 } END { exit !found }'
+}
+
 # kr_below PID: its descendants. Processes end while they are listed: cat goes on then, awk on the files would not.
 kr_below() {
   cat /proc/[0-9]*/stat 2>/dev/null | awk -v top="$1" '

@@ -14,9 +14,7 @@
     stuck: "{{ survey_judgement.stuck }}"
   when:
     - not ansible_check_mode
-    - survey_judgement.done > 0
-    - survey_judgement.settling > 0
-    - not survey_judgement.awaits_restore
+    - survey_judgement.awaits_api
   register: controllers_settled
 
 - name: Inspect the nodes again

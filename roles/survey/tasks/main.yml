@@ -20,11 +20,12 @@
     - survey_judgement | kuberevive.cluster.findings(severity='critical') | length > 0
     - inventory_hostname in survey_judgement.keep_logs_of
 
+# A phase also visits hosts without a step, because an earlier repair may uncover one. Without any change, none can.
 - name: Create the groups of hosts to repair
   ansible.builtin.add_host:
     name: "{{ survey_visit.1 }}"
     groups: ["kr_{{ survey_visit.0.key }}"]
-  loop: "{{ survey_judgement.order | dict2items | subelements('value') }}"
+  loop: "{{ survey_judgement.order | dict2items | subelements('value') if survey_judgement.kinds or survey_judgement.may_change else [] }}"
   loop_control:
     loop_var: survey_visit
     label: "{{ survey_visit.0.key }}: {{ survey_visit.1 }}"

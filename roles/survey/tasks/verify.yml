@@ -7,7 +7,7 @@
 
 - name: Wait until the cluster has settled, and run the canary
   kuberevive.cluster.settle:
-    seconds: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int }}"
+    seconds: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int if survey_judgement.may_change else 0 }}"
     canary: true
     stuck: "{{ survey_judgement.stuck }}"
   when:

@@ -262,10 +262,45 @@ def test_where_no_firewall_closes_anything_nothing_is_opened(machine: Machine) -
     answer = machine.run("firewall_open.sh", **WANTED)
     code, why = answer.refused or ("", "")
     assert code == "no_firewall", answer
-    assert "determined" not in why
-    machine.program("iptables", IPTABLES.replace("ACCEPT", "ACCEPT\n-A INPUT -j KUBE-FIREWALL\n-A INPUT -g blocked"))
-    answer = machine.run("firewall_open.sh", **WANTED)
-    assert "could not be determined whether those do that they lead to (blocked)" in (answer.refused or ("", ""))[1]
+    assert "allow TCP ports 2380,6443 from the other nodes" in why
+
+
+@pytest.mark.parametrize(
+    ("last", "closes"),
+    [
+        ("-j REJECT --reject-with icmp-host-prohibited", True),
+        ("-j DROP", True),
+        ("-j FIRST", False),
+        ("-m conntrack --ctstate INVALID -j DROP", False),
+    ],
+)
+def test_iptables_is_opened_if_a_chain_behind_the_first_one_refuses(machine: Machine, last: str, closes: bool) -> None:
+    log = machine.root / "told"
+    machine.program(
+        "iptables",
+        f"""case "$2 $3" in
+          '-S INPUT') printf '%s\\n' '-P INPUT ACCEPT' '-A INPUT -j KUBE-FIREWALL' '-A INPUT -j FIRST' ;;
+          '-S KUBE-FIREWALL') echo '-A KUBE-FIREWALL -j DROP' ;;
+          '-S FIRST') echo '-A FIRST -g SECOND' ;;
+          '-S SECOND') echo '-A SECOND {last}' ;;
+          '-I INPUT') echo "$*" >>{log} ;;
+          *) exit 1 ;;
+        esac""",
+    )
+    before = sorted(machine.root.rglob("*"))
+    asked = machine.run("firewall_open.sh", **WANTED, precheck="true")
+    assert (asked.done, asked.changed, bool(asked.refused)) == (closes, False, not closes), asked
+    assert sorted(machine.root.rglob("*")) == before
+    assert machine.run("firewall_open.sh", **WANTED).changed is closes
+    assert not closes or log.read_text().splitlines()[0] == f"-w -I INPUT 1 {RULE.format('10.0.0.1')}"
+
+
+def test_so_is_a_chain_of_nftables_that_jumps_to_one_which_refuses(machine: Machine) -> None:
+    nftables(machine)
+    (machine.root / "rules/ip.calm.in").write_text("\t\tiifname vmap { eth0 : jump outside, lo : accept }\n")
+    (machine.root / "rules/ip.calm.outside").write_text("\t\tcounter drop\n")
+    assert machine.run("firewall_open.sh", **WANTED).done
+    assert NFT_RULE in (machine.root / "rules/ip.calm.in").read_text()
 
 
 @pytest.mark.parametrize(("mark", "labels"), [("", ""), ("m1", ""), ("m1", "{}")])

@@ -197,6 +197,10 @@ def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list
     assert (machine.run(scripts, none, **args).refused or ("",))[0] == "no_room"
     assert not (tmp_path / "asked").exists()
     machine.program("df", "echo; echo 'disk 100000000 9 90000000 9% /'")
+    before = sorted(tmp_path.rglob("*"))
+    assert machine.run(scripts, none, **args, precheck="true").done
+    assert (machine.run(scripts, "kr_shims() { :; }", **args, precheck="true").refused or ("",))[0] == "containers_run"
+    assert sorted(tmp_path.rglob("*")) == before
     (root / "io.containerd.runtime.v2.task/moby").mkdir(parents=True)
     assert (machine.run(scripts, none, **args).refused or ("",))[0] == "other_owner"
     done = machine.run(scripts, none, **args, shared="true")
@@ -210,3 +214,37 @@ def test_torn_databases_of_containerd_are_moved_within_its_directory(shell: list
     assert sorted(p.name for p in addresses.iterdir()) == ["last_reserved_ip.0", "lock"]
     asked = [line for line in (tmp_path / "asked").read_text().splitlines() if line.startswith(("stop", "start"))]
     assert asked == ["stop kubelet.service", "stop containerd.service", "start containerd.service"]
+
+
+@pytest.mark.parametrize(
+    ("script", "runtime_age", "good_start", "starts", "failure"),
+    [
+        ("runtime_lib.sh runtime_start.sh", 900, 99, 3, "containerd does not answer: bad flag"),
+        ("runtime_lib.sh runtime_start.sh", 900, 2, 2, ""),
+        ("api.sh kubelet_lib.sh kubelet_start.sh", 900, 99, 3, "the kubelet does not become healthy"),
+        ("api.sh kubelet_lib.sh kubelet_start.sh", 5, 9, 9, ""),  # its runtime is still loading
+    ],
+)
+def test_a_unit_that_exits_at_once_gets_three_starts_and_is_not_waited_for(
+    shell: list[str], tmp_path: Path, script: str, runtime_age: int, good_start: int, starts: int, failure: str
+) -> None:
+    machine, log = Machine(tmp_path, shell), tmp_path / "starts"
+    log.touch()
+    works = f'[ "$(wc -l <{log})" -ge {good_start} ]'
+    machine.program("journalctl", "echo 'bad flag'; echo 'containerd.service: Unit process 7 remains running'")
+    machine.program("ctr", works)
+    machine.program(
+        "systemctl",
+        f"""case $* in
+          start* | restart*) echo >>{log} ;;
+          *SubState*) echo SubState=auto-restart ;;
+          *Monotonic*) echo ActiveEnterTimestampMonotonic={1000 - runtime_age}000000 ;;
+          is-enabled*) echo enabled ;;
+        esac""",
+    )
+    stand_ins = (
+        f"sleep() {{ :; }}; kr_tick() {{ KR_TICK=$((${{KR_TICK:-1000}} + 1)); }}; kr_kubelet_healthy() {{ {works}; }}"
+    )
+    answer = machine.run(script, stand_ins, unit="containerd", manifests=tmp_path / "none")
+    assert (len(log.read_text()), answer.failure[: len(failure) or None]) == (starts, failure), answer
+    assert "remains" not in answer.failure

@@ -348,7 +348,10 @@ def test_what_could_not_be_looked_at_is_named(healthy: Cluster) -> None:
         ("m3", "kubeconfigs", "the answer was cut off in the middle of it", True),
         ("w1", "certificates", "excluded by --limit", False),
     ]
-    assert ending(made) == "not everything could be inspected on m1, m2, m3. The table above gives the details."
+    assert ending(made) == (
+        "not everything could be inspected on m1, m2, m3. The table above gives the details. "
+        "Next step: run diagnose.yml, which names the cause and the command that repairs it."
+    )
 
 
 def test_what_limit_leaves_out_is_no_fault(healthy: Cluster) -> None:

@@ -93,7 +93,7 @@ def test_the_end_of_a_run_repeats_nothing_of_its_plan(name: str, repairs: bool) 
     done = made(judgement) if repairs else []
     first = as_text(judgement, cluster, show="plan", columns=999, is_last=False)
     last = as_text(judgement, cluster, show="end", columns=999, done=done, told=Told.of(judgement))
-    assert set(first.splitlines()) & set(last.splitlines()) == {""}
+    assert set(first.splitlines()) & set(last.partition("Next step:")[0].splitlines()) == {""}  # but for its command
     assert [step.title for step in judgement.steps if step.title in last] == []
     assert (first + last).count("Verdict: ") == 1
     if repairs and name in BROKEN:

@@ -1,0 +1,77 @@
+"""Which planned steps are skipped, because they could only fail after a long wait. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.starting import exits, is_restarted_in_vain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Refusal, Step
+
+__all__ = ["skipped"]
+
+
+def skipped(
+    cluster: Cluster, findings: Collection[Finding], steps: Collection[Step], refusals: Collection[Refusal]
+) -> dict[str, Refusal]:
+    """By the id of each such step, the refusal that says why. steps: in the order of the run."""
+    known = {finding.id: finding for finding in findings}
+    refused = {(each.kind, each.host): each for each in refusals}
+    # Where something has changed or will change first, a component may behave differently at its next start.
+    changing = {host for __, host in (*cluster.predicted, *cluster.attempts)}
+    planned: set[tuple[str, str]] = set()
+    found = {}
+    for step in steps:
+        no = _without_prerequisite(step, cluster, known, planned, refused)
+        if no is None and step.host not in changing:
+            no = _in_vain(step, cluster)
+        if no is None:
+            planned.add((step.kind, step.host))
+            changing.add(step.host)
+        else:
+            found[step.id] = refused[step.kind, step.host] = no
+    return found
+
+
+def _without_prerequisite(
+    step: Step,
+    cluster: Cluster,
+    known: dict[str, Finding],
+    planned: Collection[tuple[str, str]],
+    refused: dict[tuple[str, str], Refusal],
+) -> Refusal | None:
+    """A step that leaves something stopped has the prerequisites of the step that starts it again."""
+    kind = KINDS[step.kind]
+    for code in (*kind.needs, *(KINDS[kind.then].needs if kind.then else ())):
+        repairs = [(f.repair, f.host) for f in _with_causes(known.get(f"{code}@{step.host}"), known) if f.repair]
+        failed = [each for each in repairs if cluster.attempts.get(each) in ("failed", "refused")]
+        stopped = [each for each in repairs if each in failed or each in refused]
+        if not stopped or any(each in planned and each not in failed for each in repairs):
+            continue
+        how = "has failed" if cluster.attempts.get(stopped[0]) == "failed" else "is refused"
+        reason = f'"{step.title}" is skipped: {code} must be repaired first, and {stopped[0][0]} {how}'
+        later = not failed and any(refused[each].later for each in stopped)
+        return Refusal(step.kind, step.host, step.codes, reason, later=later)
+    return None
+
+
+def _in_vain(step: Step, cluster: Cluster) -> Refusal | None:
+    """One more start adds nothing to those that systemd makes."""
+    node, component = cluster.node(step.host), KINDS[step.kind].starts
+    failure = exits(cluster, node, component) if component and is_restarted_in_vain(node, component) else None
+    if failure is None:
+        return None
+    name = "the container runtime" if component == RUNTIME else f"the {component}"
+    reason = (
+        f'"{step.title}" is skipped: {name} exits whenever systemd starts it; correct {failure.places[0].file} first'
+    )
+    return Refusal(step.kind, step.host, step.codes, reason)
+
+
+def _with_causes(finding: Finding | None, known: dict[str, Finding]) -> Iterator[Finding]:
+    seen: set[str] = set()
+    while finding is not None and finding.id not in seen:
+        seen.add(finding.id)
+        yield finding
+        finding = known.get(finding.cause)

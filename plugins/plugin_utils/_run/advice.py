@@ -1,0 +1,122 @@
+"""What an operator does about a finding that no repair takes care of: an instruction, and a command for its node. Pure."""
+
+from __future__ import annotations
+
+import shlex
+from typing import NamedTuple
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import components_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, failure_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+
+__all__ = ["Advice", "advice_for"]
+
+
+class Advice(NamedTuple):
+    """Imperative, in lower case."""
+
+    text: str
+    command: str = ""  # empty in the table: the one that shows the log of the finding's component
+    is_exact: bool = False  # it names the line to correct
+
+
+_LOG = "remove the cause of the last error in its log"
+_PODS = "kubectl get pods -A -o wide --field-selector status.phase!=Running,status.phase!=Succeeded"
+_EVENTS = "kubectl get events -A --field-selector type=Warning"
+_KERNEL = "journalctl -k -p warning -n 40 --no-pager"
+_WEBHOOKS = Advice(
+    "start the pods behind the webhook or API service that is named above",
+    "kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations,apiservices",
+)
+_SLOW = Advice("find what else keeps its disk or processors busy, and stop that", "vmstat 1 10")
+_CERTIFICATES = "openssl x509 -noout -subject -issuer -dates -in FILE"
+
+# By the beginning of a code; the longest that matches counts.
+_ADVICE = {
+    "": Advice("remove the cause of the errors in its journal", "journalctl -b -p err -n 40 --no-pager"),
+    "host.unreachable": Advice("check from its console that it runs and accepts SSH", "systemctl status sshd"),
+    "host.distribution": Advice("use the tools of its own distribution", "systemctl list-units --state=failed"),
+    "host.run_in_progress": Advice(
+        "wait for the other run, or, if it was killed, add -e kuberevive_break_lock=RUN", "ls -lt /var/lib/kuberevive"
+    ),
+    "host.named_twice": Advice("keep only one name of this machine in the inventory", "cat /etc/machine-id"),
+    "host.clock_wrong": Advice("set the clock, and start its time service", "timedatectl"),
+    "host.readonly_root": Advice("check the disk, and reboot with fsck", _KERNEL),
+    "host.filesystem_corrupted": Advice("run fsck from a rescue system", _KERNEL),
+    "host.mount_missing": Advice("attach and mount the file system that is named above", "findmnt --verify"),
+    "host.disk_full": Advice("free space, or enlarge the disk", "du -xh -d 3 /var | sort -h | tail -n 20"),
+    "host.inodes_exhausted": Advice("delete small files", "du -x --inodes -d 3 /var | sort -n | tail -n 20"),
+    "host.swap_on": Advice("free enough memory for what is swapped out, and turn swap off", "swapoff -a"),
+    "host.address_changed": Advice("give the node its old address back", "ip address show"),
+    "host.service_disabled": Advice("unmask and start the unit", "systemctl list-unit-files --state=masked"),
+    "network.": Advice("let the other nodes reach the ports that are named above", "iptables -S; nft list ruleset"),
+    "runtime.": Advice(_LOG),
+    "runtime.image_": Advice("pull or import the image that is named above", "crictl images"),
+    "pki.": Advice(
+        "restore the file that is named above from a backup, or get a new one from its issuer", _CERTIFICATES
+    ),
+    "kubelet.": Advice(_LOG),
+    "kubelet.node_reset": Advice(
+        "join it again, with what this prints on a working control plane node",
+        "kubeadm token create --print-join-command",
+    ),
+    "kubelet.version_too_new": Advice("install the kubelet of the control plane's version", "kubelet --version"),
+    "kubelet.drop_in_missing": Advice("install the package kubeadm again", "systemctl cat kubelet"),
+    "kubelet.restart_unsafe": Advice("install the package kubeadm again", "systemctl cat kubelet"),
+    "kubelet.node_name_taken": Advice("give it a node name of its own", "hostnamectl"),
+    "kubelet.endpoint_": Advice("bring the address of the API server back: its load balancer, or its name", "ip route"),
+    "kubelet.serving_csr_": Advice("approve or deny the request that is named above", "kubectl get csr"),
+    "etcd.": Advice(_LOG),
+    "etcd.disk_slow": _SLOW,
+    "etcd.leader_unstable": _SLOW,
+    "apiserver.": Advice(_LOG),
+    "apiserver.admission_": _WEBHOOKS,
+    "apiserver.aggregated_": _WEBHOOKS,
+    "apiserver.conversion_": _WEBHOOKS,
+    "apiserver.webhook_": _WEBHOOKS,
+    "apiserver.encryption_": Advice("put the encryption configuration with all keys in use back, from a backup"),
+    "rbac.": Advice(
+        "compare the roles and bindings that are named above", "kubectl get clusterroles,clusterrolebindings"
+    ),
+    "controllers.": Advice(_LOG),
+    "controllers.leader_unstable": _SLOW,
+    "node.": Advice("remove the cause of the last error of its kubelet", "journalctl -u kubelet -n 40 --no-pager"),
+    "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
+    "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "addon.": Advice("find out why its pods do not run", _PODS),
+}
+
+
+def advice_for(finding: Finding, cluster: Cluster) -> Advice:
+    """The line to correct if a component names one, else what is usual for its kind of finding."""
+    usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
+    node = next((each for each in cluster.nodes if each.name == finding.host), None)
+    if usual.command:
+        return usual
+    components = components_of(finding)
+    failure = next(filter(None, (failure_of(cluster, node, name) for name in components if node is not None)), None)
+    if failure is None or usual.text != _LOG:
+        return Advice(usual.text, _log(node, components[0]))
+    text = failure.rule.advice if failure.rule is not None and failure.rule.advice else _LOG
+    if failure.places:
+        place = failure.places[0]
+        where = f"line {place.line} of {place.file}" if place.line else place.file
+        text = f"correct {where}{f' ({place.key})' if place.key else ''}{'' if text == _LOG else f': {text}'}"
+    return Advice(text, _log(node, failure.component), bool(failure.places))
+
+
+def _log(node: Node | None, component: str) -> str:
+    """The command that shows the end of its log."""
+    unit = _unit(node, component) if node is not None else ""
+    if unit or component in (RUNTIME, "kubelet"):
+        name = unit or ("containerd" if component == RUNTIME else component)
+        return f"journalctl -u {shlex.quote(name)} -n 40 --no-pager"
+    return f"tail -n 20 /var/log/containers/{component}-*"
+
+
+def _unit(node: Node, component: str) -> str:
+    """Empty for a static pod."""
+    controller = node.controllers.controller(component) if node.controllers is not None else None
+    facts = {RUNTIME: node.runtime, "etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, controller)
+    return facts.unit if facts is not None else ""

@@ -1,0 +1,103 @@
+"""Tells a component that is still starting from one that exits whenever it is started. Pure."""
+
+from __future__ import annotations
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import STARTING
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import (
+    RUNTIME,
+    Failure,
+    broken,
+    failure_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
+
+__all__ = ["exits", "is_restarted_in_vain", "is_starting"]
+
+_API = "kube-apiserver"
+_CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+_NEEDS = {
+    RUNTIME: (),
+    "kubelet": (RUNTIME,),
+    "etcd": (RUNTIME, "kubelet"),
+    _API: (RUNTIME, "kubelet", "etcd"),
+    **dict.fromkeys(_CONTROLLERS, (RUNTIME, "kubelet", "etcd", _API)),
+}
+_SERVES = 20  # seconds after its start from which a component counts as there for those that need it
+_BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
+
+
+def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
+    """Its failure, if that is about a line of its configuration, and happened although all that it needs was there."""
+    failure = failure_of(cluster, node, component)
+    if failure is None or not failure.places or set(_NEEDS[component]) & set(broken(cluster, node)):
+        return None
+    if component in (RUNTIME, "kubelet"):
+        return failure  # systemd starts them again every few seconds, so their last exit is a recent one
+    since = _silent_for(node, component)
+    ages = [_age(node, "kubelet")]
+    if "etcd" in _NEEDS[component]:
+        ages += [age - _SERVES for each in cluster.masters if (age := _age(each, "etcd")) is not None]
+    if _API in _NEEDS[component] and (age := _age(node, _API)) is not None:
+        ages.append(age - _SERVES)
+    return failure if since is not None and all(age is None or since <= age for age in ages) else None
+
+
+def is_restarted_in_vain(node: Node, component: str) -> bool:
+    """Whether systemd is waiting to start the runtime or the kubelet again, after it has done so more than once."""
+    unit = _unit(node, component)
+    return unit is not None and unit.active == "activating" and unit.result != "success" and unit.restarts > 1
+
+
+def is_starting(cluster: Cluster, node: Node) -> bool:
+    """Whether something has started within the last minutes, on that node or on the control plane, which it depends on."""
+    return _has_started(cluster, node) or _control_plane_has_started(cluster)
+
+
+@once
+def _control_plane_has_started(cluster: Cluster) -> bool:
+    return any(_has_started(cluster, each) for each in cluster.masters)
+
+
+def _has_started(cluster: Cluster, node: Node) -> bool:
+    if not node.reachable:
+        return False
+    if node.kubelet is not None and node.kubelet.running and node.kubelet.active_for is None:
+        return True  # unknown
+    units = (_unit(node, name) for name in (RUNTIME, "kubelet"))
+    if any(unit is not None and (unit.active, unit.result) == ("activating", "success") for unit in units):
+        return True
+    if any(age is not None and age < STARTING for age in (_age(node, name) for name in _NEEDS)):
+        return True
+    stopped = (_silent_for(node, name) for name in broken(cluster, node))
+    return any(since is not None and since < _BETWEEN for since in stopped)
+
+
+def _unit(node: Node, component: str) -> Unit | None:
+    if node.host is None:
+        return None
+    return node.host.unit(node.host.runtime_unit if component == RUNTIME else component)
+
+
+def _age(node: Node, component: str) -> int | None:
+    """Seconds for which its process has run; None: none runs, or that is unknown."""
+    if component == "kubelet":
+        return node.kubelet.active_for if node.kubelet is not None and node.kubelet.running else None
+    if component == "etcd":
+        container = node.runtime.container("etcd") if node.runtime is not None else None
+        return _ago(node, container.created if container is not None and container.running else 0)
+    facts = node.apiserver if component == _API else node.controllers and node.controllers.controller(component)
+    return _ago(node, facts.started if facts else 0)
+
+
+def _silent_for(node: Node, component: str) -> int | None:
+    """Seconds since the last line in the log of a control plane component."""
+    if component == "etcd":
+        return _ago(node, node.etcd.log_mtime if node.etcd is not None else 0)
+    facts = node.apiserver if component == _API else node.controllers and node.controllers.controller(component)
+    return _ago(node, facts.log_written if facts else 0)
+
+
+def _ago(node: Node, moment: int) -> int | None:
+    """By the node's own clock."""
+    return node.apiserver.now - moment if moment and node.apiserver is not None else None
