@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.changed import with_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.runbooks import refs_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.unanswered import explained
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
@@ -172,7 +173,8 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
                 outcomes.append(_outcome(each, node, verdict, names))
                 if isinstance(verdict, Found):
                     findings.append(_finding(each, node, verdict))
-    return link(tuple(findings), cluster, causes()), explained(_uncovered(outcomes), findings, cluster, layers_of())
+    linked = with_changes(link(tuple(findings), cluster, causes()), cluster)
+    return linked, explained(_uncovered(outcomes), findings, cluster, layers_of())
 
 
 def _rank(each: Check) -> tuple[int, str]:

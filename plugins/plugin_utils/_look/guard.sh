@@ -7,7 +7,7 @@
 # mode=foreign: of any other pod the keys, and of their values only those of the plain words below. A form that
 # breaks the document stays broken.
 # mode=component-lines, config-lines: for a person to read. Each line keeps its number (one that is left out is "#"),
-# and a mistyped line shows its key.
+# and a mistyped line is shown, too.
 #
 # guard:            kr_guarded FILE component; kr_stats
 # leaves the node:  - --name=m1.example.org
@@ -36,11 +36,15 @@
 # stays:            env:\n- name: ROOT\n  vaule: hunter2
 # stays:            env:\n- name: ROOT\n  value:hunter2
 # stays:            env:\n- ROOT=hunter2
+# stays:            env\n- name: ROOT\n  vaule: hunter2
 # stays:            env:\n- name: ROOT\n  value: |\n\tx: hunter2
 # stays:            hunter2,admin,1000
 #
 # guard:            kr_guarded FILE config-lines; kr_stats
 # leaves the node:  failSwapOn: false
+# leaves the node:  cgroupDriver systemd
+# stays:            staticPodURLHeader {X: [hunter2]}
+# stays:            staticPodURLHeader\n  X-Key:\n  - hunter2
 # stays:            staticPodUrlHeaders:\n  X-Key:\n  - hunter2
 # stays:            token: hunter2
 #
@@ -176,7 +180,8 @@ KR_GUARD='
   function mistyped(text) {
     if (env_at >= 0) return "blanked"
     if (text ~ /^--[a-z][a-z0-9-]*=/) return word(text)
-    return (match(text, /^([a-z][A-Za-z]*[:=]|[a-z]+[A-Z][A-Za-z]* )/) ? substr(text, 1, RLENGTH) : "") "blanked"
+    if (!match(text, /^([a-z][A-Za-z]*[:=]|[a-z]+[A-Z][A-Za-z]* )/)) return "blanked"
+    return said_too_much(text) || tolower(text) ~ /header|@/ ? substr(text, 1, RLENGTH) "blanked" : text
   }
   function flowed(text, key) { text = flow(text, key); gsub(/\n/, " ", text); return text }
   FNR == 1 { if (name != "") finish(); begin() }
@@ -223,7 +228,12 @@ KR_GUARD='
       if (by_line && key == "env" && rest ~ /^(#|$)/) env_at = column
       if (shut(key) && rest !~ /^[{[]/) { say(lead " blanked"); hidden = column; opened = 0; next }
     }
-    else if (by_line && !item && rest !~ /^[{[]/) { say(lead mistyped(rest)); next }
+    else if (by_line && !item && rest !~ /^[{[]/) {
+      say(lead mistyped(rest))
+      if (shut(rest)) { hidden = spaces; opened = 0 }
+      if (rest ~ /^env[ \t]*$/) env_at = spaces
+      next
+    }
     else if (!item && rest !~ /^[{[]/) { say((rest ~ /^\t/ ? "\t" : lead) "blanked"); next }
     else column = spaces
     if (rest == "") { say(lead); next }

@@ -15,6 +15,7 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.changes import Past, pasts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.expiries import Expiries, expiries
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.overview import Overview, overview
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.timeline import Timeline, timeline
@@ -31,6 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report imp
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import command, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.what_changed import what_changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement
 
@@ -64,6 +66,7 @@ class Page:
     to_do: list[tuple[str, str]]  # a sentence, and a command or nothing
     cluster: Overview
     problems: Section
+    changes: list[Past]
     forecast: list[Section]  # at the end of --check
     unknown: Section | None
     plan: Section | None
@@ -120,6 +123,7 @@ def page_of(
         to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
         cluster=overview(*observed, writer.names),
         problems=writer.problems(judgement),
+        changes=pasts(what_changed(*observed), writer.names),
         forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
         unknown=writer.could_not_tell(judgement),
         plan=plan,

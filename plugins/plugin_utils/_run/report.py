@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.what_changed import what_changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
@@ -208,6 +209,7 @@ def save(
         "ending": ending,
         "nodes": nodes(cluster.nodes),
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
+        "changes": to_plain(what_changed(judgement, cluster)),
         "could_not_tell": to_plain(judgement.unknown),
         "steps": to_plain(judgement.steps),
         "refused": [{**to_plain(r), "means": _means(r.consent)} for r in judgement.refusals],

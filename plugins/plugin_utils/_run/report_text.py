@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.changes_text import as_section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.next_steps import next_steps
@@ -31,6 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal i
     wrapped,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.what_changed import NodeChanges, what_changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
@@ -62,11 +64,13 @@ def as_text(
     if full:
         every = in_full(judgement, cluster, done if show == "end" else None, inside, again)
         lines = [line if line.tone == "command" else Line(tidy(line.text), line.tone) for line in every]
+        if changes := as_section(what_changed(judgement, cluster), writer.names, is_brief=False):
+            lines += _lines(changes, columns)
     else:
         sections = (
             _at_the_end(writer, judgement, done, inside, again, told)
             if show == "end"
-            else _before(writer, judgement, inside, again)
+            else _before(writer, judgement, what_changed(judgement, cluster), inside, again)
         )
         lines = [line for each in sections if each for line in _lines(each, columns)]
     has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
@@ -82,9 +86,10 @@ def as_text(
 
 
 def _before(
-    writer: Writer, judgement: Judgement, inside: Collection[str], again: Collection[str]
+    writer: Writer, judgement: Judgement, changes: list[NodeChanges], inside: Collection[str], again: Collection[str]
 ) -> Iterator[Section | None]:
     yield writer.problems(judgement)
+    yield as_section(changes, writer.names)
     yield writer.could_not_tell(judgement)
     yield writer.plan(PLAN, judgement.steps, inside)
     yield writer.undecided(judgement.undecided)

@@ -125,8 +125,9 @@ def differences(
             return line.lead, line.path[-1], line.value
         return "-" in line.lead, len(line.path), line.path[-1:], line.value
 
-    if not is_exact and Counter((x.path, x.value) for x in old) == Counter((x.path, x.value) for x in new):
-        return []  # only the order differs
+    has_order = is_exact or file.form in ("manifest", "unit")  # two volumes may have swapped their paths
+    if not has_order and Counter((x.path, x.value) for x in old) == Counter((x.path, x.value) for x in new):
+        return []
     blocks = SequenceMatcher(None, list(map(meaning, old)), list(map(meaning, new)), autojunk=False).get_opcodes()
     pairs = [
         pair
@@ -134,24 +135,24 @@ def differences(
         if tag != "equal"
         for pair in _paired(old[i:j], new[k:m], new[k - 1].number if k else 0)
     ]
-    moved = set() if is_exact else {_place(a) for a, __, __ in pairs if a} & {_place(b) for __, b, __ in pairs if b}
-    kept = [
-        (None if a and _place(a) in moved - {None} else a, None if b and _place(b) in moved - {None} else b, n)
-        for a, b, n in pairs
-    ]
-    return [_difference(file, a, b, number, is_exact) for a, b, number in kept if a or b]
+    gone, come = {_place(pair[0]) for pair in pairs}, {_place(pair[1]) for pair in pairs}
+    moved = set() if is_exact else (gone & come) - {None}
+    kept = [(None if _place(a) in moved else a, None if _place(b) in moved else b, at) for a, b, at in pairs]
+    return [_difference(file, a, b, at, is_exact) for a, b, at in kept if a or b]
 
 
-def _place(line: Line) -> tuple[object, ...] | None:
+def _place(line: Line | None) -> tuple[object, ...] | None:
     """Of a line that means the same anywhere in its list or file: a flag, or a setting of the top level."""
+    if line is None:
+        return None
     is_free = line.flag or (len(line.path) == 1 and line.value and not line.value.startswith(("[", "=", ":", "|", ">")))
     return (line.path, line.value) if is_free else None
 
 
 def _paired(old: list[Line], new: list[Line], before: int) -> Iterator[tuple[Line | None, Line | None, int]]:
     """Old line, new line, and its number. Lines with the same key are a pair, others only if as many were replaced."""
-    names = ([line.flag or line.path[-1:] for line in side] for side in (old, new))
-    for __, i, j, k, m in SequenceMatcher(None, *names, autojunk=False).get_opcodes():
+    was, now = ([line.flag or line.path[-1:] for line in side] for side in (old, new))
+    for __, i, j, k, m in SequenceMatcher(None, was, now, autojunk=False).get_opcodes():
         if j - i == m - k:
             yield from ((a, b, b.number) for a, b in zip(old[i:j], new[k:m], strict=True))
         else:
@@ -170,8 +171,8 @@ def _key(form: Form, old: Line | None, new: Line | None) -> str:
     """Of a line with several flags, the first that differs."""
     before, now = ({found[0]: found[1] for found in _FLAG.finditer(line.text if line else "")} for line in (old, new))
     flags = [flag for one, other in ((now, before), (before, now)) for word, flag in one.items() if word not in other]
-    if flags or (new and new.flag):
-        return flags[0] if flags else new.flag if new else ""
+    if flag := next(iter(flags), new.flag if new else ""):
+        return flag
     line = new if new and any(new.path[-1:]) else old or new
     key = ".".join(filter(None, line.path if line else ()))
     return _CONTAINER.sub("", key) if form == "manifest" else key

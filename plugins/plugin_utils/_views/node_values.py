@@ -24,6 +24,7 @@ _OWN = (
 )
 # One node may need these and another not.
 _OPTIONAL = (*_OWN, "hostname-override", "node-ip")
+_SERVER = re.compile(r"^ +server: (\S+)", re.MULTILINE)
 _NAMES = ("cluster", "current-context", "name", "namespace", "user")  # those in a kubeconfig are arbitrary
 
 
@@ -37,7 +38,7 @@ def is_own_value(file: ConfigFile, line: Line) -> bool:
 def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
     """The peer's text for this node's file. A line that both have stays: it may name the peer for good reason."""
     if file.form == "kubeconfig" and not (node.is_master and peer.is_master):
-        return text
+        return _with_server(text, file, peer, node)
     swaps, shared = _swaps(peer, node), {line.text for line in lines_of(file.text, file.form)}
     words = "|".join(map(re.escape, sorted({*swaps, *swaps.values()}, key=len, reverse=True))) or "(?!)"
     # Only where a value or the host of a URL begins: a node may be called "master" or "etcd".
@@ -49,6 +50,21 @@ def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
         return _with_own_flags(line, file.text)
 
     return "\n".join(line if line in shared else adapted(line) for line in text.split("\n"))
+
+
+def _with_server(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
+    """The kubelet of a control plane node may use its own API server. All others use that of the administrator."""
+    own, theirs = _SERVER.search(file.text), _SERVER.search(text)
+    if theirs is None or peer.is_master == node.is_master:
+        return text
+    if node.is_master:
+        is_local = own and node.pki and own[1] == f"https://{node.pki.apiserver}"
+        server = own[1] if own and is_local else theirs[1]
+    else:
+        is_local = peer.pki and theirs[1] == f"https://{peer.pki.apiserver}"
+        admin = next((c.server for c in (peer.pki.certs if peer.pki else ()) if c.name == "admin.conf"), "")
+        server = admin if admin and is_local else theirs[1]
+    return text.replace(theirs[1], server)
 
 
 def _swaps(peer: Node, node: Node) -> dict[str, str]:

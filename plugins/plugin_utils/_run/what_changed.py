@@ -1,0 +1,114 @@
+"""What changed on the nodes with a problem, as report.json has it: the events of each node, and the lines that differ. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timezone
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import (
+    Changes,
+    Difference,
+    Event,
+    Reference,
+    changes_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import broken
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.peers import troubled
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node
+
+__all__ = ["ChangedFile", "Happening", "NodeChanges", "what_changed"]
+
+_SOURCES = {
+    "mirror_pod": "the pod that was last ready",
+    "container": "the container that still runs",
+    "backup": "the backup {}",
+    "configmap": "the ConfigMap {}",
+    "peer": "that of {}",
+}
+
+
+@dataclass(frozen=True)
+class Happening:
+    """An Event as reports have it."""
+
+    at: datetime  # UTC, by the clock of the node
+    kind: str
+    subject: str
+    text: str
+
+
+@dataclass(frozen=True)
+class ChangedFile:
+    """A configuration file that changed recently, or that differs from a reference although it did not."""
+
+    component: str
+    path: str
+    changed: datetime | None  # None: not recently
+    source: str  # of the Reference; empty: there is none
+    where: str
+    differences: tuple[Difference, ...]
+
+    @property
+    def comparison(self) -> str:
+        """What it was compared with, and the result."""
+        if not self.source:
+            return "no earlier version was found"
+        against = _SOURCES[self.source].format(self.where)
+        return f"compared with {against}" if self.differences else f"no setting differs from {against}"
+
+
+@dataclass(frozen=True)
+class NodeChanges:
+    """All of one node."""
+
+    host: str
+    events: tuple[Happening, ...]  # the oldest first
+    files: tuple[ChangedFile, ...]  # the newest first
+    unread: str = ""  # why nothing is known, or empty
+
+
+def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
+    """Of the nodes that have a problem now and had the second look."""
+    nodes = map(cluster.node, troubled(cluster, judgement.findings))
+    return [_of_node(cluster, node, node.history) for node in nodes if node.history]
+
+
+def _of_node(cluster: Cluster, node: Node, history: History) -> NodeChanges:
+    down = broken(cluster, node)
+    every = {name: changes_of(cluster, node, name) for name in history.files}
+    # When a component that works last started is no news.
+    events = {e: None for name, each in every.items() for e in each.events if name in down or e.subject != name}
+    files = {f.path: f for name, each in every.items() for f in _files(name, each, name in down)}
+    return NodeChanges(
+        node.name,
+        tuple(Happening(_utc(e.at), e.kind, e.subject, _words(e)) for e in sorted(events, key=lambda e: e.at)),
+        tuple(sorted(files.values(), key=lambda f: -f.changed.timestamp() if f.changed else 0)),
+        history.why,
+    )
+
+
+def _files(component: str, changes: Changes, is_broken: bool) -> Iterator[ChangedFile]:
+    for file in (each for each in changes.files if each.form != "other"):
+        by = changes.best(file.path) or Reference("peer", "", (), ())
+        found = tuple(each for each in by.differences if each.file == file.path)
+        source = by.source if by.files else ""
+        if file.path in changes.recent:
+            yield ChangedFile(component, file.path, _utc(file.changed), source, by.where, found)
+        elif is_broken and found and source != "backup":
+            yield ChangedFile(component, file.path, None, source, by.where, found)
+
+
+def _utc(second: int) -> datetime:
+    return datetime.fromtimestamp(second, timezone.utc)
+
+
+def _words(event: Event) -> str:
+    return {
+        "file": f"{event.subject} was {'removed' if event.detail == 'missing' else 'changed'}",
+        "package": f"package {event.subject}: {event.detail}",
+        "reboot": "the node booted",
+        "worked": f"{event.subject} started, and worked",
+        "stopped": f"{event.subject} stopped",
+    }[event.kind]
