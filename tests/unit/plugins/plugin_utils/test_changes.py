@@ -12,13 +12,13 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 import pytest
+from builders.captured import captured
+from builders.parsed import parsed_kubelet, parsed_runtime
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.changed import with_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import history, mirror_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, Process
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section, read_probe
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import second_look as second
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
@@ -46,10 +46,8 @@ def answer(host, name):
 
 
 def node(name, address, active="active"):
-    kubelet = KubeletFacts(
-        node_name=name, hostname=name, running=active == "active", healthz="ok", addresses=(("eth0", address),)
-    )
-    runtime = RuntimeFacts("containerd", "", True, "containerd", active=active)
+    runs = {"running": True, "healthz": "ok"} if active == "active" else {}
+    kubelet, runtime = parsed_kubelet(name, addresses=(("eth0", address),), **runs), parsed_runtime(active=active)
     return Node(name, ("masters" if name[0] == "m" else "workers",), kubelet=kubelet, runtime=runtime)
 
 
@@ -232,6 +230,24 @@ def test_values_of_each_node_are_no_difference():
     assert [one.old for one in differences(wrong, old, lambda line: is_own_value(file, line))] == [
         "- --listen-peer-urls=https://10.0.0.2:2380"
     ]
+
+
+@pytest.mark.parametrize("profile", ["current", "legacy"])
+@pytest.mark.parametrize("layer", ["etcd", "apiserver"])
+def test_the_manifests_of_healthy_control_plane_nodes_are_alike(profile, layer):
+    first, __, third = captured(profile, "healthy").masters
+    peer, own = (node(each.name, each.apiserver.address) for each in (first, third))
+    file = ConfigFile("/manifest", "manifest", text=getattr(third, layer).manifest.content)
+    theirs = getattr(first, layer).manifest.content
+    assert differences(file, theirs)
+    assert differences(file, as_own(theirs, file, peer, own), lambda line: is_own_value(file, line)) == []
+
+
+def test_a_worker_is_not_told_to_use_the_local_api_server_of_a_control_plane_node():
+    cluster = captured("current", "healthy")
+    master, file = cluster.masters[0], ConfigFile("/kubelet.conf", "kubeconfig", text="  server: https://wrong")
+    found = as_own(f"  server: https://{master.pki.apiserver}", file, master, cluster.workers[0])
+    assert found == "  server: https://api.lab.internal:6443"
 
 
 def test_order_comments_quotes_and_the_style_of_indentation_are_no_difference():
