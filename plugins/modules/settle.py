@@ -17,7 +17,7 @@ description:
     end state.
 options:
   seconds:
-    description: How long to wait at most.
+    description: How long to wait at most. With V(0), the conditions are checked once.
     type: int
     default: 240
   leaders:

@@ -8,6 +8,7 @@ calendar  certificate-report of the same 100 hosts ÷ the same
 healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them (these three also ÷ one raw task that sends the probe's text)
 recovery  recover-power-loss after incident.power_loss ÷ oracle.sh, and ÷ by_the_book.sh: see repairs.py
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
+dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in the controller's processor time; needs no lab
@@ -325,6 +326,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "judging": judging,
     "recovery": partial(script, "repairs.py", words=["recovery"]),
     "renewal": partial(script, "repairs.py", words=["renewal"]),
+    "dead_ends": partial(script, "dead_ends.py"),
     "quorum": partial(script, "quorum.py"),
     "encryption": encryption,
     "objects": objects,

@@ -9,12 +9,13 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
 import pytest
+from builders.captured import captured, changed
 from builders.confined import confined
 from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_restore, repaired, stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_api, awaits_restore, expected, repaired, stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
@@ -128,3 +129,53 @@ def test_what_was_repaired_since_it_was_seen_or_is_due_next_keeps_nobody_from_wa
 def test_no_api_server_is_waited_for_while_a_lost_quorum_awaits_consent(code: str, consent: str, awaits: bool) -> None:
     refusal = Refusal("etcd_quorum_restore", "m1", (code,), "why", consent)
     assert awaits_restore(Judgement((), (), (refusal,), ())) is awaits
+
+
+def quiet() -> Cluster:
+    """Nothing has started or stopped for a day."""
+    cluster = captured("current", "healthy")
+    for node in cluster.nodes:
+        cluster = changed(cluster, node.name, "kubelet", active_for=86400)
+        if node.is_master:
+            cluster = changed(cluster, node.name, "apiserver", now=node.apiserver.now + 86400)
+    return cluster
+
+
+NOT_READY = replace(finding("node.not_ready", settling=True), repair="node_register")
+
+
+@pytest.mark.parametrize(
+    ("attempts", "is_awaited"),
+    [
+        ({}, False),
+        ({("swap_off", "m1"): "refused"}, False),
+        ({("swap_off", "m1"): "done"}, True),
+        ({("swap_off", "m1"): "failed"}, True),
+        ({("swap_off", "m1"): "done", ("node_register", "w1"): "failed"}, False),
+    ],
+)
+def test_in_a_quiet_cluster_only_a_repair_is_a_reason_to_wait(attempts: dict, is_awaited: bool) -> None:
+    assert expected([NOT_READY], replace(quiet(), attempts=attempts))[0].settling is is_awaited
+
+
+@pytest.mark.parametrize(("host", "active_for"), [("w1", 40), ("m2", 280), ("w1", None)])
+def test_a_node_or_a_control_plane_that_has_just_booted_is_waited_for(host: str, active_for: int | None) -> None:
+    assert expected([NOT_READY], changed(quiet(), host, "kubelet", active_for=active_for))[0].settling
+
+
+def test_so_is_an_api_server_that_was_just_restarted_by_hand() -> None:
+    now = quiet().node("m1").apiserver.now
+    assert expected([NOT_READY], changed(quiet(), "m1", "apiserver", started=now - 5))[0].settling
+    between = changed(quiet(), "m1", "apiserver", started=0, listening=False, log_written=now - 5)
+    assert expected([NOT_READY], between)[0].settling
+
+
+def test_the_boot_of_a_worker_is_no_reason_to_wait_for_the_control_plane() -> None:
+    down = Finding("apiserver.down", "m1", "critical", "down", settling=True)
+    assert not expected([down], changed(quiet(), "w1", "kubelet", active_for=40))[0].settling
+
+
+@pytest.mark.parametrize(("state", "awaits"), [("done", True), ("failed", False), ("refused", False)])
+def test_controllers_wait_for_the_api_only_after_a_repair_that_went_well(state: str, awaits: bool) -> None:
+    cluster = replace(quiet(), attempts={("runtime_start", "m1"): state})
+    assert awaits_api(Judgement((NOT_READY,), (), (), ()), cluster) is awaits
