@@ -117,10 +117,8 @@ kr_closed_chains() {
 }
 
 # kr_rules_beside NAME: of that chain in the table of kr_chain.
-kr_rules_beside() (
-  kr_chain=${kr_chain%:*}:$1
-  kr_chain_rules
-)
+# shellcheck disable=SC2046 # two words
+kr_rules_beside() { kr_limit 20 nft list chain $(printf %s "${kr_chain%:*}" | tr ':' ' ') "$1"; }
 
 # kr_chain_words: kr_chain as nft wants it.
 kr_chain_words() { printf %s "$kr_chain" | tr ':' ' '; }

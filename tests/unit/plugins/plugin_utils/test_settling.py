@@ -15,7 +15,13 @@ from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import awaits_api, awaits_restore, expected, repaired, stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import (
+    awaits_api,
+    awaits_restore,
+    expected,
+    repaired,
+    stuck,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
