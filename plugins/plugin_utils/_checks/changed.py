@@ -57,12 +57,19 @@ def _about(findings: list[Finding], component: str, lines: list[Difference]) -> 
 
 
 def _unexplained(cluster: Cluster, node: Node) -> list[tuple[str, list[Difference]]]:
-    """Component and differences of each changed file, the newest first, unless a message points to one of these lines."""
+    """Component and differences of each changed file, the newest first, unless a message points to one of these lines.
+
+    A file that is lost as a whole has findings of its own.
+    """
     failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))
     named = {(place.file, place.line) for failure in failures for place in failure.places[:1]}
     every = {name: changes_of(cluster, node, name) for name in _LAYERS}
     files = sorted(((name, file) for name in every for file in every[name].files), key=lambda each: -each[1].changed)
-    found = ((name, [one for __, one in every[name].suspects if one.file == file.path]) for name, file in files)
+    found = (
+        (name, [one for __, one in every[name].suspects if one.file == file.path])
+        for name, file in files
+        if file.state == "ok"
+    )
     return [(name, lines) for name, lines in found if lines and named.isdisjoint((d.file, d.line) for d in lines)]
 
 

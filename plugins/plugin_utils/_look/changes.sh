@@ -68,6 +68,7 @@ kr_config_unit() {
   # shellcheck disable=SC2086 # a list of paths
   kr_each_line "$(IFS=$NL; set -f; sed -n 's/^EnvironmentFile=-\{0,1\}//p' /dev/null $kr_unit_list)" kr_config env
   ! kr_have journalctl || kr_val "ran.$KR_COMPONENT" "$(kr_unit_events "$1" | kr_last_long_run)"
+  kr_progress
 }
 
 kr_unit_events() (

@@ -162,7 +162,7 @@ def _ask(
     adopt_factor(action, task_vars)
     script = assemble(asked, given, scaled(1))
     sent = datetime.now(timezone.utc)
-    answer = run_probe(action, host, task_vars, script, known)
+    answer = run_probe(action, host, task_vars, script, known, is_connected=host == task_vars.get("inventory_hostname"))
     if isinstance(answer, str):
         return unreachable(host, groups, answer, datetime.now(timezone.utc)), 0
     received = datetime.now(timezone.utc)
@@ -181,12 +181,12 @@ def overrides_of(action: Any, host: str, task_vars: Mapping[str, Any]) -> dict[s
 
 
 def run_probe(
-    action: Any, host: str, task_vars: Mapping[str, Any], script: str, known: Node | None
+    action: Any, host: str, task_vars: Mapping[str, Any], script: str, known: Node | None, *, is_connected: bool
 ) -> dict[str, Any] | str:
-    """The answer of that host, or why it could not be asked."""
+    """The answer of that host, or why it could not be asked. is_connected: the action's own connection leads there."""
     there = action
     try:
-        there = action if host == task_vars.get("inventory_hostname") else reach(action, host, task_vars)
+        there = action if is_connected else reach(action, host, task_vars)
         return ask(there, script, scaled(_PATIENCE))
     except AnsibleError as error:  # connection and sudo failures alike
         return _reason(there, error, known)

@@ -63,13 +63,17 @@ def _is_outdated(store: RunStore, host: str, history: History | None) -> bool:
 
 def _ask(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str, section: str) -> Section | str:
     given = {**overrides_of(action, host, task_vars), "NODE": _node_name(cluster, host)}
-    answer = run_probe(action, host, task_vars, assemble([section], given, scaled(1)), None)
+    # Never over the task's own connection: judge may be delegated to the controller.
+    answer = run_probe(action, host, task_vars, assemble([section], given, scaled(1)), None, is_connected=False)
     if isinstance(answer, str):
         return answer
     try:
-        found = read_probe(str(answer.get("stdout", ""))).sections.get(section)
+        probe = read_probe(str(answer.get("stdout", "")))
     except ProbeError as error:
         return str(error)
+    if probe.uid != "0":
+        return "the login is not root: set ansible_become: true for this host"
+    found = probe.sections.get(section)
     return found if found is not None and found.state == "ok" else "the node did not finish its answer in time"
 
 

@@ -19,6 +19,8 @@ _DIFFERENCES = 8  # of one file in a terminal
 def diff_of(file: ChangedFile, most: int | None = None) -> tuple[str, ...]:
     """Each line after its sign and its number in the file as it is now."""
     shown = file.differences[:most]
+    if len(shown) < len(file.differences) and all(each.new is None for each in file.differences):
+        return (f"{counted(file.differences, 'line')} are missing",)
     digits = len(str(max((each.line for each in shown), default=0)))
     lines = [
         f"{sign} {each.line:{digits}}  {text.replace(chr(9), '<tab>')}"

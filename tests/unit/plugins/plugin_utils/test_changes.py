@@ -286,6 +286,12 @@ def test_the_root_cause_names_the_line_unless_it_has_nothing_to_do_with_edits(ru
     ]
 
 
+def test_a_file_that_is_empty_is_not_listed_line_by_line(run):
+    cluster = with_file(run.look(), "m1", "kube-apiserver", API, state="empty", text="")
+    assert with_changes(FINDINGS[:1], cluster) == FINDINGS[:1]
+    assert " lines are missing\n" in as_text(Judgement(FINDINGS, (), (), ()), cluster, show="diagnosis")
+
+
 def test_the_terminal_the_page_and_report_json_have_the_diff(run, tmp_path):
     text = run.look().node("m1").history.files["kube-apiserver"][0].text.replace("mode=Node", "mode=<b>\x1b")
     cluster = with_file(run.cluster, "m1", "kube-apiserver", API, text=text)
