@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from itertools import chain
+from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import Difference, changes_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import broken, failure_of
@@ -25,6 +26,16 @@ _LAYERS = {
 _NAMED = 3  # lines in the summary
 
 
+class _Edit(NamedTuple):
+    component: str
+    path: str
+    lines: list[Difference]  # none: there is nothing to compare it with
+
+    def is_in(self, finding: Finding) -> bool:
+        words = (self.path, *(one.key for one in self.lines if one.key.startswith("--")))
+        return any(word in text for word in words for text in (finding.summary, *finding.evidence))
+
+
 def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
     """On each node with a problem, the root cause also names the lines that were changed last."""
     if not any(node.history for node in cluster.nodes):
@@ -39,9 +50,13 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
         grave = [f for f in roots.get(node.name, ()) if f.severity == "critical" or f.id in causes] or roots.get(
             node.name, []
         )
-        for component, lines in _unexplained(cluster, node):
-            if (about := _about(grave, component, lines)) and about not in told:
-                told[about] = replace(about, summary=f"{about.summary}; changed shortly before: {_named(lines)}")
+        edits = _unexplained(cluster, node)
+        for edit in sorted(edits, key=lambda edit: not any(edit.is_in(finding) for finding in grave)):
+            # An edit may show in another component: etcd on another port stops kube-apiserver.
+            own = (finding for finding in grave if _layer(finding) in _LAYERS[edit.component])
+            about = next(chain(filter(edit.is_in, grave), own, grave), None)
+            if about and about not in told:
+                told[about] = replace(about, summary=f"{about.summary}; changed shortly before: {_named(edit)}")
     return tuple(told.get(finding, finding) for finding in findings)
 
 
@@ -49,31 +64,28 @@ def _layer(finding: Finding) -> str:
     return finding.code.partition(".")[0]
 
 
-def _about(findings: list[Finding], component: str, lines: list[Difference]) -> Finding | None:
-    """The finding that mentions the change, or else one of that component, or any: etcd on another port stops kube-apiserver."""
-    words = {word for one in lines for word in (one.file, one.key) if word.startswith(("/", "--"))}
-    mentions = (f for f in findings if any(word in text for word in words for text in (f.summary, *f.evidence)))
-    return next(chain(mentions, (f for f in findings if _layer(f) in _LAYERS[component]), findings), None)
-
-
-def _unexplained(cluster: Cluster, node: Node) -> list[tuple[str, list[Difference]]]:
-    """Component and differences of each changed file, the newest first, unless a message points to one of these lines.
+def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
+    """The edits to which no message points: those of broken components first, then the newest.
 
     A file that is lost as a whole has findings of its own.
     """
-    failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))
+    down = broken(cluster, node)
+    failures = filter(None, (failure_of(cluster, node, name) for name in down))
     named = {(place.file, place.line) for failure in failures for place in failure.places[:1]}
-    every = {name: changes_of(cluster, node, name) for name in _LAYERS}
-    files = sorted(((name, file) for name in every for file in every[name].files), key=lambda each: -each[1].changed)
-    found = (
-        (name, [one for __, one in every[name].suspects if one.file == file.path])
-        for name, file in files
-        if file.state == "ok"
+    found = []
+    for name in _LAYERS:
+        changes = changes_of(cluster, node, name)
+        for file in (f for f in changes.files if f.path in changes.recent and f.state == "ok" and f.form != "other"):
+            lines = [one for __, one in changes.suspects if one.file == file.path]
+            is_new = bool(lines) and named.isdisjoint((one.file, one.line) for one in lines)
+            if is_new or (name in down and changes.best(file.path) is None and file.path not in dict(named)):
+                found.append(((name not in down, not lines, -file.changed), _Edit(name, file.path, lines)))
+    return [edit for __, edit in sorted(found, key=lambda each: each[0])]
+
+
+def _named(edit: _Edit) -> str:
+    words = list(
+        dict.fromkeys(f"{d.key or 'text'} ({'removed at ' * (d.new is None)}line {d.line})" for d in edit.lines)
     )
-    return [(name, lines) for name, lines in found if lines and named.isdisjoint((d.file, d.line) for d in lines)]
-
-
-def _named(lines: list[Difference]) -> str:
-    words = list(dict.fromkeys(f"{d.key or 'text'} ({'removed at ' * (d.new is None)}line {d.line})" for d in lines))
     rest = f" and {counted(words[_NAMED:], 'more line')}" if words[_NAMED:] else ""
-    return f"{', '.join(words[:_NAMED])}{rest} in {lines[0].file}"
+    return f"{', '.join(words[:_NAMED])}{rest} in {edit.path}" if words else edit.path

@@ -43,7 +43,9 @@
 #
 # guard:            kr_redact json FILE
 # leaves the node:  {"exec-opts": ["native.cgroupdriver=systemd"]}
+# leaves the node:  {"log-opts": {"splunk-token": "x"},\n"log-driver": "splunk"}
 # stays:            {"log-opts": {"splunk-token": "hunter2"}}
+# stays:            {"splunk-token":\n"hunter2"}
 # stays:            {"auths": {\n"r.example.org": {\n"x": "hunter2"}}}
 #
 # guard:            kr_redact kubeconfig FILE
@@ -135,8 +137,8 @@ KR_REDACT='
     at = in_secrets || in_long ? 0 : safe(text)
     if (text ~ /^[A-Za-z0-9+\/,]*[0-9][A-Za-z0-9+\/,]*=*$/) at = 0 # a line of a key, or of a list of tokens
     if (at < 0) return without_comment(text)
-    depth = quotes = 0
-    hiding = goes_on(text)
+    depth = 0; quotes = count(substr(text, 1, at), "[\"\047]")
+    hiding = goes_on(substr(text, at + 1)) || text ~ /[=:][ \t]*$/
     return has_values ? without_values(text) : substr(text, 1, at) "blanked"
   }
   { sub(/\r$/, ""); size += length($0) + 1 }

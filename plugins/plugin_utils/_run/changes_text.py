@@ -40,6 +40,7 @@ def as_section(nodes: Iterable[NodeChanges], names: NodeNames, is_brief: bool = 
             alike.setdefault(what, (entry, []))[1].append(node.host)
     entries = [entry._replace(text=f"{names.short(hosts)}: {entry.text}") for entry, hosts in alike.values()]
     if is_brief and len(entries) > _ENTRIES:
+        entries.sort(key=lambda entry: not entry.diff)
         entries[_ENTRIES:] = [Entry(f"and {len(entries) - _ENTRIES} more in report.html")]
     return Section("What changed (- before, + now; times are UTC):", entries) if entries else None
 
@@ -49,7 +50,9 @@ def _entries(node: NodeChanges, most: int | None) -> Iterator[tuple[tuple[object
     if node.unread:
         yield (node.unread,), Entry(f"its configuration could not be read: {node.unread}")
     said = {event.subject: event.text for event in node.events if event.kind == "file"}
-    for file in node.files:
+    # A file that was only written again goes with those of which only the time is known.
+    files = [file for file in node.files if file.differences or not file.source]
+    for file in files:
         what = (
             f"{said.get(file.path, file.path)} at {file.changed:%Y-%m-%d %H:%M}"
             if file.changed
@@ -57,7 +60,7 @@ def _entries(node: NodeChanges, most: int | None) -> Iterator[tuple[tuple[object
         )
         diff = diff_of(file, most)
         yield (file.path, diff), Entry(f"{what}; {file.comparison}{':' * bool(diff)}", diff=diff)
-    compared = {file.path for file in node.files}
+    compared = {file.path for file in files}
     for kind in ("file", "package"):
         if events := [e for e in reversed(node.events) if e.kind == kind and e.subject not in compared]:
             rest = f", and {counted(events[_FEW:], f'more {kind}')}" if events[_FEW:] else ""

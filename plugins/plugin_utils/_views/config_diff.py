@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_tex
 __all__ = ["Difference", "Line", "differences", "is_yaml", "lines_of", "parsed"]
 
 _YAML_LINE = re.compile(r"(\s*(?:- +|-$)?)(?:([\w./-]+|\"[^\"]*\") *:(?: +|$))?(.*)")
-_SETTING = re.compile(r"""(\s*)(?:export +)?([\w."'/-]+)\s*[=:]\s*(.*)""")
+_SETTING = re.compile(r"""([\s{]*)(?:export +)?([\w."'/-]+)\s*[=:]\s*(.*)""")
 _FLAG = re.compile(r"""(?<![\w/.-])(--[\w.-]+)(?:=[^\s"']*)?""")
 _COMMENT = re.compile(r"""\s+#[^"']*$""")
 _TYPED = re.compile(r"[-+.\d]*|true|false|null|.*: .*")  # quotes change what these mean
@@ -99,7 +99,7 @@ def _of_settings(rows: list[tuple[int, str]], form: Form) -> Iterator[Line]:
             yield Line(number, text, "", (name,), bare.replace("'", '"'))
         elif found := _SETTING.match(text):
             value = _COMMENT.sub("", text[found.end(2) :]).strip()
-            value = value[0] + value[1:].strip().replace("'", '"' if form == "toml" else "'")
+            value = value[0] + found[1].strip() + value[1:].strip().replace("'", '"' if form == "toml" else "'")
             yield Line(number, text, "", (*table, found[2].strip("\"'")), value)
         else:
             yield Line(number, text, "", table, bare)

@@ -286,6 +286,16 @@ def test_the_root_cause_names_the_line_unless_it_has_nothing_to_do_with_edits(ru
     ]
 
 
+def test_of_several_edits_a_finding_names_the_one_that_its_evidence_mentions(run):
+    finding = Finding("kubelet.down", "w1", "critical", "down", ("cannot load /etc/kubernetes/kubelet.conf",))
+    assert with_changes((finding,), run.look())[0].summary.endswith("(line 5) in /etc/kubernetes/kubelet.conf")
+
+
+def test_without_a_reference_the_finding_names_the_file(run):
+    cluster = with_history(run.look(), "w1", peers={})
+    assert with_changes(FINDINGS[1:], cluster)[0].summary.endswith("before: /etc/containerd/config.toml")
+
+
 def test_a_file_that_is_empty_is_not_listed_line_by_line(run):
     cluster = with_file(run.look(), "m1", "kube-apiserver", API, state="empty", text="")
     assert with_changes(FINDINGS[:1], cluster) == FINDINGS[:1]
