@@ -10,6 +10,7 @@
 # guard:            kr_redact unit FILE
 # leaves the node:  Environment="KUBELET_CONFIG_ARGS=--config=/var/lib/kubelet/config.yaml"
 # leaves the node:  ExecStart=/usr/bin/kube-apiserver --token-auth-file=/etc/tokens.csv --anonymous-auth=false --v=2
+# leaves the node:  ExecStart=/usr/bin/kube-controller-manager --controllers=*,tokencleaner --leader-elect=true
 # leaves the node:  Environment=HTTPS_PROXY=http://proxy.example.org:3128
 # stays:            Environment=HTTPS_PROXY=http://me:hunter2@proxy.example.org:3128
 # stays:            Environment=HTTPS_PROXY=me:hunter2@proxy.example.org:3128
@@ -69,6 +70,7 @@ KR_REDACT='
       before = substr(text, 1, at + RSTART - 1); name = substr(text, at + RSTART, RLENGTH); at += RSTART + RLENGTH - 1
       is_variable = name ~ /^[A-Za-z_][A-Za-z0-9_]*=/ && before ~ /(^|[ \t"\047]|^[ \t]*Env[a-z]*=)$/ &&
         (form == "env" || in_environment && before != "" || name ~ /^[A-Z0-9_]*=/)
+      if (name !~ /[=:]/ && before ~ /[,=]$/ && name !~ /^-/) continue # the end of a value, not a name
       sub(/["\047 \t=:].*/, "", name); name = tolower(name)
       if (substr(text, at + 1) ~ /^((true|false)"?|""|\047\047)([ \t,]|$)/) continue
       if (is_secret(name) && before !~ /\/$/) return at
