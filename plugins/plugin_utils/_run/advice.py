@@ -102,7 +102,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     if failure.places:
         place = failure.places[0]
         where = f"line {place.line} of {place.file}" if place.line else place.file
-        text = f"correct {where}{f' ({place.key})' if place.key else ''}{'' if text == _LOG else f': {text}'}"
+        where += f" ({place.key})" if place.key else ""
+        text = f"correct {where}" if text == _LOG else f"open {where}, and {text}"
     return Advice(text, _log(node, failure.component), bool(failure.places))
 
 
