@@ -5,7 +5,6 @@
     - addon.not_ready
     - apiserver.canary_failed
     - apiserver.crash_loop_backoff
-    - apiserver.down
     - apiserver.encryption_mixed_keys
     - apiserver.not_ready
     - controllers.crash_loop_backoff

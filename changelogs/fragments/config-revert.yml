@@ -1,3 +1,4 @@
+---
 minor_changes:
   - >-
     The new repair ``config_revert`` takes back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container

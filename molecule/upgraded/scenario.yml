@@ -8,14 +8,14 @@ breaks:
   - {fault: runtime.config_rejected}
   - {fault: kubelet.cgroup_outdated, at: [m1]}
 settle: 75 # then the worker's kubelet has been restarted often enough
-allow: [kubelet.cgroup_outdated]
+allow: [kubelet.cgroup_outdated, config.revert]
 finds:
   kubelet.cgroup_outdated: [m1]
   runtime.config_empty: [w1]
   kubelet.pod_addresses_exhausted: [w1]
 follows: ["node.*", "addon.*", kubelet.down, runtime.down, host.service_disabled]
 steps:
-  runtime_config: [w1]
+  config_revert: [w1]
   pod_addresses: [w1]
   kubelet_cgroup: [m1]
   kubelet_start: [m1, w1]

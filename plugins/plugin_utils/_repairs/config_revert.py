@@ -33,6 +33,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import COMPONENTS, RUNTIME, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import upgraded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
 
 __all__: list[str] = []
@@ -41,19 +42,31 @@ _API = "kube-apiserver"
 _GENERATED = "kubelet.manifest_generated"  # a consent
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 _PHASES = {RUNTIME: "runtime", "kubelet": "kubelet", "etcd": "etcd", _API: "apiserver"}
+_NODE = (RUNTIME, "kubelet")
 # The findings that a bad edit can cause, with the components whose files may have it.
 _ABOUT: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("runtime.down", "runtime.config_empty", "runtime.cri_not_loaded"), (RUNTIME,)),
     **dict.fromkeys(("kubelet.down", "kubelet.config_missing", "kubelet.flag_rejected"), ("kubelet",)),
     **dict.fromkeys(("kubelet.drop_in_missing", "kubelet.kubeconfig_missing"), ("kubelet",)),
-    **dict.fromkeys(("kubelet.cgroup_driver", "runtime.cgroup_driver", "node.not_ready"), (RUNTIME, "kubelet")),
-    **dict.fromkeys(("kubelet.pods_stuck", "kubelet.resolver_missing"), (RUNTIME, "kubelet")),
-    **dict.fromkeys(("kubelet.named_file_missing", "runtime.image_missing"), COMPONENTS),
+    **dict.fromkeys(("kubelet.cgroup_driver", "runtime.cgroup_driver", "node.not_ready"), _NODE),
     **dict.fromkeys(("etcd.manifest_broken", "etcd.member_unreachable"), ("etcd",)),
     **dict.fromkeys(("apiserver.manifest_broken", "apiserver.flag_rejected"), (_API,)),
     **dict.fromkeys(("apiserver.down", "apiserver.not_ready"), (_API,)),
     **dict.fromkeys(("controllers.manifest_broken", "controllers.down", "controllers.lease_stale"), _CONTROLLERS),
 }
+# These usually have another cause. An edit of any component only counts if they name a value that it has brought.
+_IF_NAMED = (
+    *("kubelet.named_file_missing", "kubelet.pods_stuck", "runtime.image_missing"),
+    *(
+        "kubelet.endpoint_unresolved",
+        "kubelet.endpoint_unreachable",
+        "kubelet.host_name_changed",
+        "host.address_changed",
+    ),
+    *("host.service_disabled", "kubelet.network_config_missing", "node.canary_failed", "kubelet.upgrade_unfinished"),
+)
+_BACK_OFF = ("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff")  # only how a failure shows
+_VALUE = re.compile(r"""[^\s"'=,]{4,}""")
 # With these, the kubelet does not start whatever its configuration is, so no way could be verified.
 _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
 
@@ -74,16 +87,42 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
     kubelet = node.kubelet if component == "kubelet" else None
     if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
         return ()
-    return ways_of(_trouble(cluster, host, component))
+    trouble = _trouble(cluster, host, component)
+    if component in upgraded(node, cluster) and any(
+        "/kubeadm-backup" in each.where for each in trouble.changes.references
+    ):
+        return ()  # upgrade_undo
+    return ways_of(trouble)
 
 
 def _components(finding: Finding, cluster: Cluster) -> list[str]:
     """Those whose files explain the finding. None if something else does."""
     code, __, host = finding.cause.partition("@")
-    about = [
-        each for each in _ABOUT[finding.code] if not code or (host == finding.host and each in _ABOUT.get(code, ()))
-    ]
-    return [each for each in about if _ways(cluster, finding.host, each)]
+    about = _ABOUT.get(finding.code, ())
+    if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
+        return []  # another control plane node may have the file
+    if code and code not in _BACK_OFF:
+        about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
+        return [each for each in about if _is_suspect(cluster, finding, each)]
+    named = (each for each in COMPONENTS if _is_named(cluster, finding, each))
+    return [each for each in about if _is_suspect(cluster, finding, each)] or list(named)
+
+
+def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
+    """Of the two controllers, one may work."""
+    is_down = component not in _CONTROLLERS or _trouble(cluster, finding.host, component).failure is not None
+    return is_down and bool(_ways(cluster, finding.host, component))
+
+
+def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
+    said = " ".join((finding.summary, *finding.evidence))
+    for way in _ways(cluster, finding.host, component):
+        for path, text in way.texts.items():
+            old = _trouble(cluster, finding.host, component).files[path].text
+            gone = {each.rpartition("://")[2] for each in set(_VALUE.findall(old)) - set(_VALUE.findall(text or ""))}
+            if any(re.search(rf"(?<![\w.-]){re.escape(each)}(?![\w-])", said) for each in gone if each):
+                return True
+    return False
 
 
 def _by_an_edit(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -209,9 +248,9 @@ register(
         "runtime",
         1,
         _plan,
-        answers=tuple(Case(code, when=_by_an_edit) for code in _ABOUT),
+        answers=tuple(Case(code, when=_by_an_edit) for code in (*_ABOUT, *_IF_NAMED)),
         limit=300,
-        alone=lambda args: any(each["node"]["component"] not in (RUNTIME, "kubelet") for each in args["components"]),
+        alone=lambda args: any(each["node"]["component"] not in _NODE for each in args["components"]),
         leads_to=("kubelet", "etcd", "apiserver", "controllers"),
         undo=Undoing(
             "if_named",

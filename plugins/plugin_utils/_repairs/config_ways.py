@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
@@ -31,6 +32,8 @@ __all__ = ["Trouble", "Way", "ways_of"]
 _MOST = 3  # each may take a minute to fail
 _PLACES = 2  # of a failure, that are tried
 _LAST_RUN = ("mirror_pod", "container")  # a backup or a peer may be from before the data was moved or encrypted
+# Only if etcd complains about it: another version may have converted its data, and that flag is for one start.
+_OF_ETCD = re.compile(r"force-new-cluster|image: \S*/etcd")
 # What a pod can do without. Its other settings are only taken back as a reference has them.
 _OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readinessProbe", "securityContext")
 
@@ -71,11 +74,15 @@ def ways_of(trouble: Trouble) -> tuple[Way, ...]:
         is_safe = way.is_known_to_work or not any(
             would_lose(files[path].text, text or "") for path, text in texts.items()
         )
-        if texts and is_whole and is_safe and all(texts != each.texts for each in found):
+        if texts and is_whole and is_safe and all(_meaning(texts) != _meaning(each.texts) for each in found):
             found.append(replace(way, texts=texts))
     surest = [each for each in found if each.is_known_to_work][-1:]
     others = [each for each in found if each not in surest][: _MOST - len(surest)]
     return tuple(each for each in found if each in (*surest, *others))
+
+
+def _meaning(texts: Mapping[str, str | None]) -> dict[str, list[str]]:
+    return {path: [line for line in lines_of(text or "") if line.strip()] for path, text in texts.items()}
 
 
 def _is_whole(form: str, text: str) -> bool:
@@ -106,8 +113,9 @@ def _all(trouble: Trouble) -> Iterator[Way]:
     for place in places:
         yield from _giving_up(trouble, files[place.file], place)
     for file in suspect:
-        if file.form == "manifest":
-            text = guesses.as_usual(file.text, trouble.flags, trouble.lines, failure.message if failure else "")
+        best = trouble.changes.best(file.path)
+        if file.form == "manifest" and failure and (best is None or best.source == "backup"):
+            text = guesses.as_usual(file.text, trouble.flags, trouble.lines, failure.message)
             yield from _guess(f"correct {file.path} as such manifests usually are", file, text)
         yield from _guess(
             f"remove what cannot be read from {file.path}", file, without_broken_lines(file.form, file.text)
@@ -152,7 +160,9 @@ def _giving_up(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way
 def _taken_back(trouble: Trouble, place: Place) -> Iterator[Way]:
     """Only that flag or setting as in the best reference in which it differs."""
     file = trouble.files[place.file]
-    for reference in trouble.changes.references:
+    best = trouble.changes.best(file.path)
+    # An older backup may hold just the mistake that a repair has taken back.
+    for reference in (each for each in trouble.changes.references if each is best or each.source != "backup"):
         own = [each for each in reference.differences if each.file == file.path and each.is_restorable]
         here = [each for each in own if each.new is not None and _is_at(each, place)]
         if not here:
@@ -184,7 +194,7 @@ def _as_before(trouble: Trouble) -> Iterator[Way]:
     references: dict[str, Reference] = {}
     for reference, each in trouble.changes.suspects:
         lines = f"{each.old or ''}\n{each.new or ''}"
-        is_trusted = "force-new-cluster" not in lines and (reference.source in _LAST_RUN or not is_about_data(lines))
+        is_trusted = not _OF_ETCD.search(lines) and (reference.source in _LAST_RUN or not is_about_data(lines))
         if each.file in files and each.is_restorable and is_trusted:
             by_file.setdefault(each.file, []).append(each)
             references[each.file] = reference

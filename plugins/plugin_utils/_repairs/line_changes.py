@@ -40,7 +40,13 @@ def text_of(lines: Iterable[str]) -> str:
 def hunks(old: str, new: str) -> list[Hunk]:
     """What turns one text into the other."""
     before, after = lines_of(old), lines_of(new)
-    return [Hunk(i, before[i:j], after[k:m]) for i, j, k, m in _differing(before, after)]
+    found, taken = [], 0
+    for i, j, k, m in _differing(before, after):
+        # An item that is added to a list of similar ones is shown from its first line.
+        is_shifted = i == j > taken and before[i - 1] == after[m - 1] and before[i - 1].lstrip().startswith("- ")
+        found.append(Hunk(i - 1, [], after[k - 1 : m - 1]) if is_shifted else Hunk(i, before[i:j], after[k:m]))
+        taken = j + 1
+    return found
 
 
 def shown(path: str, changes: Iterable[Hunk]) -> list[str]:
