@@ -17,7 +17,6 @@
     - etcd.start_unsafe
     - kubelet.bootstrap_kubeconfig_missing
     - kubelet.endpoint_unreachable
-    - kubelet.pods_stuck
     - node.canary_failed
     - pki.tokens_rejected
     - runtime.down
@@ -54,7 +53,10 @@
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
     - kubelet.version_too_new
+    - node.essential_pod_down
     - node.missing
+    - node.takes_no_pods
+    - node.unlisted_not_ready
     - pki.account_key_lost
     - pki.ca_expired
     - pki.kubeconfig_server_silent
@@ -65,7 +67,6 @@
   codes:
     - apiserver.encryption_config_missing
     - apiserver.encryption_config_not_loaded
-    - etcd.members_disagree
     - kubelet.client_cert_not_yet_valid
     - kubelet.client_cert_untrusted
     - kubelet.serving_cert_unusable

@@ -12,7 +12,7 @@ allow: [runtime.database_corrupted]
 finds:
   runtime.copy_unfinished: [w1]
   kubelet.down: [w1]
-follows: ["node.*", "addon.*"]
+follows: [kubelet.pods_stuck, "node.*", "addon.*"]
 steps:
   image_copy: [w1]
   kubelet_start: [w1]

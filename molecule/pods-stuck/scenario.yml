@@ -12,7 +12,7 @@ finds:
   kubelet.named_file_missing: [m2]
   kubelet.network_plugin_missing: [w1]
   kubelet.resolver_missing: [w1]
-follows: ["apiserver.*", "controllers.*", "node.*", "addon.*"]
+follows: [kubelet.pods_stuck, "apiserver.*", "controllers.*", "node.*", "addon.*"]
 steps:
   named_file: [m2]
   network_plugin: [w1]

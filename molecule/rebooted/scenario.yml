@@ -16,7 +16,7 @@ finds:
   kubelet.host_name_changed: [w1]
   kubelet.flag_rejected: [m1]
   kubelet.network_config_missing: [w1]
-follows: ["node.*", kubelet.down, runtime.down]
+follows: [kubelet.pods_stuck, "node.*", kubelet.down, runtime.down]
 steps:
   bridge_netfilter: [w1]
   runtime_config: [w1]

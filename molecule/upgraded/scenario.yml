@@ -13,7 +13,7 @@ finds:
   kubelet.cgroup_outdated: [m1]
   runtime.config_empty: [w1]
   kubelet.pod_addresses_exhausted: [w1]
-follows: ["node.*", "addon.*", kubelet.down, runtime.down, host.service_disabled]
+follows: [kubelet.pods_stuck, "node.*", "addon.*", kubelet.down, runtime.down, host.service_disabled]
 steps:
   config_revert: [w1]
   pod_addresses: [w1]

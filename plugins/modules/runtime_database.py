@@ -12,6 +12,7 @@ description:
   - "Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
     networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from
     another node, and a pause container must run."
+  - If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them again.
   - With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had
     written outside of volumes is lost.
   - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same

@@ -31,7 +31,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
-_NO_PODS = ("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any")
+_NO_PODS = (
+    *("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any"),
+    *("kubelet.pods_stuck@any", "node.essential_pod_down@any"),
+)
 
 
 def _reporter(cluster: Cluster) -> Node | None:

@@ -22,16 +22,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_acc
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import (
     agreement,
     alarmed,
-    by_cluster,
     must_be_compared,
     why_not_compared,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_inconsistent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_split import clusters, differences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import (
     gone_hosts,
     stale_entries,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_volume import unmounted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import view as role_view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
@@ -40,6 +41,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disagree", "no_space", "quorum_lost"]
 
 _DIVERGED = "it is unknown whether the etcd members have the same data; after a power loss, they may not"
+
+_CHOOSE = "each API server shows other objects: save a snapshot on each node, choose one, and restore it with restore-etcd.yml"
 
 
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
@@ -99,11 +102,11 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     is_alarmed = alarmed(cluster, "CORRUPT") is not None
     if cluster.would("etcd_alarm_disarm"):
         return Ok()
+    if not is_alarmed and len(clusters(cluster)) > 1:
+        return NotApplicable("the members belong to different clusters")
     if not (is_alarmed or found.other):
         why = closed(cluster) or why_not_compared(cluster)
         return CouldNotTell(why, _DIVERGED if must_be_compared(cluster) else "") if why else Ok()
-    if not is_alarmed and len(by_cluster(cluster)) > 1:
-        return NotApplicable("the members belong to different clusters")
     members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]
     raised = {found for __, status in members for found in status.accused}
     for_whom = sorted(name for name, status in members if status.member_id in raised) or sorted(raised)
@@ -186,7 +189,13 @@ def _named_backup(cluster: Cluster) -> Node | None:
     return next(named, _first_that_answers(cluster))
 
 
-@check("etcd.cluster_empty", on="masters", needs=("etcd",), reported_by=_named_backup)
+@check(
+    "etcd.cluster_empty",
+    on="masters",
+    needs=("etcd",),
+    reported_by=_named_backup,
+    explained_by=("etcd.data_not_kept@master",),
+)
 def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     """etcd was started without its data, and became a new cluster: the API server answers, but all objects are gone.
 
@@ -250,25 +259,51 @@ def _first_that_answers(cluster: Cluster) -> Node | None:
 
 @check("etcd.members_disagree", on="masters", needs=("etcd",), reported_by=_first_that_answers)
 def members_disagree(node: Node, cluster: Cluster) -> Verdict:
-    """The etcd members of the control plane nodes belong to different clusters, for example because a snapshot was restored on one of them.
+    """The etcd members of the control plane nodes belong to different clusters, for example because a snapshot was restored on one of them,
+    or on each without `--name` and `--initial-cluster`. The evidence shows how they differ.
 
-    Repair: `etcd_alarm_disarm`: one that differs from a majority is stopped and then replaced, with consent.
+    Repair: `etcd_alarm_disarm`: one that differs from a majority is stopped and then replaced, with consent. Without a majority, reported
+    only.
     """
     facts = facts_of(node, EtcdFacts)
     if facts.status is None:
         return _unasked(node)
-    clusters = by_cluster(cluster)
-    if len(clusters) <= 1:
+    found = clusters(cluster)
+    if len(found) <= 1:
         return Ok()
-    evidence = tuple(
-        f"cluster {each}: {_survivor(cluster.node(name))}" for each, names in clusters.items() for name in names
-    )
-    which = "; ".join(", ".join(names) for names in clusters.values())
+    which = "; ".join(", ".join(names) for names in found)
+    advice = () if agreement(cluster).is_majority else (_CHOOSE,)
     return Found(
         "critical",
-        f"the etcd members of the control plane nodes belong to different clusters: {which}",
-        evidence,
+        f"the etcd members of the control plane nodes belong to {len(found)} different clusters: {which}",
+        (*differences(cluster), *advice),
     )
+
+
+@check("etcd.data_not_kept", on="masters", needs=("etcd",))
+def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
+    """A running etcd would lose its data at its next start: `--data-dir` is in none of the volumes of its pod, or the files were deleted
+    while it was running.
+
+    Repair: reported only, with the line of the manifest and the pod's volumes.
+    """
+    facts = facts_of(node, EtcdFacts)
+    save = "before it is restarted, save what it has now: etcdctl snapshot save"
+    if found := unmounted(node):
+        volumes = f"its volumes: {', '.join(found.volumes) or 'none'}"
+        unused = (f"{found.directory} on the node has etcd data, which is not used",) if facts.wal_files else ()
+        return Found(
+            "critical",
+            f"etcd keeps its data inside its container, and loses it at each start: --data-dir={found.directory} "
+            f"(line {found.line} of {found.manifest}) is in none of the pod's volumes",
+            (volumes, *unused, f"mount the directory, or correct the flag; {save}"),
+        )
+    # A unit may run it in a container, where its paths mean something else.
+    is_known = facts.manifest is not None and facts.parses and facts.data_flag and not facts.data_unreadable
+    if facts.status is not None and is_known and not facts.wal_files and not facts.manifest_held:
+        summary = f"etcd on {node.name} is running, but its files are not in {facts.data_dir}: it would start without its data"
+        return Found("critical", summary, (f"{facts.wal_dir} has no *.wal file", save))
+    return Ok()
 
 
 @check(

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.coverage import coverage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import left_objects
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
     STALE,
@@ -194,6 +195,33 @@ def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
             *_last_error(node),
             f"{what}; no Lease with that name in kube-node-lease",
         ),
+        settling=True,
+    )
+
+
+@check(
+    "node.unlisted_not_ready",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=who_answers,
+    explained_by=("etcd.no_space@any", "etcd.data_corrupt@any", "apiserver.not_ready@any"),
+)
+def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
+    """A node of the cluster that is in neither of the inventory's groups `masters` and `workers` is not Ready, or does not renew its lease.
+
+    Repair: reported only: add it to the inventory, or delete its Node object if its machine is gone.
+    """
+    beats, count = heartbeats(cluster), coverage(cluster)
+    if beats is None or count.nameless:
+        return NotApplicable("it is unknown which nodes the inventory lacks")  # node.not_ready says why
+    ill = [name for name in count.unlisted if not beats.is_healthy(name)]
+    if not ill:
+        return Ok()
+    return Found(
+        "warning",
+        f"not Ready, and not inspected because the groups masters and workers lack it: {briefly(ill)}",
+        (f"add it to the inventory; only if its machine is gone for ever: kubectl delete node {ill[0]}",),
         settling=True,
     )
 

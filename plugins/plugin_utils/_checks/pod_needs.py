@@ -115,51 +115,6 @@ def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, tuple(f"if they are all there, remove {each.path}" for each in found))
 
 
-# Kubelet messages, and what to do.
-_STUCK = {
-    "cni0": "delete the bridge, which has the addresses of an earlier network: ip link delete cni0",
-    "flannel/subnet.env": "check the Flannel pod of this node, which has not written its configuration",
-    "ClusterInformation": "delete the calico-node pod of this node: the network plugin has an old token",
-    "failed to find plugin": "delete the pod of the network plugin on this node: it installs its programs again",
-    "Cilium": "check the Cilium pod of this node, which does not answer",
-    "not initialized": "check the pod of the network plugin on this node, which has not written its configuration",
-    "too many open files": "raise fs.inotify.max_user_instances",
-    "reserve sandbox name": "restart containerd, which has reserved the name of a sandbox that it no longer has",
-    "already in use by container": "remove the exited containers whose names are in the log of the kubelet with docker rm",
-}
-
-
-@check(
-    "kubelet.pods_stuck",
-    needs=("kubelet",),
-    explained_by=(
-        "kubelet.resolver_missing",
-        "kubelet.network_config_missing",
-        "kubelet.network_plugin_missing",
-        "kubelet.pod_addresses_exhausted",
-        "runtime.image_missing",
-        "runtime.image_damaged",
-        "kubelet.cgroup_driver",
-        "runtime.cri_not_loaded",
-        "host.disk_full",
-        "host.bridge_unfiltered",
-        "addon.proxy_server_unreachable@any",
-    ),
-)
-def _stuck(node: Node, cluster: Cluster) -> Verdict:
-    """Pods of a node have been in ContainerCreating for minutes although the kubelet is healthy: usually, the network plugin does not
-    work there.
-
-    Repair: `network_pod`, with consent, if the pod of Calico, Cilium or Flannel is the cause; otherwise reported with what usually helps.
-    """
-    stuck = facts_of(node, KubeletFacts).needs.stuck
-    if not stuck:
-        return Ok()
-    advice = next((text for words, text in _STUCK.items() for line in stuck if words in line), "")
-    summary = f"pods on {node.name} have been in ContainerCreating for minutes" + (f": {advice}" if advice else "")
-    return Found("critical", summary, stuck, settling=True)
-
-
 @check("kubelet.network_differs", needs=("kubelet",))
 def _network_differs(node: Node, cluster: Cluster) -> Verdict:
     """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because the one of the

@@ -11,7 +11,7 @@ RUNBOOKS = {
     "a-control-plane-node-is-gone": "node.gone etcd.member_stale_entry apiserver.etcd_server_gone",
     "a-file-system-is-not-mounted": "host.mount_missing",
     "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
-    "an-empty-cluster-answers": "etcd.data_dir_empty etcd.start_unsafe",
+    "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
     "cannot-assign-requested-address": "host.address_changed",
     "certificate-has-expired": "pki.cert_expired pki.kubeconfig_expired pki.ca_expired pki.served_cert_stale",
     "certificate-is-not-yet-valid": "host.clock_wrong pki.cert_not_yet_valid kubelet.client_cert_not_yet_valid",
@@ -33,7 +33,7 @@ RUNBOOKS = {
     ),
     "failed-to-create-pod-sandbox": (
         "kubelet.named_file_missing kubelet.network_config_missing kubelet.network_plugin_missing "
-        "kubelet.resolver_missing runtime.image_damaged runtime.image_missing"
+        "kubelet.pods_stuck kubelet.resolver_missing runtime.image_damaged runtime.image_missing"
     ),
     "failed-to-load-kubelet-config-file": "kubelet.config_missing kubelet.node_reset",
     "forbidden-system-kube-scheduler": "rbac.bootstrap_object_missing rbac.bootstrap_rules_missing rbac.autoupdate_off",

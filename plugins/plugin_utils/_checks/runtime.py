@@ -91,7 +91,8 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.database_corrupted", needs=("runtime",), explained_by=("host.disk_full", "host.readonly_root"))
 def _database(node: Node, cluster: Cluster) -> Verdict:
-    """A database of containerd or Docker is corrupted, usually by a power loss: the daemon crashes on reading it.
+    """A database of containerd or Docker is corrupted, usually by a power loss: the daemon crashes on reading it. Or
+    the unpacked layers of containerd were deleted, and its databases still list them.
 
     Repair: `runtime_database`: moves it away, and copies the images of kube-system from another node if they are lost with it. Pods
     are created again by the kubelet.
@@ -99,6 +100,9 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     found = corruption(node)
     if found is None:
         return Ok()
+    if found.has_lost_layers:
+        summary = f"no pod starts on {node.name}: the unpacked layers of containerd's images are gone, but its databases still list them"
+        return Found("critical", summary, (found.crash.said,))
     does = "is running without its interface for the kubelet (CRI)" if found.is_running else "does not run"
     if not found.is_running and "failed to load plugin" in found.crash.said:
         does = "is running without its services"

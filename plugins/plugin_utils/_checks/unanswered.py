@@ -38,11 +38,13 @@ def explained(
 
     silent = [on(master.name, (*_API_DOWN, "host.unreachable")) for master in cluster.masters]
     no_api = silent[0] if silent and all(silent) else ""
+    split = next((each for (code, __), each in found.items() if code == "etcd.members_disagree"), "")
 
     def cause(outcome: Outcome) -> str:
         layer = layers[outcome.code]
         own = on(outcome.host, _SILENCED_BY.get(outcome.code) or _SILENCED_BY.get(layer, ()))
-        return own or (no_api if layer in _THROUGH_ANY_API else "")
+        own = own or (no_api if layer in _THROUGH_ANY_API else "")
+        return own or (split if layer in ("etcd", *_THROUGH_ANY_API) else "")
 
     return tuple(
         replace(each, cause=cause(each)) if each.state == "could_not_tell" and each.has_run and not each.lacks else each

@@ -9,10 +9,12 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached, unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import (
+    Newest,
     Position,
     Resource,
     hash_errors,
     hashes,
+    newest_objects,
     position,
     resources,
     used,
@@ -124,6 +126,7 @@ class EtcdFacts:
     hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them
     hash_errors: tuple[tuple[str, str], ...] = ()  # the members that it asked in vain, and why
     resources: tuple[Resource, ...] = ()  # the leader reports them, under the NOSPACE alarm
+    newest: Newest | None = None  # only of a cluster of one, if there are several control plane nodes
     quota: int = _QUOTA  # bytes that its database may not exceed
     # Backups on this node, the newest first; only looked for if it does not read with a quorum.
     snapshots: tuple[Snapshot, ...] = ()
@@ -370,6 +373,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
         data_hash=etcd_gateway.content(own) if (own := _reply(section, "hash")) else "",
         hashes=hashes(section),
         hash_errors=hash_errors(section),
+        newest=newest_objects(section),
         resources=resources(section.all("largest")),
         fsyncs=read_fsyncs(section.outputs["answers"].text),
     )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
@@ -13,10 +14,12 @@ __all__ = [
     "NEARLY_FULL",
     "NO_HASH",
     "SMALL",
+    "Newest",
     "Position",
     "Resource",
     "hash_errors",
     "hashes",
+    "newest_objects",
     "position",
     "resources",
     "used",
@@ -35,6 +38,32 @@ class Resource:
     path: str  # /registry/secrets, /registry/cert-manager.io/certificates
     objects: int
     size: int  # bytes, estimated from the first ten
+
+
+@dataclass(frozen=True)
+class Newest:
+    """The objects that were created last, without events and leases."""
+
+    created: dict[str, int]  # RESOURCE/NAMESPACE/NAME -> revision
+    complete_from: int  # all that were created at this revision or later are among them
+
+
+def newest_objects(section: Section) -> Newest | None:
+    """None: the member was not asked, or did not answer."""
+    output = section.outputs.get("newest")
+    replies = [etcd_gateway.reply(text) for text in etcd_gateway.split(output.text if output else "")]
+    if len(replies) != 2 or not all(each.ok for each in replies):
+        return None
+    created, complete_from = dict[str, int](), 0
+    for each in replies:
+        rows = {_name(row["key"]): int(row["create_revision"]) for row in each.data.get("kvs") or ()}
+        complete_from = max(complete_from, min(rows.values(), default=0) if each.data.get("more") else 0)
+        created |= {name: at for name, at in rows.items() if not name.startswith(("leases/", "masterleases/"))}
+    return Newest(created, complete_from)
+
+
+def _name(key: str) -> str:
+    return base64.b64decode(key).decode(errors="replace").removeprefix("/registry/")
 
 
 @dataclass(frozen=True)

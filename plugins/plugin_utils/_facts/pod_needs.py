@@ -9,6 +9,8 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import parse as parse_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 
@@ -94,10 +96,15 @@ class PodNeeds:
     default_route: str = ""  # the interface that has it; reported along with networks
     empty_pause: str = ""  # the path of that program in an unpacked image, if it is empty and no sandbox runs
     api_error: str = ""  # why the healthy kubelet of a worker last failed to report
-    stuck: tuple[str, ...] = ()  # why pods have had no container for minutes, in the words of the kubelet
+    pods: Pods = field(default_factory=Pods)
     errors: tuple[
         str, ...
     ] = ()  # the kubelet's last lines about pods; only if a static pod of the control plane does not run
+
+    @property
+    def stuck(self) -> tuple[str, ...]:
+        """Why pods keep getting no sandbox, in the words of the kubelet."""
+        return tuple(dict.fromkeys(each.said for each in self.pods.failing if each.step == "sandbox"))
 
     @property
     def missing_plugins(self) -> tuple[str, ...]:
@@ -159,7 +166,7 @@ def parse(section: Section) -> PodNeeds:
         empty_pause=section.value("empty_pause"),
         api_error="".join(_lines(section.outputs.get("api_errors"))),
         errors=_lines(output),
-        stuck=tuple(dict.fromkeys(line.replace("\\", "") for line in _lines(section.outputs.get("stuck")))),
+        pods=parse_pods(section),
     )
 
 

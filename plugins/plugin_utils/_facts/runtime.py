@@ -77,10 +77,11 @@ class RuntimeFacts:
     shim_runs: bool = False  # its process was seen
     shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
     lost_images: bool = False  # containerd was asked, and has no image at all
+    is_idle: bool = False  # containerd runs, and no container of Kubernetes does
     crashes: tuple[Crash, ...] = ()  # its own, and that of the containerd that Docker waits for
     roots: dict[str, str] = field(
         default_factory=dict
-    )  # unit -> the directory of its data; reported along with crashes
+    )  # unit -> the directory of its data; reported along with crashes and is_idle
     crictl_problem: str = ""  # why crictl cannot read CRICTL, or empty
     ask_error: str = ""  # what the client said if the daemon did not answer
 
@@ -121,6 +122,7 @@ def parse(section: Section) -> RuntimeFacts:
         shim_log=_lines(section.outputs.get("shim_log")),
         crictl_problem=_crictl_problem(section.files.get(CRICTL)),
         lost_images=section.value("images") == "none",
+        is_idle=section.value("idle") == "yes",
         crashes=_crashes(section, cri_error),
         roots={unit: root for unit in ("docker", "containerd") if (root := section.value(f"root_{unit}"))},
         ask_error=excerpt(" ".join(asked.text.split())) if asked and asked.rc != 0 else "",

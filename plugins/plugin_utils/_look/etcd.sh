@@ -262,7 +262,7 @@ kr_section_etcd() {
   if kr_etcd_answers; then kr_how=unhealthy; else kr_how=healthy; fi
   if kr_etcd_leads; then
     case $KR_ETCD_SAID in *alarm:NOSPACE*) kr_etcd_largest ;; esac
-    [ "$kr_how" != healthy ] || kr_etcd_hashes
+    [ "$kr_how" != healthy ] || { kr_etcd_hashes; kr_etcd_newest; }
   fi
   case $KR_ETCD_SAID in *'curl: (7)'*) ;; *) kr_etcd_peers "$kr_how" ;; esac
   [ "$kr_how" = healthy ] || { kr_etcd_logs; kr_etcd_blocked; }

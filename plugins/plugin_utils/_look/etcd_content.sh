@@ -178,6 +178,23 @@ kr_etcd_alike() {
   done
 }
 
+# kr_etcd_newest: the keys created last, before /registry/events/ and behind it, if this member is a cluster of
+# its own although there are other control plane nodes (KR_SET_PEERS). etcd reads all of its data to sort them.
+kr_etcd_newest() {
+  [ -n "${KR_SET_PEERS:-}" ] && kr_etcd_size && [ "$kr_mib" -lt "$KR_ETCD_SMALL" ] || return 0
+  case $KR_ETCD_SAID in *'"ID":"'*'"ID":"'*) return 0 ;; esac
+  kr_progress
+  kr_text newest "$(
+    kr_etcd_created L3JlZ2lzdHJ5Lw== L3JlZ2lzdHJ5L2V2ZW50cy8=
+    kr_etcd_created L3JlZ2lzdHJ5L2V2ZW50czA= L3JlZ2lzdHJ5MA==
+  )"
+}
+
+kr_etcd_created() {
+  kr_order='"keys_only":true,"serializable":true,"sort_order":"DESCEND","sort_target":"CREATE","limit":"200"'
+  kr_etcd_curl 4 "{\"key\":\"$1\",\"range_end\":\"$2\",$kr_order}" "$kr_etcd_url/v3/kv/range"
+}
+
 # kr_etcd_largest: under the NOSPACE alarm, what the objects of each resource take: their number, the sizes from the
 # first of them on (up to ten, also of what follows), and where they are (never the name of an object). From the first
 # key of one resource to the first behind it; how many are between them is only known then.

@@ -110,6 +110,7 @@ kr_kubelet_reports() {
 
 kr_kubelet_credentials() {
   kr_kubeconfig "$KUBELET_KUBECONFIG"
+  KR_KUBELET_LOGIN=$kr_said
   kr_kubelet_endpoint
   kr_named=$KR_CRT kr_named_key=$KR_OWN
   if [ -n "$kr_named" ]; then

@@ -244,29 +244,15 @@ kr_pod_errors() {
     grep -vE "[Hh]ook|command '" | cut -c1-1200 | tail -n 24
 }
 
-# kr_needs_reasons: a healthy kubelet, and a component of which it has the manifest does not run.
+# kr_needs_reasons: of a healthy kubelet, why a component of which it has the manifest does not run; else its pods.
 kr_needs_reasons() {
-  [ "$kr_health" = ok ] && kr_have journalctl || return 0
+  [ "$kr_health" = ok ] || return 0
   for kr_c in "etcd $ETCD_MANIFEST" "kube-apiserver $APISERVER_MANIFEST" "kube-controller-manager $KCM_MANIFEST" \
     "kube-scheduler $SCHEDULER_MANIFEST"; do
     case $kr_c in *" $KR_MANIFESTS/"*) ;; *) continue ;; esac
     kr_find_own "${kr_c%% *}" || { kr_out pod_errors kr_needs_words; return; }
   done
-  # A pod of which no container was ever made lacks one directory.
-  set --
-  for kr_d in "$KUBELET_ROOT"/pods/*; do
-    [ -d "$kr_d/containers" ] || [ ! -d "$kr_d/volumes" ] || set -- "$@" "$kr_d"
-  done
-  if { [ $# -gt 0 ] && [ -n "$(kr_limit 2 find "$@" -maxdepth 0 -mmin +2)" ]; } || kr_needs_idle; then
-    kr_out stuck kr_needs_stuck
-  fi
-}
-
-# kr_needs_idle: a worker has pods from before a reboot, and none has a sandbox two minutes after the kubelet's start.
-kr_needs_idle() {
-  set -- "$KUBELET_ROOT"/pods/*/containers
-  [ -z "$APISERVER_MANIFEST" ] && [ -d "$1" ] && kr_since kubelet && ! kr_is_new 120 &&
-    ! grep -qsx pause /proc/[0-9]*/comm
+  kr_pods
 }
 
 # kr_needs_pause: its empty program in an unpacked image, if no sandbox runs. The kubelet does not say why they exit.
@@ -278,31 +264,6 @@ kr_needs_pause() {
       return 0
     done
   done
-}
-
-kr_needs_stuck() { kr_kubelet_said 3 | kr_stuck_words; }
-
-# kr_stuck_words <LOG: why pods have no container, of which only these words leave the node: the rest may be a user's.
-# guard:            kr_stuck_words <FILE
-# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to create sandbox" err="failed to get sandbox image \"r/p:3\""
-# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to create sandbox" err="failed to pull image \"r/p:3\""
-# leaves the node:  E1218 09:00:00 1 x.go:1] "CreatePodSandbox for pod failed" err="cni plugin not initialized"
-# leaves the node:  E1218 09:00:00 1 x.go:1] "Failed to create sandbox" err="expected cgroupsPath to be of format"
-# stays:            E1218 09:00:00 1 x.go:1] "CreatePodSandbox for pod failed" err="hunter2: too many open files"
-# stays:            E1218 09:00:00 1 x.go:1] "Probe failed" output="failed to get sandbox image \"hunter2\""
-kr_stuck_words() {
-  kr_made='"?(RunPodSandbox from|Failed to create sandbox|CreatePodSandbox for|Error syncing pod.*network is not ready)'
-  kr_q='\\*"'
-  grep -E "^E[0-9]{4} [^]]*\] $kr_made" | grep -oE -e "failed to (get sandbox|pull) image ${kr_q}[^\"\\ ]+$kr_q" \
-    -e "${kr_q}cni0$kr_q already has an IP address different from [0-9a-f.:/]+" \
-    -e "open /run/flannel/subnet.env: no such file or directory" \
-    -e "error getting ClusterInformation: connection is unauthorized" \
-    -e "failed to find plugin ${kr_q}[a-z0-9_.-]+$kr_q in path" -e "unable to connect to Cilium (daemon|agent)" \
-    -e "cni plugin not initialized|no IP addresses available in range set" \
-    -e "expected cgroupsPath to be of format|did not receive slice as parent|should be a valid slice named" \
-    -e "blob not found|failed to stat parent|layer does not exist" \
-    -e "readlink [a-z/]+/overlay2/l: invalid argument|failed to reserve sandbox name|is already in use by container" \
-    -e "too many open files|no space left on device" | sort -u | head -n 6
 }
 
 kr_kubelet_api_errors() { kr_log_end 2 kubelet.service 1000 $(($(date +%s) - 60)) bare | kr_api_words; }

@@ -37,6 +37,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
 
     overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
     FSYNCS, HASH, HASHES: what this run knows of etcd (_facts/etcd_earlier.py); COMPARE: set to compare its members at any size;
+    PEERS: set if there are other control plane nodes;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     NODE: the name of the node whose mirror pods are wanted.
     factor: scales all time limits.
@@ -60,6 +61,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
             "settings",
             "platform",
             "guard",
+            "pods",
             "pod_needs",
         )
     ]

@@ -13,6 +13,9 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   Deployment, DaemonSet   KIND NAME READY WANTED
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
+#   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT
+#   waiting     of the pods of that Node: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER if it is not ready; and once
+#               ready SYSTEM-PODS OTHERS CREATED, the last of the newest pod that has started with an address of its own
 #   volume      of an attachment: volume NODE PERSISTENT-VOLUME
 #   request     those that nobody has approved or denied, as JSON; of each who asks only the three newest
 #   proxy       nothing: kube-proxy's ConfigMap may hold a credential
@@ -67,6 +70,25 @@ KR_ROWS='
     print "pod", cell[7], about
     if (cell[3] == "Terminating") print "terminating", cell[7], about
   }
+  function state(   text, part, n, i) {
+    split($0, part, "\",\""); home = part[6]
+    text = from("\"allocatable\":{"); text = substr(text, 1, index(text, "}"))
+    for (n = split("pods cpu memory", part, " "); n; n--) print "allocatable", part[n], word(text, part[n])
+    n = split(from("\"conditions\":["), part, /[{]"type":/)
+    for (i = 2; i <= n; i++) if (part[i] ~ /^"[A-Za-z]+","status":"True"/ && part[i] !~ /^"Ready"/) {
+      text = "\"type\":" part[i]
+      print "condition", word(text, "type"), word(text, "lastTransitionTime"), substr(word(text, "message"), 1, 400)
+    }
+  }
+  function waiting(   about, owner, at, of) {
+    about = meta(); at = word(about, "creationTimestamp"); split(cell[2], of, "/"); gsub(/ /, "_", cell[3])
+    owner = from("\"ownerReferences\":["); owner = word(owner, "kind") "/" word(owner, "name")
+    if (cell[3] ~ /^(Running|Completed)$/ && cell[6] != home && cell[6] ~ /^[0-9a-f]/ && at > newest) newest = at
+    if (cell[3] == "Running" && of[1] == of[2]) readies[owner ~ /^(DaemonSet|Node)\//]++
+    else if (cell[3] !~ /^(Completed|Evicted)$/ && waits++ < 500)
+      print "pod", word(about, "namespace") "/" cell[1], word(about, "uid"), cell[3], at, owner
+    kept["ready"] = "ready " (readies[1] + 0) " " (readies[0] + 0) " " (newest == "" ? "-" : newest)
+  }
   function request(   text, spec, who, at, k, j) {
     text = meta(); spec = from("\"spec\":{")
     if (text == "" || spec !~ /"status":[{][}][}]+$/ || length(text) > 32768) return
@@ -98,6 +120,8 @@ KR_ROWS='
   kind == "lease" { lease() }
   kind == "node" { node() }
   kind == "ready" { ready() }
+  kind == "state" { state() }
+  kind == "waiting" && cells() > 5 { waiting() }
   kind == "request" { request() }
   kind == "Deployment" && cells() && split(cell[2], of, "/") == 2 { print kind, cell[1], of[1], of[2] }
   kind == "DaemonSet" && cells() { print kind, cell[1], cell[4], cell[2] }

@@ -81,6 +81,14 @@ kr_runtime_store() {
   [ -n "$kr_images" ] || kr_val images none
 }
 
+# kr_runtime_idle: a containerd without any container of Kubernetes could be given a new store.
+kr_runtime_idle() {
+  set -- /run/containerd/io.containerd.runtime.v2.task/k8s.io/*/init.pid
+  [ "$KR_RUNTIME:$kr_state_of" = containerd:active ] && [ ! -e "$1" ] || return 0
+  kr_val idle yes
+  kr_runtime_root containerd "$kr_text" "$kr_cfg"
+}
+
 # kubelet's links name every container's id, pod and log; a daemon is not needed for it. Newest first.
 kr_runtime_logs() {
   # shellcheck disable=SC2012 # names here are made by kubelet
@@ -223,6 +231,7 @@ kr_section_runtime() {
   [ ! -s /etc/crictl.yaml ] || kr_file /etc/crictl.yaml # sockets and timeouts, no secret
   kr_runtime_ask
   kr_runtime_store
+  kr_runtime_idle
   kr_runtime_logs
   kr_runtime_processes
   kr_runtime_shim

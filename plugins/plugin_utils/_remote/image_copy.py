@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from itertools import chain
 from typing import Any
 
@@ -17,10 +17,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["apply", "copy_held", "copy_needed"]
+__all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images"]
 
 _SCRIPT = "image.sh"
 _NOT_NOW = "not_now"  # a peer is unreachable or has no room. An export may fail for good: discard_unpacked_layers
+_LOSS = "runtime.database_corrupted"  # a consent
 _BY_HAND = "import it, or let the node reach a registry"
 _CONTROL_PLANE = re.compile(
     r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
@@ -66,6 +67,37 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
         yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
+
+
+@contextmanager
+def own_images(work: StepBase, step: Step) -> Iterator[dict[str, str]]:
+    """The images of the node's containers, each with the file there that it was exported to, if the step keeps them.
+
+    Refuses if one would be lost, unless another node may have it or the operator accepts that.
+    """
+    files: dict[str, str] = {}
+    try:
+        for image in _listed(work, step, "used") if step.args.get("keeps") else ():
+            args = {**_store(step), "image": image}
+            own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
+            answer = work.pipe(_SCRIPT, {**args, "do": "pack", "machine": own.get("machine", "")})
+            if file := answer.values.get("file"):
+                files[image] = file
+            elif own.get("there") and not (step.args["supplied"] or step.args["shared"]):
+                why = answer.failure or answer.late or (answer.refused[1] if answer.refused else image)
+                raise StepRefused("no_images", f"{why}: make sure that this node reaches a registry", _LOSS)
+        yield files
+    finally:
+        for file in files.values():
+            with suppress(AnsibleConnectionFailure, AnsibleError):  # the next export takes it away
+                work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30)
+
+
+def load_own(work: StepBase, step: Step, files: dict[str, str]) -> Iterator[Part]:
+    """Imports what own_images has exported."""
+    for image, file in files.items():
+        args = {**_store(step), "do": "load", "image": image, "file": file, "peer": "its old store"}
+        yield work.outcome(work.pipe(_SCRIPT, {**args, "own": "/pause" not in image}), step.title)
 
 
 def copy_held(work: StepBase, step: Step) -> Iterator[Part]:

@@ -201,6 +201,7 @@ def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> d
     given = known_already(known.etcd if known else None, (node.etcd for node in masters if node and node.etcd))
     names = ("kuberevive_etcd_compare", "kuberevive_allow")
     settings = {name: setting(action._templar, task_vars, name) for name in names}
+    given["PEERS"] = "yes" if len(_masters(task_vars)) > 1 else ""
     return {**given, "COMPARE": "yes" if is_asked_for(settings) else ""}
 
 

@@ -9,13 +9,14 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Case,
     Planned,
     Refuse,
     StepKind,
     Undoing,
     register,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement, by_cluster
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import LOST, condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import gone_hosts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -66,6 +67,11 @@ def _is_stopped(node: Node, cluster: Cluster) -> bool:
     return bool(facts.manifest_held) and facts.status is None and condition(node, cluster).state in LOST
 
 
+def _by_their_ids(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A majority is only counted among clusters with different IDs."""
+    return len(by_cluster(cluster)) > 1
+
+
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     if node.etcd is None or node.etcd.status is None:
         return node
@@ -79,7 +85,7 @@ register(
         4,  # before etcd_defragment: the alarm rejects a compaction, too
         plan_disarm,
         _effect,
-        answers=("etcd.data_corrupt", "etcd.members_disagree"),
+        answers=("etcd.data_corrupt", Case("etcd.members_disagree", when=_by_their_ids)),
         undo=Undoing("never", "the alarm would stop the cluster again"),
         doc="""Disarm the CORRUPT alarm of etcd.
 

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import left_objects
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import Pulse, heartbeats, names_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -33,6 +34,10 @@ _LABELS = json.dumps({"metadata": {"labels": dict.fromkeys(_ROLES, "")}})
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Refused where the kubelet may not start."""
     kubelet = facts_of(node, KubeletFacts)
+    if started_empty(cluster):
+        raise Refuse(
+            "the kubelet would stop all its pods, which the new, empty cluster does not know: restore etcd first"
+        )
     if not kubelet.healthy:
         raise Refuse("the kubelet is not healthy: it registers the node when it starts")
     plan_own_start(node, cluster, ())

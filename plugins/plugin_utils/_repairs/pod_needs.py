@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -52,7 +53,7 @@ _SECRET = frozenset(
 def _without(node: Node, **needs: Any) -> Node:
     """The node with these of its needs met."""
     kubelet = facts_of(node, KubeletFacts)
-    return replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, errors=(), stuck=(), **needs)))
+    return replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, errors=(), pods=Pods(), **needs)))
 
 
 # Those that restart the kubelet come after all that it needs to start (see kubelet_start.py).

@@ -36,7 +36,8 @@ _OF_ITS_POD = re.compile("flannel/subnet.env|ClusterInformation|Cilium")
 def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
     needs = facts_of(node, KubeletFacts).needs
     if finding.code == "kubelet.pods_stuck":
-        return not finding.cause and any(map(_OF_ITS_POD.search, needs.stuck))
+        has_other_cause = finding.cause not in ("", f"node.essential_pod_down@{node.name}")
+        return not has_other_cause and any(map(_OF_ITS_POD.search, needs.stuck))
     if finding.code == "kubelet.network_differs":  # a foreign file that comes first would still be used
         theirs = (n.kubelet.needs.network_config for n in cluster.nodes if n.kubelet and n.kubelet.needs.network)
         return has_network_pods(cluster) and min(theirs) < needs.network_config

@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import WITHOUT_CRI, RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
@@ -158,7 +159,10 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     peers = image_donors(node, cluster)
     configs = (facts_of(n, RuntimeFacts).config for n in map(cluster.node, peers) if n.is_master == node.is_master)
     supplied = any(config is None or not _DISCARDS.search(config.content) for config in configs)
-    if not supplied and _DATABASE not in cluster.allow and (facts.kind == "containerd" or "image" in found.part):
+    # A containerd that answers can export its own images: their packed layers are in another directory.
+    keeps = found.has_lost_layers and not _DISCARDS.search(facts.config.content if facts.config else "")
+    loses_images = not keeps and (facts.kind == "containerd" or "image" in found.part)
+    if loses_images and not supplied and _DATABASE not in cluster.allow:
         role = "control plane node" if node.is_master else "worker"
         raise Refuse(
             f"no other {role} of this run can supply its images: make sure that this node reaches a registry, and allow this repair",
@@ -178,12 +182,17 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         "supplied": supplied,
         "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
         "peers": peers,
+        "keeps": keeps,
     }
+    if keeps:
+        return Planned("start containerd with a new store, and import the images of its pods again", args)
     without = f"without {found.what}" if found.part else "with new databases"
     return Planned(f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node", args)
 
 
 def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
+    if node.kubelet is not None:
+        node = replace(node, kubelet=replace(node.kubelet, needs=replace(node.kubelet.needs, errors=(), pods=Pods())))
     return runtime_runs(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
 
 
@@ -205,6 +214,8 @@ register(
 Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
 networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from another node,
 and a pause container must run.
+
+If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them again.
 
 With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had written outside
 of volumes is lost.

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Tone, plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.what_changed import what_changed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.coverage import coverage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
@@ -208,6 +209,7 @@ def save(
         "state": state,
         "ending": ending,
         "nodes": nodes(cluster.nodes),
+        "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "changes": to_plain(what_changed(judgement, cluster)),
         "could_not_tell": to_plain(judgement.unknown),
@@ -313,10 +315,7 @@ def verdict(judgement: Judgement, cluster: Cluster) -> str:
 def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     critical = len(judgement.critical)
     warnings = counted([f for f in judgement.findings if f.severity == "warning"], "warning")
-    looked = sum(n.reachable for n in cluster.nodes)
-    seen = f"{looked} of {len(cluster.nodes) + len(cluster.unseen)} nodes inspected"
-    if down := expected_down(cluster.settings):
-        seen += f", {briefly(sorted(down))} expected down"
+    seen = _seen(cluster)
     unknown = f", {counted(judgement.unknown, 'unknown result')}" if judgement.unknown else ""
     vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
     if judgement.forecast:
@@ -329,6 +328,20 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     if vital and not critical:
         return f"{warnings}, and {_NOT_PROVEN}: {vital} ({seen})."
     return f"{critical} critical, {warnings} ({seen}{unknown})."
+
+
+def _seen(cluster: Cluster) -> str:
+    """How many of the cluster's nodes were inspected, and which were not."""
+    count, down = coverage(cluster), expected_down(cluster.settings)
+    parts = [f"{count.inspected} of {count.total} nodes inspected"]
+    if skipped := [name for name in count.skipped if name not in down]:
+        parts.append(f"not {briefly(skipped)}")
+    if down:
+        parts.append(f"{briefly(sorted(down))} expected down")
+    if count.more:
+        some = f"{count.more} of " if count.nameless else ""
+        parts.append(f"{some}{briefly(count.unlisted)} not in the groups masters and workers")
+    return ", ".join(parts)
 
 
 def _untested(cluster: Cluster) -> str:

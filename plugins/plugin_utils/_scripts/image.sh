@@ -3,11 +3,13 @@
 # pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
 #         or if its ID is not KR_ARG_ID
 # load    the images in KR_ARG_FILE into the store; KR_ARG_ONLY: of a held manifest; no others have to follow
+#         KR_ARG_OWN: an image of an application that the node had before; it is not pinned
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile, unless the manifest is held
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
 # finish  notes that all images are copied that can be
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
+# used    says which images the containers of containerd have, and the pause images
 # pause   says which pause images are there
 # etcd    says which images of etcd are there
 # lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing, and which
@@ -145,7 +147,7 @@ kr_load() {
   kr_past_orphans kr_import || kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $KR_LAST_WORDS"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
-  [ "$KR_ARG_RUNTIME" = docker ] ||
+  [ "$KR_ARG_RUNTIME" = docker ] || [ -n "${KR_ARG_OWN:-}" ] ||
     kr_ctr 20 images label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
     kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
@@ -277,6 +279,11 @@ kr_system() {
     kr_pause_images
   } | sort -u | tr '\n' ' ')
   kr_value images "$kr_found"
+}
+
+kr_used() {
+  kr_value images "$({ kr_pause_images; kr_ctr 20 containers ls 2>/dev/null | awk 'NR > 1 { print $2 }'; } |
+    awk '!seen[$0]++' | tr '\n' ' ')"
 }
 
 kr_said_there() {

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
     minor_of,
     opens,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_volume import unmounted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
     heartbeats,
     kubelet_version,
@@ -198,8 +199,8 @@ def _knows_kubeadm(defaults: Defaults, facts: RbacFacts) -> bool:
 @once
 def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
     """When the objects of this cluster were created, and its CA, if etcd was started without its data: kubeadm has set up the control
-    plane, and nothing of what it creates is there, in a cluster that is much younger than its CA, or than a snapshot
-    of it. None: that is not so, or not known.
+    plane, and nothing of what it creates is there, in a cluster that is much younger than its CA, or that shows
+    otherwise that it has had more. None: that is not so, or not known.
     """
     seen = view(cluster)
     if isinstance(seen, str) or seen.facts.oldest is None or _knows_kubeadm(seen.defaults, seen.facts):
@@ -213,7 +214,14 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
         return None
     saved = (each.mtime for m in cluster.masters if m.etcd is not None for each in m.etcd.snapshots)
     had_data = any(oldest.timestamp() < at < seen.facts.oldest.timestamp() for at in saved)
+    had_data = had_data or bool(seen.facts.refused) or any(map(_had_objects, cluster.masters))
     return (seen.facts.oldest, oldest) if had_data or seen.facts.oldest - oldest > _SET_UP else None
+
+
+def _had_objects(master: Node) -> bool:
+    """Whether kubeadm has got as far as creating its objects: only after that does it let kubelet.conf name a file."""
+    is_finished = master.kubelet is not None and master.kubelet.kubeconfig_cert == master.kubelet.current_pem
+    return is_finished or unmounted(master) is not None
 
 
 def forbids_probes(cluster: Cluster) -> bool:

@@ -40,6 +40,9 @@ _OF_IMAGE = re.compile(
     r"blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
     r"|readlink \S+/overlay2/l: invalid argument"
 )
+_LOST_LAYER = re.compile(
+    r"failed to stat parent: [^\"\\]+|missing parent .*? bucket: not found|parent snapshot \S+ does not exist"
+)
 _OF_SANDBOX = re.compile(r"CreatePodSandbox|RunPodSandbox|create sandbox")
 
 
@@ -51,6 +54,7 @@ class Corruption:
     what: str  # in words
     part: str = ""  # a pattern of paths within the directory of the daemon; empty: all that is in it
     is_running: bool = False  # containerd has only given up its CRI plugin
+    has_lost_layers: bool = False  # containerd works, and its databases list unpacked layers that are gone
 
 
 def corruption(node: Node) -> Corruption | None:
@@ -60,7 +64,16 @@ def corruption(node: Node) -> Corruption | None:
         return None
     # Docker's containerd before Docker.
     found = next(filter(None, map(corruption_in, reversed(facts.crashes))), None)
-    return found and replace(found, is_running=found.crash.said == facts.cri_error)
+    return replace(found, is_running=found.crash.said == facts.cri_error) if found else _lost_layers(node)
+
+
+def _lost_layers(node: Node) -> Corruption | None:
+    """Only while no container runs. Otherwise the store has layers that work, and one image is replaced."""
+    if node.runtime is None or not node.runtime.is_idle or node.kubelet is None:
+        return None
+    said = (*node.kubelet.needs.stuck, *filter(_OF_SANDBOX.search, node.kubelet.needs.errors))
+    lost = next(filter(None, map(_LOST_LAYER.search, said)), None)
+    return Corruption(Crash("containerd", lost[0]), "its store", has_lost_layers=True) if lost else None
 
 
 def corruption_in(crash: Crash) -> Corruption | None:
@@ -80,7 +93,7 @@ def corruption_in(crash: Crash) -> Corruption | None:
 
 def damaged_images(node: Node) -> dict[str, str]:
     """Image (or PAUSE) -> the error, for the static pods of the control plane that do not run, and for pods without a sandbox."""
-    if node.kubelet is None:
+    if node.kubelet is None or _lost_layers(node):
         return {}
     needs = node.kubelet.needs
     said = f"{needs.empty_pause} is empty" if needs.empty_pause else next(filter(_OF_IMAGE.search, needs.stuck), "")

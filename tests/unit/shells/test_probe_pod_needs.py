@@ -164,18 +164,19 @@ def test_of_a_component_that_does_not_run_the_kubelets_reasons_are_told(shell: l
     assert held.errors == ()
 
 
-@pytest.mark.parametrize(("is_new", "has_sandbox"), [(False, False), (True, False), (False, True)])
-def test_a_worker_without_any_sandbox_after_a_reboot_says_why(
-    shell: list[str], tmp_path: Path, is_new: bool, has_sandbox: bool
+@pytest.mark.parametrize(("seconds", "stuck"), [(12, ("blob not found",)), (2, ())])
+def test_a_worker_without_an_api_server_says_why_its_pods_get_no_sandbox(
+    shell: list[str], tmp_path: Path, seconds: int, stuck: tuple[str, ...]
 ) -> None:
-    (tmp_path / "pods" / "uid" / "containers").mkdir(parents=True)
-    (tmp_path / "log").write_text('E1220 09:00:02 1 x.go:1] "Failed to create sandbox" err="blob not found"\n')
+    """Not at once: the next attempt may succeed."""
+    said = 'E1220 09:00:02 1 x.go:1] "Error syncing pod" err="x with CreatePodSandboxError: \\"blob not found\\"" pod="a/b"'
+    lines = (f"2100-01-01T00:00:{at:02}+0000 w1 kubelet[1]: {said}\n" for at in (0, seconds))
+    (tmp_path / "log").write_text("".join(lines))
     tools = tool(tmp_path / "bin", "journalctl", f"cat {tmp_path}/log")
-    script = f"""KUBELET_ROOT={tmp_path} kr_health=ok KR_MANIFESTS=/m ETCD_MANIFEST= APISERVER_MANIFEST= KCM_MANIFEST= SCHEDULER_MANIFEST=
-        kr_since() {{ :; }}; kr_is_new() {{ {str(is_new).lower()}; }}
-        grep() {{ if [ "$2" = pause ]; then {str(has_sandbox).lower()}; else command grep "$@"; fi; }}
+    script = """kr_health=ok KR_MANIFESTS=/m ETCD_MANIFEST= APISERVER_MANIFEST= KCM_MANIFEST= SCHEDULER_MANIFEST=
+        kr_since() { :; }; kr_is_new() { :; }; read -r up _ </proc/uptime; KR_BOOT=$((4102444820 - ${up%.*})) KR_SINCE=1
         kr_needs_reasons"""
-    assert needs(shell, script, tools).stuck == (() if is_new or has_sandbox else ("blob not found",))
+    assert needs(shell, script, tools).stuck == stuck
 
 
 def test_an_address_of_etcd_is_no_virtual_one(shell: list[str]) -> None:

@@ -53,7 +53,8 @@ def test_a_member_that_answers_is_never_held_or_replaced_for_what_its_directory_
     _, steps, _ = decide(cluster(*(facts(i, **elsewhere) for i in (1, 2, 3)), allow=allow))
     assert steps == ()
     findings, steps, _ = decide(cluster(facts(1), facts(2, **elsewhere), facts(3), allow=allow))
-    assert (codes(findings), steps) == ([], ())
+    reported = [] if elsewhere.get("gateway_off") else ["etcd.data_not_kept@m2"]
+    assert (codes(findings), steps) == (reported, ())
 
 
 def held(basis: EtcdFacts, why: str) -> EtcdFacts:

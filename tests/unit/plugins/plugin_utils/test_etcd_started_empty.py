@@ -39,6 +39,7 @@ def emptied(
     node = replace(
         node,
         apiserver=replace(api, manifest=manifest),
+        kubelet=replace(kubelet, kubeconfig_cert="embedded"),  # until the last phases of kubeadm
         etcd=replace(
             etcd,
             members=tuple(m for m in etcd.members if m.name == "m1"),
@@ -118,3 +119,48 @@ def test_add_ons_are_not_created_in_the_new_cluster() -> None:
     """Seed 41 of tests/chaos: another API server still had the ConfigMap in its cache."""
     subject = changed(emptied(kept="kube-system/coredns"), "m1", "controllers", workloads=())
     assert {f.code for f in judge(subject)[0]} & {CODE, "addon.missing"} == {CODE}
+
+
+@pytest.mark.parametrize(
+    ("layer", "facts"),
+    [
+        ("rbac", {"refused": ("/etc/kubernetes/admin.conf: @code=403",)}),
+        ("kubelet", {"kubeconfig_cert": "/var/lib/kubelet/pki/kubelet-client-current.pem"}),
+    ],
+)
+def test_a_young_ca_does_not_make_an_empty_cluster_healthy(layer: str, facts: dict[str, object]) -> None:
+    (finding,) = found(changed(emptied(after=timedelta(minutes=5)), "m1", layer, **facts))
+    assert finding.severity == "critical"
+
+
+def with_data_dir(subject: Cluster, directory: str) -> Cluster:
+    manifest = facts_of(subject.node("m1"), EtcdFacts).manifest
+    assert manifest is not None
+    edited = replace(manifest, content=manifest.content.replace("--data-dir=/var/lib/etcd", f"--data-dir={directory}"))
+    return changed(subject, "m1", "etcd", manifest=edited, data_flag=directory)
+
+
+def test_a_data_directory_in_no_volume_is_the_cause() -> None:
+    findings, _ = judge(with_data_dir(emptied(after=timedelta(minutes=5)), "/var/lib/etcd-restored"))
+    cause, empty = (f for f in findings if f.code.startswith("etcd.") and f.severity == "critical")
+    assert (cause.id, cause.cause, empty.code, empty.cause) == ("etcd.data_not_kept@m1", "", CODE, cause.id)
+    assert "--data-dir=/var/lib/etcd-restored (line 18 of /etc/kubernetes/manifests/etcd.yaml)" in cause.summary
+    assert "/var/lib/etcd at /var/lib/etcd" in cause.evidence[0]
+
+
+@pytest.mark.parametrize("directory", ["/var/lib/etcd/", "/var/lib/etcd/restored", "/var/lib//etcd"])
+def test_one_within_a_volume_is_kept(directory: str) -> None:
+    assert judge(with_data_dir(captured("current", "healthy"), directory))[0] == ()
+
+
+def test_files_that_were_deleted_under_a_running_etcd_are_a_finding() -> None:
+    findings, _ = judge(changed(captured("current", "healthy"), "m2", "etcd", wal_files=0))
+    assert [(f.id, f.severity) for f in findings] == [("etcd.data_not_kept@m2", "critical")]
+
+
+def test_no_kubelet_is_registered_with_the_empty_cluster() -> None:
+    """It would stop the pods that still serve."""
+    subject = changed(emptied(), "m1", "controllers", nodes=())
+    steps, refusals = plan(subject, tuple(f for f in judge(subject)[0] if f.code == "node.object_missing"))
+    assert (steps, [each.kind for each in refusals]) == ((), ["node_register"])
+    assert "restore etcd first" in refusals[0].reason

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from builders.captured import captured
 from builders.judged import judge
+from builders.pods import without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
@@ -209,7 +210,7 @@ def test_a_kubelet_that_exits_because_of_dockers_cgroup_driver_gets_that(outlive
 def test_other_cgroup_drivers_that_differ_are_reported_with_the_setting() -> None:
     """A healthy kubelet would start all pods of the node again."""
     words = "expected cgroupsPath to be of format"
-    subject = changed(needs=replace(facts_of(changed().node("w1"), KubeletFacts).needs, stuck=(words,)))
+    subject = changed(needs=replace(facts_of(changed().node("w1"), KubeletFacts).needs, pods=without_sandbox(words)))
     found = {f.code: f for f in judge(subject)[0]}
     assert found["kubelet.pods_stuck"].cause == "kubelet.cgroup_driver@w1"
     assert (found["kubelet.cgroup_driver"].severity, found["kubelet.cgroup_driver"].repair) == ("critical", "")

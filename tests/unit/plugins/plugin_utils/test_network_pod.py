@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
+from builders.pods import without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts, Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
@@ -19,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 CALICO = PodNeeds(network_config="/etc/cni/net.d/10-calico.conflist", network="k8s", plugins=("calico",))
 BRIDGE = PodNeeds(network_config="/etc/cni/net.d/10-own.conflist", network="k8s", plugins=("bridge",))
-TOKEN = ("error getting ClusterInformation: connection is unauthorized",)
+TOKEN = "error getting ClusterInformation: connection is unauthorized"
 
 
 def cluster(theirs: PodNeeds, own: PodNeeds) -> Cluster:
@@ -48,8 +49,8 @@ def podman(name: str) -> PodNeeds:
         (replace(BRIDGE, network_config="/etc/cni/net.d/10-kindnet.conflist"), PodNeeds(), "network_pod"),
         (CALICO, replace(CALICO, programs=(("/opt/cni/bin", ()),)), "network_pod"),
         (CALICO, replace(CALICO, plugins=("calico", "portmap"), programs=(("/opt/cni/bin", ()),)), "network_plugin"),
-        (CALICO, replace(CALICO, stuck=TOKEN), "network_pod"),
-        (CALICO, replace(CALICO, stuck=("too many open files",)), ""),
+        (CALICO, replace(CALICO, pods=without_sandbox(TOKEN)), "network_pod"),
+        (CALICO, replace(CALICO, pods=without_sandbox("too many open files")), ""),
         (CALICO, podman("87-podman.conflist"), "network_pod"),
         (CALICO, podman("00-podman.conflist"), ""),  # it would still come first
         (BRIDGE, podman("87-podman.conflist"), ""),

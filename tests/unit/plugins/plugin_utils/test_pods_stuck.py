@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 from builders.captured import captured
 from builders.judged import judge
+from builders.pods import without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pod_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
@@ -26,22 +26,21 @@ def with_needs(host: str, **needs: Any) -> Cluster:
 @pytest.mark.parametrize(
     ("said", "advice"),
     [
-        ('\\"cni0\\" already has an IP address different from 10.244.3.1/24', "ip link delete cni0"),
+        ('"cni0" already has an IP address different from 10.244.3.1/24', "ip link delete cni0"),
         ("open /run/flannel/subnet.env: no such file or directory", "check the Flannel pod"),
         ("error getting ClusterInformation: connection is unauthorized", "delete the calico-node pod"),
-        ("no IP addresses available in range set", "for minutes"),
+        ("no IP addresses available in range set", "shop/web-1: no sandbox in 3 attempts"),
     ],
 )
 def test_pods_that_hang_are_reported_with_what_helps(said: str, advice: str) -> None:
-    facts = pod_needs.parse(Section("kubelet", outputs={"stuck": Output(0, f"{said}\n{said}\n")}))
-    (finding,) = judge(with_needs("w1", stuck=facts.stuck))[0]
+    (finding,) = judge(with_needs("w1", pods=without_sandbox(said)))[0]
     assert (finding.id, finding.severity) == ("kubelet.pods_stuck@w1", "critical")
-    assert advice in finding.summary
-    assert finding.evidence == (said.replace("\\", ""),)
+    assert finding.summary == f"pods cannot start on w1: {said}"
+    assert advice in finding.evidence[0]
 
 
 def test_a_missing_pause_image_is_copied_to_a_worker_too() -> None:
-    subject = with_needs("w1", stuck=('failed to get sandbox image "registry.k8s.io/pause:3.9"',))
+    subject = with_needs("w1", pods=without_sandbox('failed to get sandbox image "registry.k8s.io/pause:3.9"'))
     findings, _ = judge(subject)
     assert [(f.id, f.cause) for f in findings] == [
         ("runtime.image_missing@w1", ""),

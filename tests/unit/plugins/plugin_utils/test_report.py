@@ -74,24 +74,24 @@ def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport]
 @pytest.mark.parametrize(
     ("judgement", "verdict"),
     [
-        (judged(), "Verdict: healthy (2 of 3 nodes inspected; new pods and DNS not tested)."),
+        (judged(), "Verdict: healthy (2 of 3 nodes inspected, not w1; new pods and DNS not tested)."),
         (
             judged(unknown=(MINOR,)),
-            "Verdict: healthy (2 of 3 nodes inspected, 1 unknown result; new pods and DNS not tested).",
+            "Verdict: healthy (2 of 3 nodes inspected, not w1, 1 unknown result; new pods and DNS not tested).",
         ),
         (
             judged(unknown=(*VITAL, MINOR)),
-            "Verdict: not proven healthy, 2 vital checks without a result (2 of 3 nodes inspected).",
+            "Verdict: not proven healthy, 2 vital checks without a result (2 of 3 nodes inspected, not w1).",
         ),
         (
             judged(WARNING, unknown=VITAL),
-            "Verdict: 1 warning, and not proven healthy: 2 vital checks without a result (2 of 3 nodes inspected).",
+            "Verdict: 1 warning, and not proven healthy: 2 vital checks without a result (2 of 3 nodes inspected, not w1).",
         ),
         (
             judged(CRITICAL, WARNING, unknown=VITAL),
-            "Verdict: 1 critical, 1 warning (2 of 3 nodes inspected, 2 unknown results).",
+            "Verdict: 1 critical, 1 warning (2 of 3 nodes inspected, not w1, 2 unknown results).",
         ),
-        (judged(CRITICAL), "Verdict: 1 critical, 0 warnings (2 of 3 nodes inspected)."),
+        (judged(CRITICAL), "Verdict: 1 critical, 0 warnings (2 of 3 nodes inspected, not w1)."),
     ],
 )
 def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> None:
@@ -101,7 +101,7 @@ def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> Non
 @pytest.mark.parametrize(
     ("canary", "end"),
     [
-        (PodCanary(resolved=True), "inspected)."),
+        (PodCanary(resolved=True), "inspected, not w1)."),
         (PodCanary(), "; DNS not tested)."),
         (PodCanary("a policy rejects it"), "; new pods and DNS not tested)."),
     ],
@@ -128,7 +128,7 @@ def test_what_is_unknown_is_grouped_and_says_why_it_matters_and_what_to_do() -> 
         "Other checks without a result:",
         "  m1  rbac.autoupdate_off: roles could not be read",
         "",
-        "Verdict: not proven healthy, 3 vital checks without a result (2 of 3 nodes inspected).",
+        "Verdict: not proven healthy, 3 vital checks without a result (2 of 3 nodes inspected, not w1).",
     ]
 
 

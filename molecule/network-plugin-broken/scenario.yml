@@ -1,0 +1,15 @@
+says: >-
+  Applications on a worker fail in six ways of their own, and then a program of its network plugin is damaged. Only that is reported, with
+  the reason.
+profile: v1.34
+topology: 1+1
+breaks:
+  - {fault: node.applications_broken}
+  - {fault: kubelet.network_plugin_broken}
+settle: 40 # the kubelet must have tried twice
+finds:
+  kubelet.pods_stuck: [w1]
+evidence:
+  kubelet.pods_stuck: install the program of the network plugin again
+ends: refused
+everyday: false # only in make test-all: unit tests judge what this worker said

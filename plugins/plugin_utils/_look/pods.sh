@@ -1,0 +1,106 @@
+# shellcheck shell=sh
+# Part of section kubelet: whether the pods of this node start. Each node asks for its own, as its kubelet does, so the
+# cost does not grow with the cluster. The log of the kubelet is only read if a pod waits, or if that is unknown.
+
+kr_pods() {
+  kr_since kubelet || return 0
+  read -r kr_up _ </proc/uptime
+  kr_now=$((KR_BOOT + ${kr_up%.*}))
+  kr_val pods_at "$kr_now"
+  kr_bound=$(kr_pods_bound)
+  kr_text bound "$kr_bound"
+  case $kr_bound in
+    *"${NL}pod "*) ;;
+    *"@code=200$NL"*@code=200) return 0 ;;
+  esac
+  kr_out start_errors kr_pods_log
+}
+
+# kr_pods_bound: its Node object and its pods, from the cache of the API server, with the kubelet's credential. Nothing
+# if the kubelet has no connection: the question would wait for its time limit.
+kr_pods_bound() {
+  KR_URL=${KR_KUBELET_LOGIN#*'"server": "'} KR_URL=${KR_URL%%'"'*} KR_URL=${KR_URL%/}
+  case $KR_URL:${KR_CONNECTED:-} in https://*:yes | 'https://['*) ;; *) return 0 ;; esac
+  kr_have curl || return 0
+  read -r kr_host_name </proc/sys/kernel/hostname
+  kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
+  case $KR_PICK in *[A-Z]*) KR_PICK=$(printf %s "$KR_PICK" | tr '[:upper:]' '[:lower:]') ;; esac
+  case $KR_PICK in '' | *[!a-z0-9.-]*) return 0 ;; esac
+  KR_ARG_CA=$kr_ca_file
+  kr_lists_within 3 kr_list "$KUBELET_KUBECONFIG" 4 "/api/v1/nodes/$KR_PICK?includeObject=Object&resourceVersion=0" \
+    "/api/v1/pods?includeObject=Metadata&resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_PICK" |
+    kr_rows state waiting
+}
+
+# kr_pods_log: not what an earlier kubelet said: it is restarted when the cause has been repaired.
+kr_pods_log() {
+  kr_is_new 600 || KR_SINCE=$((kr_now - 600))
+  kr_log_end 4 kubelet.service 6000 "$KR_SINCE" | kr_start_errors
+}
+
+# kr_start_errors <LOG: of each pod the step at which it last failed: POD STEP COUNT FIRST LAST MESSAGE. POD is
+# NAMESPACE/NAME, or the UID for a volume. Messages that may quote a command, a variable or mount options stay here.
+# guard:            sed 's/^/T w1 kubelet[1]: E1218 1 x.go:1] /' FILE | kr_start_errors
+# leaves the node:  "Error syncing pod, skipping" pod="a/b" err="x with CreatePodSandboxError: \"no runc here
+# leaves the node:  Error syncing pod 1 ("b_a(1)"), skipping: x with CreateContainerError: "failed to stat parent
+# leaves the node:  Operation for "{volumeName:kubernetes.io/projected/1 podName:1 }" failed. Error: no space left
+# stays:            "Error syncing pod" err="x with RunContainerError: \"container process: exec: hunter2\"" pod="a/b"
+# stays:            "Error syncing pod" err="x with CreateContainerError: \"executable file `hunter2`\"" pod="a/b"
+# stays:            "Error syncing pod" err="x with RunContainerError: \"environment variable A=hunter2\"" pod="a/b"
+# stays:            "Error syncing pod" err="x with PostStartHookError: \"command 'a hunter2'\"" pod="a/b"
+# stays:            "Error syncing pod" err="[x with ErrImagePull: \"y\", failed to \" with Hook: hunter2]" pod="a/b"
+# stays:            "Error syncing pod" err="x with ErrImagePull: \"Get https://r/b?sig=hunter2\"" pod="a/b"
+# stays:            "Error syncing pod" err="x with CreatePodSandboxError: \"https://me:hunter2@r\"" pod="a/b"
+# stays:            "Error syncing pod" err="x with CreatePodSandboxError: \"{\\\"Token\\\":\\\"hunter2\\\"}" pod="a/b"
+# stays:            Operation for "{volumeName:kubernetes.io/csi/1 podName:1 }" failed. Error: mount -o hunter2
+# stays:            "Probe failed" output="Error syncing pod hunter2" pod="a/b"
+kr_start_errors() {
+  awk '
+    function cut(text, from) { return match(tolower(text), from) ? substr(text, 1, RSTART - 1) : text }
+    function note(pod, step, text) {
+      gsub(/\\[nt]/, " ", text); gsub(/\\/, "", text); sub(/.*rpc error: code = [A-Za-z]+ desc = /, "", text)
+      gsub(/:\/\/[^\/ ]*@/, "://", text); gsub(/[?][^ "]*=[^ "]*/, "", text)
+      text = cut(text, "stdindata|(passw|secret|token|credential|key)[a-z_-]*(=|\": *\")")
+      if (length(text) > 700) text = substr(text, 1, 250) " ... " substr(text, length(text) - 440)
+      if (!(pod in steps) || steps[pod] != step) { count[pod] = 0; first[pod] = $1 }
+      steps[pod] = step; count[pod]++; last[pod] = $1; said[pod] = text
+    }
+    function volume(text,   pod) {
+      if (!match(text, /podName:[0-9a-f-]+/)) return
+      pod = substr(text, RSTART + 8, RLENGTH - 8)
+      if (text ~ /volumeName:kubernetes.io\/(projected|secret|configmap|downward-api|empty-dir)\//) {
+        text = substr(text, index(text, "Error: ") + 7); sub(/ [(]UniqueName: .*[(]UID: [^)]*[)] /, "", text)
+        note(pod, "volume", text)
+      } else if (match(text, /you might need a \/sbin\/mount|executable file not found in [$]PATH/))
+        note(pod, "volume", "mount failed: " substr(text, RSTART, RLENGTH))
+    }
+    function sync(text,   pod, part, why) {
+      if (match(text, / pod="[a-z0-9.-]+\/[a-z0-9.-]+"/)) {
+        pod = substr(text, RSTART + 6, RLENGTH - 7); text = substr(text, index(text, "err=") + 5)
+        sub(/" pod="[a-z0-9.-]+\/[a-z0-9.-]+".*/, "", text)
+      } else if (match(text, /^Error syncing pod [0-9a-f-]+ [(]"[^ ]+"[)], skipping: /)) { # before 1.21
+        split(text, part, /["_(]/); pod = part[4] "/" part[3]; text = substr(text, RLENGTH + 1)
+      } else return
+      if (!match(text, / with [A-Za-z]+: /)) {
+        if (text !~ /volumes=/) note(pod, "sandbox", text)
+        return
+      }
+      why = substr(text, RSTART + 6, RLENGTH - 8); text = substr(text, RSTART + RLENGTH)
+      sub(/^\\?"/, "", text); sub(/\\?"\]?$/, "", text); sub(/\\?", failed to \\?".* with [A-Za-z]+: .*/, "", text)
+      if (why ~ /PodSandboxError$/) note(pod, "sandbox", text)
+      else if (why ~ /Image/) note(pod, "image", text)
+      else if (why == "CrashLoopBackOff" && pod in steps && steps[pod] == "container") return
+      else if (why !~ /^(Create|Run)ContainerError$/) note(pod, "own", "")
+      else if (text ~ /container process.*exec|executable file `|nvironment variable|hook/) note(pod, "own", "")
+      else note(pod, "container", text)
+    }
+    match($0, /^[^ ]+ [^ ]+ [^ ]+: E[0-9][0-9][0-9][0-9] [^]]*\] /) {
+      message = substr($0, RLENGTH + 1)
+      if (message ~ /^"?Error syncing pod/) sync(message)
+      else if (message ~ /^Operation for /) volume(message)
+    }
+    END {
+      for (pod in steps)
+        if (steps[pod] != "own" && n++ < 300) print pod, steps[pod], count[pod], first[pod], last[pod], said[pod]
+    }'
+}

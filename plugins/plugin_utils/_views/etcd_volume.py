@@ -1,0 +1,45 @@
+"""Whether the static pod of etcd keeps its data on the node. Pure."""
+
+from __future__ import annotations
+
+import posixpath
+from dataclasses import dataclass
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+    ManifestUnreadable,
+    component_of,
+    pod_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+
+__all__ = ["Unmounted", "unmounted"]
+
+
+@dataclass(frozen=True)
+class Unmounted:
+    """A --data-dir that is in none of the pod's hostPath volumes."""
+
+    directory: str
+    manifest: str
+    line: int  # of the flag
+    volumes: tuple[str, ...]  # the pod's hostPaths that it can write to, as "NODE at CONTAINER"
+
+
+def unmounted(node: Node) -> Unmounted | None:
+    """Only of a member that answers: then its data is certainly where the flag says."""
+    facts = node.etcd
+    if facts is None or facts.status is None or facts.manifest is None or not facts.data_flag.startswith("/"):
+        return None
+    try:
+        pod = pod_of(facts.manifest.content)
+        mounts = component_of(pod, "etcd").get("volumeMounts") or ()
+    except ManifestUnreadable:
+        return None
+    paths = {v.get("name"): v["hostPath"].get("path") for v in pod["spec"].get("volumes") or () if v.get("hostPath")}
+    kept = [m for m in mounts if m.get("name") in paths and m.get("mountPath")]
+    directory = posixpath.normpath(facts.data_flag)
+    if not mounts or any(f"{directory}/".startswith(f"{m['mountPath'].rstrip('/')}/") for m in kept):
+        return None
+    line = next((n for n, text in enumerate(facts.manifest.content.splitlines(), 1) if "--data-dir" in text), 0)
+    volumes = tuple(f"{paths[m['name']]} at {m['mountPath']}" for m in kept if not m.get("readOnly"))
+    return Unmounted(directory, facts.manifest.path, line, volumes)
