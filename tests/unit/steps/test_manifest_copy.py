@@ -330,7 +330,8 @@ def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers
     cluster = changed(cluster, "m1", "kubelet", addresses=(("eth0", "10.77.1.11"),))
     cluster = changed(cluster, "m1", "apiserver", listening=False, readyz=0, etcd_servers=(servers,))
     findings = tuple(f for f in judge(cluster)[0] if f.code == "etcd.manifest_broken")
-    assert [r.consent for r in plan(cluster, findings)[1]] == ["kubelet.manifest_missing"] * is_lost
+    both = "kubelet.manifest_missing kubelet.manifest_generated"  # the first alone would only lead to the second
+    assert [r.consent for r in plan(cluster, findings)[1]] == [both] * is_lost
     allowed = replace(cluster, allow=frozenset({"kubelet.manifest_missing", "kubelet.manifest_generated"}))
     planned = [
         (m["component"], m["name"], m["version"]) for s in plan(allowed, findings)[0] for m in s.args["manifests"]
