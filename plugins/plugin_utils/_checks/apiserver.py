@@ -13,33 +13,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.failures import with_reason
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import backing_off
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.gone_hosts import gone_servers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import misdirected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-_REASON = re.compile(
-    r"command failed|^Error: |^panic: |^F\d{4}|authentication handshake failed|connection refused|context deadline|"
-    r"x509|unable to|no such file",
-)
 _UNPROVEN = ("refused by policy: ", "could not be tried: ")  # as settle.sh reports it
 # Every client that verifies it rejects it, whichever CA it trusts.
 _OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
-_RECENT = 60  # seconds; systemd restarts a process that exits
-# The process exits immediately because of an unknown or invalid flag.
-_FLAG = re.compile(
-    r"unknown flag: \S+|unknown shorthand flag|unrecognized feature gate: \S+|invalid argument .* for .*flag|"
-    r"invalid port value|is a required flag|flag cannot be set when|invalid value .*--\S+|unknown API version|"
-    r"cannot set feature gate \S+",
-)
-
-
-def _last_log_lines(facts: ApiserverFacts, limit: int = 3) -> tuple[str, ...]:
-    reasons = [line for line in facts.log_tail if _REASON.search(line)]
-    return tuple(f"its log: {excerpt(line)}" for line in reasons[-limit:])
 
 
 @check("apiserver.manifest_broken", on="masters", needs=("apiserver",), explained_by=("kubelet.node_reset",))
@@ -60,11 +45,12 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
         )
     if facts.parses:
         return Ok()
-    return Found(
+    found = Found(
         "critical",
         "the static pod manifest of kube-apiserver cannot be parsed, so the kubelet does not start it",
         (f"{facts.manifest.path}: {facts.parse_error}", f"{facts.manifest.size} bytes"),
     )
+    return with_reason(found, node, cluster, "kube-apiserver", only_own=True)
 
 
 @check("apiserver.flag_rejected", on="masters", needs=("apiserver",), explained_by=("kubelet.manifest_shadowed",))
@@ -74,20 +60,13 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only.
     """
     facts = facts_of(node, ApiserverFacts)
-    if facts.listening or facts.started:
+    failure = failure_of(cluster, node, "kube-apiserver")
+    if failure is None or failure.rule is None or failure.rule.check != "flag":
         return Ok()
-    line = next((x for x in reversed(facts.log_tail) if _FLAG.search(x)), "")
-    if not line:
-        return Ok()
-    match = _FLAG.search(line)
-    what = match.group(0) if match else line
-    return Found(
-        "critical",
-        f"kube-apiserver rejects its command line and exits: {what}",
-        (f"{facts.log_path}: {excerpt(line)}", f"restarts: {facts.restarts}"),
-        # The port was opened for the probes; repairing them closes it again.
-        cause=f"apiserver.probe_misdirected@{node.name}" if "port value" in what and misdirected(facts) else "",
-    )
+    # The port was opened for the probes; repairing them closes it again.
+    is_for_probes = "port value" in failure.line
+    cause = f"apiserver.probe_misdirected@{node.name}" if is_for_probes and misdirected(facts) else ""
+    return Found("critical", failure.headline, (*failure.evidence, f"restarts: {facts.restarts}"), cause=cause)
 
 
 @check(
@@ -100,6 +79,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "pki.ca_missing",
         "pki.shared_key_damaged",
         "pki.cert_untrusted",
+        "pki.certs_copied",
         *NO_STATIC_PODS,
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
@@ -115,6 +95,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "etcd.data_inconsistent",
         "etcd.data_dir_empty",
         "etcd.member_removed",
+        "etcd.data_unmounted",
         "etcd.member_unreachable",
         "etcd.manifest_broken",
         "pki.cert_expired",
@@ -131,7 +112,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict:
-    """Nothing listens on the port of kube-apiserver. Usually the consequence of another finding.
+    """Nothing listens on the port of kube-apiserver. The summary says [why](failures.md), or another finding does.
 
     Repair: repair its cause.
     """
@@ -144,15 +125,9 @@ def down(node: Node, cluster: Cluster) -> Verdict:
     if facts.service is not None:
         evidence.append(facts.service.status)
     evidence.append("its process is running" if facts.started else "no kube-apiserver process is running")
-    # Log lines from before this kubelet started are stale, as are those of a unit that is no longer restarted.
-    lately = facts.now - facts.log_written < _RECENT if facts.unit else 0 < facts.kubelet_started < facts.log_written
-    log_lines = _last_log_lines(facts) if lately else ()
-    return Found(
-        "critical",
-        f"kube-apiserver does not answer at {facts.endpoint}",
-        (*evidence, *kubelet_says(node, "kube-apiserver"), *log_lines),
-        settling=True,
-    )
+    summary = f"kube-apiserver does not answer at {facts.endpoint}"
+    found = Found("critical", summary, (*evidence, *kubelet_says(node, "kube-apiserver")), settling=True)
+    return with_reason(found, node, cluster, "kube-apiserver")
 
 
 @check(
@@ -165,6 +140,7 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.cert_untrusted",
+        "pki.certs_copied",
         "etcd.quorum_lost@any",
         "etcd.no_space@any",
         "etcd.data_corrupt@any",
@@ -172,6 +148,7 @@ def down(node: Node, cluster: Cluster) -> Verdict:
         "etcd.data_inconsistent",
         "etcd.data_dir_empty",
         "etcd.member_removed",
+        "etcd.data_unmounted",
         "etcd.member_unreachable",
         "etcd.manifest_broken",
         "pki.cert_expired",
@@ -220,7 +197,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     else:
         summary = "kube-apiserver is listening, but does not answer"
         evidence = f"{where}: {facts.ask_error or 'no answer'}"
-    return Found("critical", summary, (evidence, *_last_log_lines(facts)), settling=True)
+    return with_reason(Found("critical", summary, (evidence,), settling=True), node, cluster, "kube-apiserver")
 
 
 @check(
@@ -233,6 +210,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         "pki.ca_missing",
         "pki.shared_key_damaged",
         "pki.cert_untrusted",
+        "pki.certs_copied",
         "etcd.quorum_lost@any",
         "etcd.member_unreachable",
         "apiserver.probe_unauthorized",
@@ -243,6 +221,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         "etcd.data_inconsistent",
         "etcd.data_dir_empty",
         "etcd.member_removed",
+        "etcd.data_unmounted",
         "pki.cert_expired",
         "pki.cert_unreadable",
         "pki.cert_not_yet_valid",
@@ -250,6 +229,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         "apiserver.encryption_config_invalid",
         "apiserver.encryption_key_differs",
         "kubelet.manifest_shadowed",
+        "apiserver.down@own",
     ),
 )
 def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
@@ -266,7 +246,7 @@ def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "warning",
         f"kube-apiserver is in CrashLoopBackOff: it exited {waiting} s ago and was not restarted",
-        (f"{facts.log_path}: last line {waiting} s ago", f"restarts: {facts.restarts}", *_last_log_lines(facts, 1)),
+        (f"{facts.log_path}: last line {waiting} s ago", f"restarts: {facts.restarts}"),
         settling=True,
     )
 

@@ -2,7 +2,8 @@
 
 A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master), "code@mount" (on the
 same node, if the missing file belongs on the unmounted disk) or "code@probes" (on any node, if the role that lets in the kubelet's
-probes is missing). The first match wins, so the most direct cause comes first.
+probes is missing) or "code@own" (on the same node, if the component of that finding fails for a reason of its own).
+The first match wins, so the most direct cause comes first.
 """
 
 from __future__ import annotations
@@ -11,12 +12,20 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import places
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, Failure, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import forbids_probes
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    LAYERS,
+    Cluster,
+    Finding,
+    Node,
+    Severity,
+    once,
+)
 
-__all__ = ["NO_STATIC_PODS", "PLACES", "link", "without"]
+__all__ = ["NO_STATIC_PODS", "PLACES", "link", "raised", "without"]
 
-PLACES = ("any", "master", "mount", "probes")
+PLACES = ("any", "master", "mount", "probes", "own")
 # What keeps the whole control plane of a node from starting.
 NO_STATIC_PODS = (
     "kubelet.down",
@@ -47,6 +56,27 @@ _BELOW_A_MOUNT: dict[str, Callable[[Node], tuple[str, ...]]] = {
     "etcd.member_data_lost": _etcd_places,
 }
 
+# Findings that say that a component does not work.
+_COMPONENTS_OF = {
+    "runtime.down": (RUNTIME,),
+    "kubelet.down": ("kubelet",),
+    "kubelet.endpoint_unreachable": ("kubelet",),
+    "etcd.member_unreachable": ("etcd",),
+    "apiserver.down": ("kube-apiserver",),
+    "apiserver.not_ready": ("kube-apiserver",),
+    "controllers.down": ("kube-controller-manager", "kube-scheduler"),
+}
+# They can keep a component from working, but they do not make it reject its configuration. Nor does a finding of another node.
+_CIRCUMSTANCES = frozenset(
+    (
+        *_COMPONENTS_OF.keys() - {"kubelet.endpoint_unreachable"},
+        *("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff", "etcd.start_overdue"),
+        *("host.service_disabled", "host.swap_on", "host.disk_full", "host.inodes_exhausted"),
+    )
+)
+
+_OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")  # first words of codes
+
 _SEVERITY = {"critical": 0, "warning": 1, "info": 2}
 
 
@@ -62,7 +92,50 @@ def link(
         replace(f, cause="" if f.cause == f.id else f.cause or _cause(f, first, cluster, explained_by.get(f.code, ())))
         for f in findings
     )
-    return tuple(sorted(linked, key=_order))
+    worst = _worst(linked)
+    return tuple(sorted(_with_places(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+
+
+def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+    """The linked findings, each as severe as the worst of its consequences. Repairs are chosen before that, by its own severity."""
+    worst = _worst(findings)
+    return tuple(
+        replace(f, severity=min(f.severity, worst.get(f.id, f.severity), key=_SEVERITY.__getitem__)) for f in findings
+    )
+
+
+def _causes_of(finding: Finding, known: Mapping[str, Finding]) -> list[str]:
+    """Its cause, the cause of that, and so on."""
+    found: list[str] = []
+    while finding.cause in known and finding.cause not in found:
+        found.append(finding.cause)
+        finding = known[finding.cause]
+    return found
+
+
+def _worst(findings: tuple[Finding, ...]) -> dict[str, Severity]:
+    """Of each finding with consequences, the highest severity among them."""
+    known = {f.id: f for f in findings}
+    by_rising_severity = sorted(findings, key=lambda f: -_SEVERITY[f.severity])
+    return {cause: each.severity for each in by_rising_severity for cause in _causes_of(each, known)}
+
+
+def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
+    found = (failure_of(cluster, cluster.node(host), name) for name in _COMPONENTS_OF.get(code, ()))
+    return [each for each in found if each is not None and each.is_own]
+
+
+def _with_places(findings: tuple[Finding, ...], cluster: Cluster) -> list[Finding]:
+    """The lines at which a component fails also go to the causes on its node: they are what the operator reads first."""
+    known = {f.id: f for f in findings}
+    lines: dict[str, list[str]] = {}
+    for each in findings:
+        own = [line for failure in _own_failures(each.code, each.host, cluster) for line in failure.lines]
+        for target in (each.id, *_causes_of(each, known)) if own else ():
+            lines.setdefault(target, []).extend(own if known[target].host == each.host else ())
+    return [
+        replace(f, evidence=tuple(dict.fromkeys((*f.evidence, *lines[f.id])))) if f.id in lines else f for f in findings
+    ]
 
 
 def without(
@@ -92,8 +165,13 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
 
 
 def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
+    is_own = bool(_own_failures(finding.code, finding.host, cluster))
     for each in causes:
         code, __, where = each.partition("@")
+        if is_own and (code in _CIRCUMSTANCES or where):
+            continue
+        if where == "own" and not (_own_failures(code, finding.host, cluster) and _is_outage(finding)):
+            continue
         if where == "probes":
             if not forbids_probes(cluster):
                 continue
@@ -102,7 +180,19 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
         cause = first.get((code, *near), "")
         if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):
             return cause
-    return ""
+    # The only member has started empty, so every object of the API is missing.
+    is_of_api = finding.code.partition(".")[0] in _OF_THE_API or finding.code == "etcd.cluster_empty"
+    return first.get(("etcd.data_unmounted", "master", ""), "") if is_of_api and _has_one_member(cluster) else ""
+
+
+@once
+def _has_one_member(cluster: Cluster) -> bool:
+    return sum(m.etcd is not None and m.etcd.here for m in cluster.masters) == 1
+
+
+def _is_outage(finding: Finding) -> bool:
+    """A unit that is only disabled has nothing to do with a component that fails."""
+    return finding.code != "host.service_disabled" or finding.severity == "critical"
 
 
 def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
@@ -116,11 +206,11 @@ def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
     )
 
 
-def _order(finding: Finding) -> tuple[int, int, int, str, str]:
+def _order(finding: Finding, worst: Severity) -> tuple[int, int, int, str, str]:
     layer = finding.code.partition(".")[0].replace("network", "host")
     return (
         1 if finding.cause else 0,
-        _SEVERITY[finding.severity],
+        min(_SEVERITY[finding.severity], _SEVERITY[worst]),
         LAYERS.index(layer) if layer in LAYERS else len(LAYERS),
         finding.code,
         finding.host,

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.failures import with_reason
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import (
     Controller,
     ControllersFacts,
@@ -27,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controll
     newer_than_process,
     outdated,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import broken
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import (
     Pulse,
     heartbeats,
@@ -126,11 +128,12 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     lost = lost_manifests(node)
     if not lost:
         return Ok()
-    return Found(
+    found = Found(
         "warning" if len(cluster.masters) > 1 else "critical",
         f"the static pod manifest of {' and '.join(lost)} cannot be used, so the kubelet does not start it",
         tuple(f"{name}: {_state(node, name)}" for name in lost),
     )
+    return with_reason(found, node, cluster, *lost, only_own=True)
 
 
 def _state(node: Node, name: str) -> str:
@@ -158,6 +161,10 @@ def _state(node: Node, name: str) -> str:
         "pki.other_cert_damaged",
         "pki.cert_unreadable",
         "pki.kubeconfig_expired",
+        "pki.ca_copy_differs",
+        "pki.certs_copied",
+        "kubelet.endpoint_unresolved",
+        "kubelet.endpoint_unreachable",
         "apiserver.down",
         "apiserver.not_ready",
         "kubelet.manifest_shadowed",
@@ -169,7 +176,8 @@ def _state(node: Node, name: str) -> str:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
-    """kube-controller-manager or kube-scheduler is not running.
+    """kube-controller-manager or kube-scheduler is not running, or cannot reach an API server that works. The summary says
+    [why](failures.md), or another finding does.
 
     Repair: repair its cause.
     """
@@ -183,22 +191,23 @@ def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
             gone.append(f"{name}: no manifest, no unit, no process")
         elif not each.started:
             gone.append(f"{name}: no process{_why(each, facts)}")
-    if not gone:
-        return Ok()
-    return Found(
+    names = [line.partition(":")[0] for line in gone]
+    failing = [name for name in broken(cluster, node) if name in COMPONENTS]
+    found = Found(
         "warning" if len(cluster.masters) > 1 else "critical",
-        f"not running on this node: {' and '.join(line.partition(':')[0] for line in gone)}",
-        (*gone, *(line for name in COMPONENTS for line in kubelet_says(node, name))),
+        f"not running on this node: {' and '.join(names)}",
+        (*gone, *(line for name in names for line in kubelet_says(node, name))),
         settling=True,
     )
+    explained = with_reason(found, node, cluster, *failing, only_own=not gone)
+    return explained if gone or explained is not found else Ok()
 
 
 def _why(each: Controller, facts: ControllersFacts) -> str:
     if each.held:
         return f"; an earlier run moved its manifest to {each.held}"
     if each.service is not None and each.kubeconfig_state == "ok":
-        last = f"; last log line: {excerpt(each.log_tail[-1])}" if each.log_tail else ""
-        return f"; {each.service.status}{last}"
+        return f"; {each.service.status}"
     if each.manifest is not None and not each.manifest.usable:
         return f"; {each.manifest.path} is {each.manifest.state}"
     if each.kubeconfig_state != "ok":
@@ -207,7 +216,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
         return "; the kubelet is not running either"
     if not each.log_tail or each.log_written <= facts.kubelet_started:
         return "; the kubelet has not started it yet"
-    return f"; last log line: {excerpt(each.log_tail[-1])}"
+    return ""
 
 
 @check(
@@ -226,6 +235,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
         "apiserver.not_ready",
         "kubelet.manifest_shadowed",
         *_NO_WRITES,
+        "controllers.down@own",
     ),
 )
 def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.failures import with_reason
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
@@ -27,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_ser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rolled_back import older_than_others
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -73,7 +75,8 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
             "critical", f"{path} {problem}, so etcd cannot be started", (f"{path}: {facts.manifest.size} bytes",)
         )
     if not facts.parses:
-        return Found("critical", f"{path} is not a valid Pod, so etcd cannot be started", (path,))
+        found = Found("critical", f"{path} is not a valid Pod, so etcd cannot be started", (path,))
+        return with_reason(found, node, cluster, "etcd", only_own=True)
     missing = [
         flag for flag, value in (("--name", facts.name), ("--initial-cluster", facts.initial_cluster)) if not value
     ]
@@ -212,10 +215,10 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     if view.condition(node, cluster).state != "good" or facts.status is not None:
         return NotApplicable("this node has no etcd member that does not start although it has its data")
     said = obstacle(facts)
-    if said is None or not is_denied(said.line) or not facts.blocked.data:
+    if not is_denied(said) or not facts.blocked.data:
         return Ok()
     summary = f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
-    return Found("critical", summary, (said.line, *facts.blocked.data[:5]))
+    return Found("critical", summary, (said, *facts.blocked.data[:5]))
 
 
 @check(
@@ -232,6 +235,8 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "etcd.data_dir_empty",
         "etcd.member_removed",
         "etcd.data_owner_wrong",
+        "kubelet.named_file_missing",
+        "pki.certs_copied",
         "etcd.start_overdue",
         "pki.cert_expired",
         "pki.cert_unreadable",
@@ -250,6 +255,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "pki.ca_missing@any",
         "pki.ca_differs@any",
         "pki.cert_untrusted@any",
+        "pki.certs_copied@any",
         "runtime.image_missing@any",
         "pki.cert_expired@master",
         "kubelet.down@master",
@@ -259,8 +265,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
-    """An etcd member has its data, but does not answer. Usually the consequence of another finding, unless its log shows why it does
-    not start: another process uses its address or has locked its database, or its data is from a newer version of etcd.
+    """An etcd member has its data, but does not answer. The summary says [why](failures.md), or another finding does.
 
     Repair: repair its cause.
     """
@@ -288,12 +293,25 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
         errors = ", ".join(facts.status.errors) if facts.status is not None else ""
         summary = f"etcd on {node.name} is running, but does not reach a quorum"
         return Found("critical", summary, (*evidence, errors) if errors else evidence, settling=True)
-    summary, own = f"etcd on {node.name} does not answer, although it has its data", ""
-    if (said := obstacle(facts)) is not None:
-        evidence = (said.line, *evidence)
-        if said.why:
-            summary, own = f"etcd on {node.name} does not start: {said.why}", f"etcd.member_unreachable@{node.name}"
-    return Found("critical", summary, (*evidence, *kubelet_says(node, "etcd")), settling=True, cause=own)
+    summary = f"etcd on {node.name} does not answer, although it has its data"
+    evidence = tuple(filter(None, (obstacle(facts), *evidence, *kubelet_says(node, "etcd"))))
+    return with_reason(Found("critical", summary, evidence, settling=True), node, cluster, "etcd")
+
+
+@check("etcd.data_unmounted", on="masters", needs=("etcd",))
+def data_unmounted(node: Node, cluster: Cluster) -> Verdict:
+    """No volume of etcd's pod contains its `--data-dir`, for example after a snapshot was restored to another directory. etcd starts
+    empty, and loses its data whenever its container ends. The data on the node is not touched.
+
+    Repair: correct the flag, or the volume and its mount.
+    """
+    facts = facts_of(node, EtcdFacts)
+    if not facts.data_unmounted:
+        return Ok()
+    summary = f"etcd does not use its data: --data-dir names {facts.data_flag}, which is in none of the pod's volumes"
+    mounted = own_manifests(node)["etcd"].mounts if "etcd" in own_manifests(node) else ()
+    evidence = (f"its volumes on the host: {', '.join(mounted)}",) if mounted else ()
+    return with_reason(Found("critical", summary, evidence), node, cluster, "etcd", only_own=True)
 
 
 @check("etcd.start_overdue", on="masters", needs=("etcd",))

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host imp
     HostFacts,
     MissingMount,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import last_is
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     _vital,
@@ -38,7 +39,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 MIB = 1024 * 1024
-_SWAP_REFUSED = "running with swap on is not supported"  # kubelet's message
 
 
 def _one(verdicts: Iterable[Verdict]) -> Verdict:
@@ -188,7 +188,7 @@ def _swap_unknown(node: Node, cluster: Cluster) -> str:
         return f"it is unknown whether the kubelet is healthy with swap on: {node.sections['kubelet']}"
     if kubelet is None or not kubelet.config_named or kubelet.config_kind_ok or kubelet.fail_swap_known:
         return ""
-    if any(_SWAP_REFUSED in line for line in kubelet.log_tail):
+    if any(last_is("swap_on", (line,)) for line in kubelet.log_tail):
         return ""
     if _none_takes_swap(cluster):
         return ""  # its configuration comes from one of them
@@ -319,7 +319,14 @@ def _unmounted(mount: MissingMount) -> str:
     return f"{mount.mount} is not mounted; according to {mount.source}, {mount.device} should be mounted there"
 
 
-@check("host.service_disabled", needs=("host",), explained_by=("kubelet.node_reset", "host.unit_damaged"))
+@check(
+    "host.service_disabled",
+    needs=("host",),
+    explained_by=(
+        *("kubelet.node_reset", "host.unit_damaged", "kubelet.down@own"),
+        *("etcd.member_unreachable@own", "apiserver.down@own", "controllers.down@own"),
+    ),
+)
 def _services(node: Node, cluster: Cluster) -> Verdict:
     """The unit of the kubelet, of the container runtime or of a control plane component is disabled or stopped, or systemd no
     longer restarts it.

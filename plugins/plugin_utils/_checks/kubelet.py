@@ -13,9 +13,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.failures import with_reason
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import OUTDATED
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import last_is
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
@@ -32,7 +34,6 @@ __all__: list[str] = []
 
 # Files meant as manifests. The kubelet reads all others too, but a README there is not a lost pod.
 _MANIFEST = re.compile(r"\.(ya?ml|json|manifest)$")
-_BOOTSTRAP = "unable to load bootstrap kubeconfig"
 
 
 def _file(fact: FileFact) -> str:
@@ -213,7 +214,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.healthy:
         return Ok()
-    if not kubelet.log_tail or _BOOTSTRAP not in kubelet.log_tail[-1]:
+    if not last_is("bootstrap_missing", kubelet.log_tail):
         return NotApplicable("the last log line of the kubelet is about something else")
     return Found(
         "info",
@@ -255,7 +256,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet is not running or not healthy.
+    """The kubelet is not running or not healthy. The summary says [why](failures.md), or another finding does.
 
     Repair: `kubelet_start`, after its cause was repaired.
     """
@@ -271,10 +272,11 @@ def down(node: Node, cluster: Cluster) -> Verdict:
     state = f"unit {kubelet.active or 'unknown'}, {kubelet.enabled or 'unknown whether enabled'}"
     summary = "the kubelet is not healthy" if kubelet.running else "the kubelet is not running"
     health = f"healthz: {kubelet.healthz}" if kubelet.healthz else "healthz does not answer"
-    return Found(
+    found = Found(
         "critical",
         summary,
         (state, health, *kubelet.log_tail[-2:]),
         settling=kubelet.running,
         cause=f"host.filesystem_corrupted@{node.name}" if "kubelet" in stopped_by_corruption(node) else "",
     )
+    return with_reason(found, node, cluster, "kubelet")

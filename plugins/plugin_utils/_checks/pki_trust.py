@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
     Found,
+    Ok,
     Verdict,
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pki import unless_seen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import (
+    copied_from,
     is_foreign,
     missing_names,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import managed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__: list[str] = []
@@ -37,7 +40,27 @@ def untrusted(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.names_missing", on="masters", needs=("pki",))
+@check("pki.certs_copied", on="masters", needs=("pki",), explained_by=("pki.ca_differs",))
+def certs_copied(node: Node, cluster: Cluster) -> Verdict:
+    """A control plane node has the certificates of another one, for example because the whole pki directory was copied after a
+    renewal. etcd members refuse each other, and clients refuse its API server.
+
+    Repair: `certs_renew`: adds the names of this node.
+    """
+    source, names = copied_from(node, cluster)
+    if not source:
+        return Ok()
+    hosts = [m.name for m in cluster.masters if copied_from(m, cluster)[0] == source]
+    who = f"{' and '.join(hosts)} have" if len(hosts) == 2 else f"{briefly(hosts)} {'have' if hosts[1:] else 'has'}"
+    certs = [cert for cert in managed(node) if cert.name in names]
+    return Found(
+        "critical" if names != ("apiserver",) else "warning",
+        f"{who} the certificates of {source}",
+        tuple(f"the names in {cert.path}: {', '.join(sorted(cert.sans))}" for cert in certs),
+    )
+
+
+@check("pki.names_missing", on="masters", needs=("pki",), explained_by=("pki.certs_copied",))
 def names_missing(node: Node, cluster: Cluster) -> Verdict:
     """A serving certificate of kube-apiserver or etcd lacks a name or address that clients use, usually that of the load
     balancer: some connections fail.

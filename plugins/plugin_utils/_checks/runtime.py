@@ -10,14 +10,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.failures import with_reason
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import (
     CRICTL,
     REFUSED,
+    UNPARSABLE,
     WITHOUT_CRI,
     RuntimeFacts,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, failure_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import last_is, match
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
@@ -33,8 +37,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
-
-_STALE = " because of the pid file of an earlier one"
 
 
 @check(
@@ -70,16 +72,18 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     if "runtime" in stopped_by_corruption(node):
         cause = f"host.filesystem_corrupted@{node.name}"
     if facts.active not in ("active", ""):
-        stale = any("pid file found" in crash.said for crash in facts.crashes)
-        summary = f"{facts.unit} is not running ({facts.active}){_STALE * stale}, so no container can start"
+        summary = f"{facts.unit} is not running ({facts.active}), so no container can start"
         settling = facts.active in ("activating", "reloading")
-        return Found("critical", summary, evidence, settling=settling, cause=cause)
+        return with_reason(Found("critical", summary, evidence, settling=settling, cause=cause), node, cluster, RUNTIME)
     if facts.shim:
         shim = _shim(facts)
         if shim is not None:
             return shim
     elif not facts.socket_there:
         summary = f"{facts.unit} has no socket at {facts.socket}, where the kubelet expects it"
+        kubelet = failure_of(cluster, node, "kubelet")
+        if kubelet is not None and kubelet.is_own and kubelet.rule is not None and kubelet.rule.check == "socket":
+            cause = cause or f"kubelet.down@{node.name}"
         return Found("critical", summary, evidence, cause=cause)
     if facts.answers is False:
         summary = f"{facts.unit} is running, but answers with an error on {facts.socket}"
@@ -132,7 +136,7 @@ def _orphaned(node: Node, cluster: Cluster) -> Verdict:
     Repair: `container_remove`: removes such containers of Docker if they have exited, and keeps their logs.
     """
     kubelet = facts_of(node, KubeletFacts)
-    if kubelet.healthy or not kubelet.log_tail or "no PodsandBox found with Id" not in kubelet.log_tail[-1]:
+    if kubelet.healthy or not last_is("sandbox_lost", kubelet.log_tail):
         return Ok()
     summary = "the kubelet exits, because the runtime has a container whose sandbox is lost"
     return Found(
@@ -186,18 +190,17 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
     if not problem:
         return Ok()
     donors = config_donors(node, cluster)
-    usual = "Docker does not start with it" if facts.kind == "docker" else f"{facts.kind} silently uses its defaults"
+    usual = "Docker does not start with it" if facts.kind == "docker" else f"{facts.kind} does not start with it"
+    if facts.kind != "docker" and facts.active == "active" and not problem.startswith(UNPARSABLE):
+        usual = f"{facts.kind} silently uses its defaults"
     if facts.config_problem.startswith((WITHOUT_CRI, REFUSED)):
         usual = "the kubelet cannot start containers"
     others = (f"it is valid on {briefly([other.name for other in donors])}",) if donors else ()
     if not donors and facts.config.state == "empty" and facts.kind != "docker":
         # No node has a different one: an empty file may be normal in this cluster.
         return Found("info", f"{facts.config.path} is empty on every node that could be compared", _config_state(facts))
-    return Found(
-        "critical",
-        f"{facts.config.path}: {problem}; {usual}",
-        (*_config_state(facts), *others),
-    )
+    found = Found("critical", f"{facts.config.path}: {problem}; {usual}", (*_config_state(facts), *others))
+    return with_reason(found, node, cluster, RUNTIME, only_own=True)
 
 
 @check("runtime.crictl_config_damaged", needs=("runtime",))
@@ -222,15 +225,10 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
     facts = facts_of(node, RuntimeFacts)
     if not facts.cri_error or BOLT.search(facts.cri_error):
         return Ok()
-    advice = next((f": {text}" for words, text in _ADVICE.items() if words in facts.cri_error), "")
+    found = match(facts.cri_error)
+    advice = f": {found.rule.advice}" if found else ""
     summary = f"containerd is running without its interface for the kubelet (CRI){advice}"
     return Found("critical", summary, (excerpt(facts.cri_error),))
-
-
-_ADVICE = {
-    "too many open files": "raise fs.inotify.max_user_instances, and restart it",
-    "failed to find snapshotter": "check whether the kernel has the file system that its snapshotter needs (lsmod)",
-}
 
 
 def _config_state(facts: RuntimeFacts) -> tuple[str, ...]:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import IPv4Network, IPv6Network, ip_network
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import encryption
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, ending_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value, flags_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import (
     Probe,
@@ -83,6 +84,7 @@ class ApiserverFacts:
     authn_error: str = ""  # why it cannot be understood
     conversions: tuple[Conversion, ...] = ()  # that failed, by the end of its log
     probe_events: tuple[str, ...] = ()  # the kubelet's messages about failed probes, newest last
+    ending: Ending = field(default_factory=Ending)
 
     @property
     def serves(self) -> bool:
@@ -144,6 +146,7 @@ def parse(section: Section) -> ApiserverFacts:
         log_path=log.path,
         log_written=log.written,
         restarts=log.restarts,
+        ending=ending_of(section, "words", bool(unit)),
         encryption=encryption.parse(section),
         **_asking(section, manifest if not parse_error else None, flags),
         **health,

@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connecti
     unreached,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import ServingRequest, read_requests
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, ending_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.lists import Listed, read_lists, why_unread
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import Line, last_log_lines, lines, moment
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
@@ -61,6 +62,8 @@ class Controller:
     unit: str = ""  # systemd unit, if it is not a static pod
     service: Unit | None = None  # what systemd says of that unit
     elects: bool = True  # False: --leader-elect=false, it works without a lease
+    refusal_at: datetime | None = None  # when it logged refusal_line
+    ending: Ending = field(default_factory=Ending)
 
 
 @dataclass(frozen=True)
@@ -242,6 +245,7 @@ def _controller(section: Section, name: str) -> Controller:
     log = last_log_lines(section, name)
     before = lines(_text(section, f"{name}.before"))
     refused: Line | None = next((w for w in reversed(log.lines) if "Unauthorized" in w.text), None)
+    refusal = next((w for w in reversed(log.lines) if _REFUSAL.search(w.text)), Line(None, ""))
     return Controller(
         name=name,
         manifest=section.file(path) if path else None,
@@ -254,13 +258,15 @@ def _controller(section: Section, name: str) -> Controller:
         kubeconfig_state=conf.state,
         kubeconfig_mtime=conf.mtime,
         unauthorized_line=refused.text if refused else "",
-        refusal_line=next((w.text for w in reversed(log.lines) if _REFUSAL.search(w.text)), ""),
+        refusal_line=refusal.text,
+        refusal_at=refusal.at,
         log_path=log.path,
         log_written=log.written,
         restarts=log.restarts,
         run_before=int(before[0].at.timestamp()) if before and before[0].at else 0,
         lost_line=next((w.text for w in before if "leaderelection lost" in w.text.lower()), ""),
         unit=section.value(f"{name}.unit"),
+        ending=ending_of(section, f"{name}.words", bool(section.value(f"{name}.unit"))),
         service=unit_of(section, name),
         elects=section.value(f"{name}.elects").strip("\"'").lower() not in ("false", "f", "0"),
     )

@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached, unreached
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, ending_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import (
     Newest,
     Position,
@@ -69,6 +70,7 @@ class EtcdFacts:
     name: str = ""  # --name
     data_dir: str = ""  # on the node, whatever the pod calls it
     data_flag: str = ""  # --data-dir: the path as the process knows it
+    data_unmounted: bool = False  # no volume of the pod contains it, so the data ends with each container
     wal_dir: str = ""  # on the node
     data_real: str = ""  # where links lead from <data_dir>/member, if anywhere else
     dangling: str = ""  # a link on the way that leads nowhere: "PATH -> TARGET"
@@ -135,6 +137,7 @@ class EtcdFacts:
     rewound: int = 0  # epoch seconds of that, if clients may have seen later revisions than the data had
     unreached: tuple[Unreached, ...] = ()  # other members to which it has no connection, and none could be made
     fsyncs: Fsyncs | None = None  # as the first inspection of a run found them; None: not reported
+    ending: Ending = field(default_factory=Ending)
 
     @property
     def known_members(self) -> tuple[Member, ...]:
@@ -197,6 +200,7 @@ def parse(section: Section) -> EtcdFacts:
         snapshot_named=bool(section.value("snapshot_named")),
         restored=section.value("restored"),
         rewound=section.number("rewound"),
+        ending=ending_of(section, "words", bool(unit)),
     )
     facts = _of_unit(facts, section) if manifest is None else _with_flags(facts)
     facts = replace(facts, blocked=blocked(section, facts.blocked.user))
@@ -225,9 +229,11 @@ def _with_flags(facts: EtcdFacts) -> EtcdFacts:
     except ManifestUnreadable:
         return facts
     configured = _with_values(facts, flags)
+    mounts = [str(each.get("mountPath", "")).rstrip("/") + "/" for each in container.get("volumeMounts") or ()]
     return replace(
         configured,
         parses=True,
+        data_unmounted=bool(mounts and configured.data_dir) and not f"{configured.data_dir}/".startswith(tuple(mounts)),
         blocked=Blocked(user=user_of(pod, container)),
         rejoinable=_OWN_LINE.search(facts.manifest.content if facts.manifest else "") is not None,
         data_dir=_place(pod, container, configured.data_dir),
@@ -308,6 +314,8 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
 
 def _not_looked_at(facts: EtcdFacts, directory: str, wal: str) -> str:
     """The probe looks where its own, simpler reading of the manifest leads."""
+    if facts.data_unmounted:
+        return f"no hostPath in the manifest contains {facts.data_flag}"
     for configured, seen in ((facts.data_dir, directory), (facts.wal_dir, wal)):
         if configured.endswith(_NO_PLACE):
             return f"no hostPath in the manifest contains {configured.removesuffix(_NO_PLACE)}"

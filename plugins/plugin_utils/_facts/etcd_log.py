@@ -10,7 +10,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 
-__all__ = ["Blocked", "blocked", "log_words", "once_each", "user_of"]
+__all__ = ["Blocked", "blocked", "holder", "log_words", "once_each", "user_of"]
 
 
 @dataclass(frozen=True)
@@ -31,8 +31,8 @@ def blocked(section: Section, user: str = "") -> Blocked:
     rows = [row for line in (rights.text.splitlines() if rights is not None else ()) if (row := _RIGHTS.match(line))]
     closed = [row for row in rows if user not in row.group(1, 2) or not _may_use(row[3])] if user else []
     return Blocked(
-        _holder(section.value("port_holder")),
-        _holder(section.value("lock_holder")),
+        holder(section.value("port_holder")),
+        holder(section.value("lock_holder")),
         user,
         tuple(f"{row[4]}: {row[2]}, {row[3]}" for row in closed),
     )
@@ -57,7 +57,8 @@ def _may_use(mode: str) -> bool:
 _CONTAINER = re.compile(r"[0-9a-f]{64}")
 
 
-def _holder(text: str) -> str:
+def holder(text: str) -> str:
+    """What kr_holder has reported of a process, in words."""
     pid, __, rest = text.partition(" ")
     group, __, name = rest.partition(" ")
     if not name or pid == "0":

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
     with_key,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached, unreached
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, ending_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.former_names import NODE_PREFIX, older_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import (
@@ -27,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
     read_kubeconfig,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import Checkpoint, checkpoints
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import parse as parse_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
@@ -120,6 +122,7 @@ class KubeletFacts:
         ""  # the group of a container that is not in its pod's; only reported of containerd with cgroup v2
     )
     needs: PodNeeds = field(default_factory=PodNeeds)
+    ending: Ending = field(default_factory=Ending)
 
     @property
     def healthy(self) -> bool:
@@ -212,6 +215,7 @@ def _running(section: Section) -> KubeletFacts:
         cloud_provider=section.value("cloud_provider"),
         stray_container=section.value("stray_container"),
         needs=needs,
+        ending=ending_of(section, "journal", is_unit=True),
     )
 
 
@@ -356,5 +360,5 @@ def _admins(section: Section, client: Cert | None, cert_dir: str) -> tuple[Admin
 
 def _log(section: Section) -> tuple[str, ...]:
     output = section.outputs.get("journal")
-    lines = [line.strip() for line in (output.text if output else "").splitlines()]
-    return tuple(excerpt(line) for line in lines if _ERROR.search(line))[-20:]
+    said = [line.text.strip() for line in lines(output.text if output else "")]
+    return tuple(excerpt(line) for line in said if _ERROR.search(line))[-20:]

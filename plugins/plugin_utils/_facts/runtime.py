@@ -10,7 +10,9 @@ from dataclasses import dataclass, field
 
 import yaml
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, ending_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, read_units
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
@@ -18,11 +20,22 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_tex
 if sys.version_info >= (3, 11):
     import tomllib
 
-__all__ = ["CRICTL", "REFUSED", "WITHOUT_CRI", "Container", "Crash", "RuntimeFacts", "parse", "problem_of"]
+__all__ = [
+    "CRICTL",
+    "REFUSED",
+    "UNPARSABLE",
+    "WITHOUT_CRI",
+    "Container",
+    "Crash",
+    "RuntimeFacts",
+    "parse",
+    "problem_of",
+]
 
 CRICTL = "/etc/crictl.yaml"
 WITHOUT_CRI = "it turns off the CRI plugin (disabled_plugins)"
 REFUSED = "the CRI plugin does not load with it"
+UNPARSABLE = "it cannot be parsed"
 _CRI = ("cri", "io.containerd.grpc.v1.cri")
 
 # Its errors for a configuration that it does not accept; whatever else keeps it from loading has another cause.
@@ -68,6 +81,7 @@ class RuntimeFacts:
     config_problem: str = ""  # why the configuration does not parse, or empty
     imports_network: bool = False  # a file that it includes says where network plugins are
     cri_error: str = ""  # why containerd did not load its CRI plugin, if that is not the configuration's fault
+    cri_refusal: str = ""  # the same if it is
     config_secret: bool = False  # it holds credentials, so its content was not read
     live_restore: bool = False  # Docker is configured to let its containers outlive its own restart
     shim: str = (
@@ -84,6 +98,7 @@ class RuntimeFacts:
     )  # unit -> the directory of its data; reported along with crashes and is_idle
     crictl_problem: str = ""  # why crictl cannot read CRICTL, or empty
     ask_error: str = ""  # what the client said if the daemon did not answer
+    ending: Ending = field(default_factory=Ending)
 
     def container(self, name: str) -> Container | None:
         """The newest container of that name."""
@@ -110,10 +125,12 @@ def parse(section: Section) -> RuntimeFacts:
         answers=_answers(asked) if there or shim else None,
         containers=_containers(section, kind, asked),
         log_tail=_lines(section.outputs.get("log")),
+        ending=ending_of(section, "log", is_unit=True),
         active=section.value("active"),
         config_problem=(problem_of(config) or _refused(refusals)) if config else "",
         imports_network=bool(section.value("imports_network")),
         cri_error=cri_error,
+        cri_refusal="" if cri_error else _not_loaded(refusals),
         config_secret=section.value("config_secret") == "yes",
         live_restore=section.value("live_restore") == "yes",
         shim=shim,
@@ -144,7 +161,7 @@ def problem_of(config: FileFact) -> str:
             disabled = tomllib.loads(config.content).get("disabled_plugins") or ()
             return WITHOUT_CRI if any(str(name) in _CRI for name in disabled) else ""
     except ValueError as error:
-        return f"it cannot be parsed: {error}"
+        return f"{UNPARSABLE}: {error}"
     return ""
 
 
@@ -226,7 +243,7 @@ def _of_static_pods(rows: Iterable[re.Match[str] | None]) -> list[tuple[str, str
 
 
 def _lines(output: Output | None) -> tuple[str, ...]:
-    return tuple(line.strip() for line in output.text.splitlines() if line.strip()) if output else ()
+    return tuple(line.text.strip() for line in lines(output.text)) if output else ()
 
 
 def _int(text: str) -> int:

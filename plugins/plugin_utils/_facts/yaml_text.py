@@ -10,7 +10,7 @@ from typing import Any
 
 import yaml
 
-__all__ = ["first_yaml", "load_yaml"]
+__all__ = ["first_nodes", "first_yaml", "load_yaml"]
 
 _FAST = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _DEEP = 10_000  # levels; some ten thousand more exhaust the stack of its Python binding, which ends the process
@@ -30,6 +30,15 @@ def first_yaml(text: str) -> Any:
         return next(yaml.load_all(_plain(text), Loader=_loader(text)), None)
     except RecursionError:
         raise ValueError("it is nested too deeply") from None
+
+
+def first_nodes(text: str) -> yaml.Node | None:
+    """The same before it becomes values: each node knows its line. Raises yaml.YAMLError or ValueError."""
+    try:
+        root: yaml.Node | None = next(yaml.compose_all(_plain(text), Loader=_loader(text)), None)
+    except RecursionError:
+        raise ValueError("it is nested too deeply") from None
+    return root
 
 
 def _plain(text: str) -> str:

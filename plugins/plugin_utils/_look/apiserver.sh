@@ -14,7 +14,7 @@ kr_section_apiserver() {
   ! kr_own_listens || kr_listening=yes
   kr_val at "$KR_ARG_AT"
   kr_val listening "$kr_listening"
-  [ "$kr_listening" = yes ] || return 0
+  [ "$kr_listening" = yes ] || { kr_apiserver_ending; return 0; }
   if ! kr_have curl; then kr_val tool none; return 0; fi
   kr_val tool curl
   # livez only shows whether the kubelet's probe is let in: a silent etcd is waited for once, by readyz.
@@ -26,6 +26,12 @@ kr_section_apiserver() {
   case $KR_SAID in *'curl: (28)'* | *'[-]etcd'*) KR_SILENT=yes ;; esac
   case $kr_answer in @anonymous=no*) kr_val anonymous no; kr_probe_events ;; esac
   kr_text health "$kr_answer"
+  # It opens its port before it connects to etcd, so one that exits for lack of etcd listens half of the time.
+  case $kr_answer in *@code=[1-5]*) ;; *) kr_apiserver_ending ;; esac
+}
+
+kr_apiserver_ending() {
+  kr_ending words kube-apiserver "$APISERVER_UNIT" "$APISERVER_TEXT" ${APISERVER_MANIFEST:+"$APISERVER_MANIFEST"}
 }
 
 # kr_probe_events: what kubelet says of this API server's probes; it may go on for hours

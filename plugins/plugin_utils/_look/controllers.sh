@@ -27,6 +27,10 @@ kr_controller() {
   kr_val "$1.elects" "$KR_PICK"
   kr_log_tail "$1" "$5"
   [ -n "$5" ] || kr_run_before "$1"
+  # One that was started again a moment ago may exit as soon as it has won the election.
+  if [ -z "$KR_SINCE" ] || { [ -z "$5" ] && [ "${KR_LOG##*/}" != 0.log ] && kr_is_new 45; }; then
+    kr_ending "$1.words" "$1" "$5" "$3" ${4:+"$4"}
+  fi
   kr_pick "$3" secure-port "$2"
   if kr_listens "$KR_PICK"; then kr_val "$1.listening" yes; else kr_val "$1.listening" no; fi
 }

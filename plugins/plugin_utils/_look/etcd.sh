@@ -173,27 +173,14 @@ kr_etcd_log() {
   KR_ETCD_WORDS=$kr_said$NL$KR_ETCD_WORDS
 }
 
-# kr_etcd_blocked: who has the port or the database, or whose its data is, if its log says that this is in its way.
+# kr_etcd_blocked: who has the database, or whose its data is, if its log says that this is in its way.
 kr_etcd_blocked() {
-  case $KR_ETCD_WORDS in *': bind: address already in use'*)
-    kr_used=${KR_ETCD_WORDS%': bind: address already in use'*}
-    kr_etcd_port_holder "${kr_used##*:}" ;;
-  esac
   case $KR_ETCD_WORDS in *'flocked by another process'* | *'holds the file lock'*) kr_etcd_lock_holder ;; esac
   case $KR_ETCD_WORDS in *'permission denied'* | *'error listing data dir'*)
     kr_out rights stat -L -c '%u %U %A %n' "$kr_dir" "$kr_dir/member" "$kr_dir/member/snap" "$kr_db" \
       "$kr_wal" "$kr_wal"/*.wal
     [ -z "$ETCD_UNIT" ] || kr_out runs_as kr_limit 3 systemctl show --no-pager -p User "$ETCD_UNIT.service" ;;
   esac
-}
-
-kr_etcd_port_holder() {
-  case $1 in '' | *[!0-9]*) return 0 ;; esac
-  kr_w=$(awk -v port="$(printf ':%04X' "$1")" '
-    $4 == "0A" && substr($2, length($2) - 4) == port { print "socket:[" $10 "]"; exit }
-  ' /proc/net/tcp /proc/net/tcp6 2>/dev/null)
-  [ -z "$kr_w" ] || kr_etcd_holder port_holder "$(kr_limit 5 ls -l /proc/[0-9]*/fd 2>/dev/null |
-    awk -v held="-> $kr_w" '/fd:$/ { n = split($0, part, "/") } index($0, held) { print part[n - 1]; exit }')"
 }
 
 # Whoever waits for a lock has the file open, too: only the kernel knows who has it.
@@ -203,17 +190,9 @@ kr_etcd_lock_holder() {
     $2 == "FLOCK" && substr($6, length($6) - length(file) + 1) == file { print $5 }' /proc/locks 2>/dev/null); do
     for kr_f in "/proc/$kr_n/fd"/*; do
       # shellcheck disable=SC3013 # every shell of a node has -ef
-      if [ "$kr_f" -ef "$kr_db" ]; then kr_etcd_holder lock_holder "$kr_n"; return 0; fi
+      if [ "$kr_f" -ef "$kr_db" ]; then kr_holder lock_holder "$kr_n"; return 0; fi
     done
   done
-}
-
-# kr_etcd_holder KEY PID: its number, its unit or container, and its name. Of a socket of no process the number is 0.
-kr_etcd_holder() {
-  kr_comm=unknown KR_CGROUP=
-  [ -z "$2" ] || { kr_cgroup "/proc/$2"; read -r kr_comm <"/proc/$2/comm"; } 2>/dev/null
-  kr_cgroup_name=${KR_CGROUP##*/}
-  kr_val "$1" "${2:-0} ${kr_cgroup_name:--} $kr_comm"
 }
 
 # The last lines, and of a panic the line that names it (its stacks would push it out).
@@ -266,6 +245,7 @@ kr_section_etcd() {
   fi
   case $KR_ETCD_SAID in *'curl: (7)'*) ;; *) kr_etcd_peers "$kr_how" ;; esac
   [ "$kr_how" = healthy ] || { kr_etcd_logs; kr_etcd_blocked; }
+  [ "$kr_how" = healthy ] || kr_ending words etcd "$ETCD_UNIT" "$ETCD_TEXT" ${ETCD_MANIFEST:+"$ETCD_MANIFEST"}
   [ "$kr_how$kr_db_state" != unhealthyok ] || kr_val db_revision "$(kr_etcd_revision "$kr_db")"
   [ "$kr_how$kr_wal_state" != unhealthyok ] || kr_val position "$(kr_etcd_position "$kr_wal")"
   [ "$kr_how$KR_SET_SNAPSHOT" = healthy ] || kr_etcd_snapshots

@@ -149,7 +149,7 @@ kr_kubelet_state() {
   [ -n "$kr_pid" ] && [ "$kr_port" != 0 ] && kr_health=$(kr_kubelet_healthz "$kr_at" "$kr_port")
   kr_val healthz "$kr_health"
   if [ "$kr_health" != ok ] && [ "$kr_health" != listens ] && kr_have journalctl; then
-    kr_out journal kr_kubelet_words
+    kr_ending journal kubelet kubelet "$KUBELET_TEXT" "$KUBELET_CONFIG"
   fi
 }
 
@@ -159,24 +159,6 @@ kr_kubelet_stray() {
   for kr_d in "$1"/system.slice/containerd.service/kubepods*.slice:cri-containerd:*; do
     [ ! -d "$kr_d" ] || { kr_val stray_container "${kr_d##*/}"; return; }
   done
-}
-
-kr_kubelet_words() { kr_limit 4 journalctl -u kubelet.service -o cat --no-pager -n 6000 | kr_kubelet_errors; }
-
-# kr_kubelet_errors <LOG: of its last 400 lines, the last 30 that name an error; what it says of its flags is left out.
-# The goroutines that an old kubelet lists after a fatal error do not count: they are thousands of lines.
-# guard:            kr_kubelet_errors <FILE
-# leaves the node:  E1218 09:00:00.000000 1 run.go:74] "command failed" err="no such file: /var/lib/kubelet/config.yaml"
-# stays:            I1218 09:00:00.000000 1 flags.go:64] FLAG: --azure-client-secret="hunter2"
-# stays:            goroutine 1 [running]:\nmain.main({hunter2, 0x7})
-kr_kubelet_errors() {
-  awk '
-    /^([ \t]|goroutine |created by |$)/ || /^[a-z][^ ]*\(.*\)$/ { next }
-    { lines++ }
-    /^[EF][0-9][0-9][0-9][0-9] |^Error: |failed to run Kubelet|"command failed"|It has been 5m0s since/ {
-      said[++n] = substr($0, 1, 1000); at[n] = lines
-    }
-    END { for (i = n > 30 ? n - 29 : 1; i <= n; i++) if (at[i] > lines - 400) print said[i] }'
 }
 
 # kr_kubelet_plugins: what is registered with kubelet and is not known as a volume driver, which has

@@ -232,16 +232,26 @@ kr_kubelet_said() {
 # namespace, and in its image. Lines of hooks repeat the command, with its words.
 # guard:            kr_pod_errors m1 <FILE
 # leaves the node:  E1218 09:00:00.000000 1 pod.go:1] "Failed" err="no such file" pod="kube-system/etcd-m1"
+# leaves the node:  E1218 09:00:00.000000 1 file.go:1] "Could not process manifest file" path="/manifests/etcd.yaml"
+# stays:            E1218 09:00:00.000000 1 file.go:1] "Could not process manifest file" err="hunter2" path="/own.yaml"
+# stays:            E1218 09:00:00.000000 1 file.go:1] Can't process manifest file "/etcd.yaml": invalid pod: &{hunter2}
 # stays:            I1218 09:00:00.000000 1 flags.go:64] FLAG: --azure-client-secret="hunter2"
 # stays:            E1218 09:00:00.000000 1 x.go:1] "Failed" err="hunter2" pod="shop/etcd-backup"
 # stays:            E1218 09:00:00.000000 1 x.go:1] "Failed" err="own/kube-system/etcd-m1:hunter2" pod="own/etcd-m1"
 # stays:            E1218 09:00:00.000000 1 x.go:1] "PreStop hook" err="command 'a hunter2'" pod="kube-system/etcd-m1"
 kr_pod_errors() {
-  kr_static="(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)-$1"
+  kr_plane='(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)'
+  kr_static=$kr_plane-$1
   # Quotes in what others say are escaped. The second is how kubelets before 1.20 say it.
   kr_older="Error syncing pod [^ ]+ \(\"${kr_static}_kube-system\("
-  grep -E "^E[0-9]{4} [^]]*\] (.* pod=\"kube-system/$kr_static\"|$kr_older)" |
-    grep -vE "[Hh]ook|command '" | cut -c1-1200 | tail -n 24
+  kr_volume="Operation for .* pod \"$kr_static\" \(UID: \"$KR_STATIC_UID\"\)"
+  kr_refused="\"?(Could not|Can't) process manifest file.*/$kr_plane\.[a-z]+\""
+  grep -E -e "^E[0-9]{4} [^]]*\] (.* pod=\"kube-system/$kr_static\"|$kr_older|$kr_volume|$kr_refused)" \
+    -e "^[IW][0-9]{4} [^]]*\] \"(Pod admission denied|Failed to admit pod).* pod=\"kube-system/$kr_static\"" |
+    grep -vE "[Hh]ook|command '|invalid pod: &" | cut -c1-1200 | awk '
+      # Of what it repeats, only the last: the first error must not be pushed out.
+      { text = $0; sub(/^[^]]*\] /, "", text); gsub(/[0-9]/, "", text); line[NR] = $0; last[key[NR] = text] = NR }
+      END { for (i = 1; i <= NR; i++) if (last[key[i]] == i) print line[i] }' | tail -n 24
 }
 
 # kr_needs_reasons: of a healthy kubelet, why a component of which it has the manifest does not run; else its pods.

@@ -63,6 +63,7 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
             "guard",
             "pods",
             "pod_needs",
+            "ending",
         )
     ]
     layers = [read_script(_HERE / f"{file}.sh") for name in names for file in (*_MORE.get(name, ()), name)]

@@ -239,6 +239,6 @@ kr_section_runtime() {
   kr_runtime_panics
   [ -n "$KR_RUNTIME_UNIT" ] && kr_have systemctl || return 0
   kr_val active "$kr_state_of"
-  [ "$kr_state_of" = active ] || kr_out log kr_limit 3 journalctl -u "$KR_RUNTIME_UNIT.service" -n 15 --no-pager -o cat
+  [ "$kr_state_of" = active ] || kr_ending log runtime "$KR_RUNTIME_UNIT" "" ${kr_cfg:+"$kr_cfg"}
   return 0
 }

@@ -316,6 +316,7 @@ register(
             "pki.renewal_asked",
             "pki.cert_not_yet_valid",
             "pki.cert_unreadable",
+            "pki.certs_copied",
             "pki.names_missing",
             "pki.cert_untrusted",
             Case(_ADMIN, when=lambda finding, node, cluster: _ADMIN in cluster.allow),

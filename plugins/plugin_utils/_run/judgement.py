@@ -9,7 +9,7 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import without
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import raised, without
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import causes, judge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import after_renewal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
@@ -55,7 +55,7 @@ def judged(cluster: Cluster) -> Judgement:
     findings, outcomes = findings_of(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    return Judgement(findings, steps, refusals, unknown, outcomes)
+    return Judgement(raised(findings), steps, refusals, unknown, outcomes)
 
 
 def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:

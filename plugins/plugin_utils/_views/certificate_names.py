@@ -11,7 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds, plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["ca_keys", "ca_unproven", "is_foreign", "missing_names"]
+__all__ = ["ca_keys", "ca_unproven", "copied_from", "is_foreign", "missing_names"]
 
 
 def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
@@ -30,6 +30,26 @@ def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
         if name in certs
     }
     return {name: names for name, names in lacking.items() if names}
+
+
+def copied_from(node: Node, cluster: Cluster) -> tuple[str, tuple[str, ...]]:
+    """The master whose certificates this one has instead of its own, and which they are; else empty.
+
+    They lack this node's names, and have just those of a master that lacks none.
+    """
+    lacking = missing_names(node, cluster)
+    for other in cluster.masters if lacking else ():
+        own = missing_names(other, cluster)
+        same = tuple(name for name in lacking if name not in own and _names(node, name) == _names(other, name))
+        if same and not any(holds(node, address) for address in _addresses(node, same)):
+            return other.name, same
+    return "", ()
+
+
+def _addresses(node: Node, certificates: tuple[str, ...]) -> set[str]:
+    """In these certificates, without those that every node has, or may have."""
+    moving = {"127.0.0.1", "::1", *(node.kubelet.floating if node.kubelet is not None else ())}
+    return {san[3:] for name in certificates for san in _names(node, name) if san.startswith("IP:")} - moving
 
 
 def _names(node: Node, name: str) -> frozenset[str]:

@@ -8,11 +8,11 @@ from typing import Literal, NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import last_is
 
 __all__ = [
     "NEWER",
     "LogVerdict",
-    "Obstacle",
     "has_more",
     "inconsistent_consent",
     "is_blank",
@@ -68,13 +68,6 @@ _RAFT = re.compile(r"is out of range \[|conflict with committed entry")  # its p
 _FAULT = re.compile(r"\[signal SIG(BUS|SEGV)|^panic: ")
 _FATAL = re.compile(r'"level":"(?:fatal|panic)"|^panic: | C \| ')
 _DENIED = re.compile(r"permission denied|error listing data dir")  # etcd 3.4 does not say why
-_IN_USE = re.compile(r"listen tcp\S* (\S+): bind: address already in use")
-_LOCKED = re.compile(r"flocked by another process|holds the file lock")
-# Of etcd 3.3 to 3.5, of 3.4 with data of 3.6, and of 3.6 and newer.
-_NEWER = re.compile(
-    r"determined.cluster.version\W+(\d+\.\d+)"
-    r'|unsupported storage version.*?(\d+\.\d+)|version \\?"(\d+\.\d+)\S* is not supported'
-)
 _ELECTS = re.compile(r"is starting a new election at term")  # so it has its addresses, its database and its data
 _SERVES = re.compile(r"ready to serve client requests|serving client traffic")
 
@@ -146,29 +139,17 @@ def log_verdict(facts: EtcdFacts) -> LogVerdict | None:
     return None
 
 
-class Obstacle(NamedTuple):
-    """What keeps a member with good data from starting. why: the reason, if known; else only the line."""
+def obstacle(facts: EtcdFacts) -> str:
+    """What keeps a member with good data from starting: the newest line that is fatal, or says that it waits for a lock.
 
-    line: str
-    why: str = ""
-
-
-def obstacle(facts: EtcdFacts) -> Obstacle | None:
-    """By the newest line that is fatal, or says that it waits for a lock. None: there is none, or a later process has got past it."""
+    Empty: there is none, or a later process has got past it.
+    """
     for line in _lines(facts):
         if _ELECTS.search(line):
-            return None
-        if facts.blocked.lock and _LOCKED.search(line):
-            return Obstacle(shown(line), f"its database is locked by {facts.blocked.lock}")
-        if not _FATAL.search(line):
-            continue
-        if facts.blocked.port and (used := _IN_USE.search(line)):
-            return Obstacle(shown(line), f"{facts.blocked.port} uses its address {used[1]}")
-        if newer := _NEWER.search(line):
-            version = next(filter(None, newer.groups()))
-            return Obstacle(shown(line), f"its data is from etcd {version}, and its own version is older")
-        return Obstacle(shown(line))
-    return None
+            break
+        if _FATAL.search(line) or (facts.blocked.lock and last_is("database_locked", (line,))):
+            return shown(line)
+    return ""
 
 
 def _lines(facts: EtcdFacts) -> tuple[str, ...]:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import re
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import Match, cleaned, last_is
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_config import lost_settings
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import (
     has_cut_flags,
@@ -16,17 +15,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
 
 
-_CGROUP = "configured to not run on a host using cgroup v1"
-_UNKNOWN = re.compile(r"unknown flag: --([a-z0-9-]+)")
-_SETTING = re.compile(r"unrecognized feature gate: \w+")
-
-_DIFFERS = re.compile(r'kubelet cgroup driver: \\?"(\w+)\\?" is different from docker cgroup driver: \\?"(\w+)\\?"')
+def _exits_on(kubelet: KubeletFacts, rule: str) -> Match | None:
+    return None if kubelet.healthy else last_is(rule, kubelet.log_tail)
 
 
 def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:
     """The kubelet's cgroup driver and Docker's, if it last exited because they differ; else two empty strings."""
-    found = _DIFFERS.search(kubelet.log_tail[-1]) if kubelet.log_tail and not kubelet.healthy else None
-    return (found[1], found[2]) if found else ("", "")
+    found = _exits_on(kubelet, "cgroup_driver_differs")
+    return (found.groups["own"], found.groups["other"]) if found else ("", "")
 
 
 def rejected_flag(kubelet: KubeletFacts) -> str:
@@ -35,20 +31,20 @@ def rejected_flag(kubelet: KubeletFacts) -> str:
 
 
 def _unknown_flag(kubelet: KubeletFacts) -> str:
-    match = _UNKNOWN.search(kubelet.log_tail[-1]) if kubelet.log_tail and not kubelet.healthy else None
-    return match[1] if match else ""
+    found = _exits_on(kubelet, "flag_unknown")
+    flag = found.groups["subject"] if found else ""
+    return flag[2:] if flag.startswith("--") else ""
 
 
 def rejected_setting(kubelet: KubeletFacts) -> str:
     """The configuration error that keeps crashing it, as logged; empty: something else does, or it was stopped."""
-    restarts = kubelet.active == "activating" and bool(kubelet.log_tail)
-    found = _SETTING.search(kubelet.log_tail[-1]) if restarts else None
-    return found[0] if found else ""
+    is_rejected = kubelet.active == "activating" and _exits_on(kubelet, "feature_gate")
+    return cleaned(kubelet.log_tail[-1]) if is_rejected else ""
 
 
 def rejects_cgroup(kubelet: KubeletFacts) -> bool:
     """Whether it last exited because the machine uses cgroup v1."""
-    return not kubelet.healthy and bool(kubelet.log_tail) and _CGROUP in kubelet.log_tail[-1]
+    return _exits_on(kubelet, "cgroup_v1") is not None
 
 
 def needed_to_start(node: Node, cluster: Cluster) -> list[str]:

@@ -265,8 +265,7 @@ def test_the_fatal_error_of_a_kubelet_is_found_before_thousands_of_goroutines(sh
     (tmp_path / "log").write_text(
         f"{fatal}\n" + "goroutine 1 [running]:\nk8s.io/klog.stacks(0x1, 0x2)\n\t/klog.go:1\n\n" * 500
     )
-    journal = f'kr_limit() {{ tail -n "$9" {tmp_path}/log; }}'
-    said = probe_section(shell, f"{journal}; kr_out said kr_kubelet_words").outputs["said"].text
+    said = probe_section(shell, f'kr_text said "$(kr_last_words <{tmp_path}/log)"').outputs["said"].text
     cluster = changed(LEGACY, "w1", "kubelet", active="activating", healthz="", log_tail=tuple(said.splitlines()))
     assert [step.kind for step in plan(cluster, judge(cluster)[0])[0]] == ["container_remove", "kubelet_start"]
 

@@ -50,16 +50,23 @@ FLOCKED = '{"level":"info","msg":"db file is flocked by another process, or taki
 def test_what_keeps_it_from_starting_is_said_in_the_finding(line: str, why: str) -> None:
     stopped = facts(2, **SILENT, log_tail=(line,), blocked=Blocked(HOLDER, "etcdutl (PID 99)"))
     (finding,), steps, refusals = decide(cluster(facts(1), stopped, facts(3)))
-    assert (finding.id, finding.summary) == ("etcd.member_unreachable@m2", f"etcd on m2 does not start: {why}")
+    place = "; see image (line 7 of its manifest)" if "version" in why else ""
+    assert (finding.id, finding.summary) == ("etcd.member_unreachable@m2", f"etcd exits: {why}{place}")
     assert (finding.evidence[0], steps, refusals) == (line, (), ())
 
 
-@pytest.mark.parametrize("line", [IN_USE, '{"level":"fatal","msg":"discovery failed","error":"something new"}'])
-def test_the_last_fatal_line_is_evidence_also_where_nobody_is_in_its_way_now(line: str) -> None:
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        (IN_USE, "listen tcp 10.77.0.12:2380: bind: address already in use"),
+        ('{"level":"fatal","msg":"discovery failed","error":"something new"}', "something new"),
+    ],
+)
+def test_the_last_fatal_line_is_the_headline_also_where_nobody_is_in_its_way_now(line: str, message: str) -> None:
     older = '{"level":"fatal","msg":"older"}'
     stopped = facts(2, **SILENT, log_tail=(older, line, '{"level":"info","msg":"goodbye"}'))
     (finding,), _, _ = decide(cluster(facts(1), stopped, facts(3)))
-    assert finding.summary == "etcd on m2 does not answer, although it has its data"
+    assert (finding.summary, finding.settling) == (f"etcd exits: {message}", True)
     assert (line in finding.evidence, older in finding.evidence) == (True, False)
 
 
@@ -69,14 +76,12 @@ def test_what_a_later_process_has_got_past_is_no_obstacle(listening: bool) -> No
     elects = '{"level":"info","msg":"b1 is starting a new election at term 5"}'
     silent = {**SILENT, "listening": listening, "blocked": Blocked("etcd (PID 812, etcd.service)")}
     for log in ({"log_tail": (IN_USE, elects)}, {"log_tail": (elects,), "log_previous": (IN_USE,)}):
-        assert obstacle(facts(2, **silent, **log)) is None
-    said = obstacle(facts(2, **silent, log_tail=(elects, IN_USE)))
-    assert said is not None
-    assert said.why
+        assert obstacle(facts(2, **silent, **log)) == ""
+    assert obstacle(facts(2, **silent, log_tail=(elects, IN_USE))) == IN_USE
 
 
 def test_a_database_that_takes_long_to_open_is_not_called_locked() -> None:
-    assert obstacle(facts(2, **SILENT, log_tail=(FLOCKED,))) is None
+    assert obstacle(facts(2, **SILENT, log_tail=(FLOCKED,))) == ""
 
 
 def test_what_it_says_itself_is_no_consequence_of_another_finding() -> None:

@@ -1,0 +1,114 @@
+# shellcheck shell=sh
+# How a component ended: its last words, its exit status, and the state of the files and ports that they name. Each
+# section reads it only for a component that does not work.
+
+# kr_ending NAME COMPONENT UNIT FLAGS [FILE…]: NAME is that of the output with its words; the names of the other records
+# begin like it, up to its dot. UNIT is empty for a static pod. FILE: its manifest or configuration.
+kr_ending() {
+  kr_end_name=$1 kr_end_key=${1%"${1##*.}"} kr_end_flags=$4 kr_end_words='' kr_end_files=''
+  if [ -n "$3" ]; then
+    kr_end_words=$(kr_log_end 4 "$3.service" 6000 0 | kr_last_words)
+    kr_text "$kr_end_name" "$kr_end_words"
+    kr_end_files=$(kr_unit_sources "$3")
+  else
+    kr_ending_containers "$2"
+  fi
+  shift 4
+  date "+val$TAB${kr_end_key}ending_at$TAB%s"
+  kr_out "${kr_end_key}paths" kr_ending_paths "$@"
+  case $kr_end_words in *': bind: address already in use'*)
+    kr_end_port=${kr_end_words%': bind: address already in use'*}
+    kr_port_holder "${kr_end_key}port_holder" "${kr_end_port##*:}" ;;
+  esac
+}
+
+# kr_ending_containers COMPONENT: the newest container, and the one before it in the same pod: the newest may still be
+# on its way to the same error.
+kr_ending_containers() {
+  kr_pod_log "$1"
+  kr_end_n=${KR_LOG##*/} kr_end_n=${kr_end_n%.log}
+  case $kr_end_n in '' | *[!0-9]*) return 0 ;; esac
+  kr_ending_container "$kr_end_name" "$1" "$KR_LOG"
+  kr_ending_container "$kr_end_name.before" "$1" "${KR_LOG%/*}/$((kr_end_n - 1)).log"
+}
+
+# kr_ending_container NAME COMPONENT LOG: containerd's own file is read, because many nodes have no crictl.
+kr_ending_container() {
+  [ -e "$3" ] || return 0
+  kr_end_said=$(kr_limit 3 tail -n 6000 "$3" | tr -d '\000' | kr_last_words)
+  kr_text "$1" "$kr_end_said"
+  kr_end_words=$kr_end_said$NL$kr_end_words
+  for kr_end_link in /var/log/containers/"$2"-*_kube-system_"$2"-*.log; do
+    # shellcheck disable=SC3013 # every shell of a node has -ef
+    [ "$kr_end_link" -ef "$3" ] || continue
+    kr_end_id=${kr_end_link##*-} kr_end_id=${kr_end_id%.log}
+    if [ "$KR_RUNTIME" = containerd ]; then
+      kr_end_root=$(sed -n "/^ *\[/q; s/^ *root *= *[\"']\([^\"']*\).*/\1/p" /etc/containerd/config.toml 2>/dev/null)
+      kr_out "$1.status" cat "${kr_end_root:-/var/lib/containerd}/io.containerd.grpc.v1.cri/containers/$kr_end_id/status"
+    elif [ "$KR_RUNTIME" = docker ] && kr_find_own dockerd; then # a question to a stopped Docker would start it
+      kr_out "$1.status" kr_limit 3 docker inspect --format '{{json .State}}' "$kr_end_id"
+    fi
+  done
+}
+
+# kr_last_words <LOG: of a container or a unit, the last 40 lines that are no routine. Left out are the help that a
+# program prints after a wrong flag, and the goroutines after a fatal error: they can be thousands of lines.
+# guard:            kr_last_words <FILE
+# leaves the node:  E1218 09:00:00.000000 1 run.go:74] "command failed" err="no such file: /var/lib/kubelet/config.yaml"
+# leaves the node:  2026-12-18T09:00:00.1Z stderr F Error: unknown flag: --insecure-port
+# leaves the node:  2026-12-18T09:00:00+0000 w1 systemd[1]: kubelet.service: Failed with result 'exit-code'.
+# leaves the node:  E1218 09:00:00.000000 1 run.go:72] "command failed" err=<\n\tfailed to validate kubelet flags
+# stays:            I1218 09:00:00.000000 1 flags.go:64] FLAG: --azure-client-secret="hunter2"
+# stays:            goroutine 1 [running]:\nmain.main({hunter2, 0x7})
+# stays:            2026-12-18T09:00:00.1Z stderr F {"level":"info","msg":"Running: ","args":["--password=hunter2"]}
+# stays:            {"log":"{\"level\":\"info\",\"args\":[\"--password=hunter2\"]}"}
+# stays:            time="2026-12-18T09:00:00Z" level=info msg="starting cri plugin" config="{auth: hunter2}"
+# stays:            Usage:\n  kubelet [flags]\nFlags:\n      --token string (default "hunter2")
+kr_last_words() {
+  awk '
+    {
+      text = $0
+      if (!sub(/^[0-9-]+T[^ ]+ (std(out|err) [FP]|[^ ]+ [^ :]+:) ?/, "", text) && sub(/^[{]"log":"/, "", text)) {
+        sub(/(\\n)?","stream":.*/, "", text); sub(/^(\\t|\\u0009)/, "\t", text); sub(/\\u003c$/, "<", text)
+      }
+      indented = text ~ /^[ \t]/
+      if (!indented) goes_on = 0
+    }
+    text == "" || indented && goes_on-- <= 0 { next }
+    text ~ /^(goroutine |created by |Flag --|[A-Za-z ]*([Ff]lags|Usage|USAGE|OPTIONS|COMMANDS):$)/ { next }
+    text ~ /^[a-z][^ ]*\(.*\)$|^(I[0-9][0-9][0-9][0-9]|[0-9-]+ [0-9:.]+ [IND] [|]) |^[{].*"v\\?":[0-9]/ { next }
+    text ~ /: (Unit process|Found left-over process|This usually indicates) / { next } # of systemd, for each container
+    text ~ /level=(info|debug|trace) |^[{]\\?"level\\?":\\?"(info|debug)/ { next }
+    {
+      if (text ~ /=<$/) goes_on = 3 # a message of several lines
+      said[++n % 40] = substr($0, 1, 1200)
+    }
+    END { for (i = n > 40 ? n - 39 : 1; i <= n; i++) print said[i % 40] }'
+}
+
+# kr_ending_paths FILE…: of the paths in its words, its flags and these files, those that exist on the node: when each
+# last changed, and its type. By ctime, because a file that was put back has its old mtime.
+kr_ending_paths() {
+  kr_end_paths=$({ printf '%s\n' "$kr_end_files" "$@" "$kr_end_flags" "$kr_end_words"; cat /dev/null "$@"; } 2>/dev/null |
+    grep -oE '/[A-Za-z0-9_.@+-][A-Za-z0-9_./@+-]*' | sort -u | head -n 400)
+  # shellcheck disable=SC2086 # a list of paths, without blanks and patterns
+  kr_limit 3 stat -L -c '%Z %A %n' / $kr_end_paths 2>/dev/null
+}
+
+# kr_port_holder KEY PORT: the process that listens there.
+kr_port_holder() {
+  case $2 in '' | *[!0-9]*) return 0 ;; esac
+  kr_w=$(awk -v port="$(printf ':%04X' "$2")" '
+    $4 == "0A" && substr($2, length($2) - 4) == port { print "socket:[" $10 "]"; exit }
+  ' /proc/net/tcp /proc/net/tcp6 2>/dev/null)
+  [ -z "$kr_w" ] || kr_holder "$1" "$(kr_limit 5 ls -l /proc/[0-9]*/fd 2>/dev/null |
+    awk -v held="-> $kr_w" '/fd:$/ { n = split($0, part, "/") } index($0, held) { print part[n - 1]; exit }')"
+}
+
+# kr_holder KEY PID: its number, its unit or container, and its name. Of a socket of no process the number is 0.
+kr_holder() {
+  kr_comm=unknown KR_CGROUP=
+  [ -z "$2" ] || { kr_cgroup "/proc/$2"; read -r kr_comm <"/proc/$2/comm"; } 2>/dev/null
+  kr_cgroup_name=${KR_CGROUP##*/}
+  kr_val "$1" "${2:-0} ${kr_cgroup_name:--} $kr_comm"
+}

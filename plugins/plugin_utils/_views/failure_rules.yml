@@ -1,0 +1,423 @@
+---
+# Why components fail. The first rule whose pattern is in the message counts, so the specific ones come first.
+#
+# pattern  a regular expression. Its group "subject" is the flag, setting or value to look for in the configuration.
+# check    what is examined on the node before the rule is believed: see failure_checks.py.
+# about    a regular expression for KEY=VALUE: only such lines of the configuration can be meant.
+# cause    the headline. {place} is the key with its line, {message} the cleaned message; other names are groups.
+#          If a name has no value, the message is the headline.
+# sample   what a real program wrote, without its time, and shortened; if it wrote nothing, how it ended.
+
+# The kubelet does not create the container.
+- name: word_is_mapping
+  pattern: 'cannot unmarshal object into Go struct field Container\S*\.(?:command|args)'
+  check: setting
+  about: '^(?:command|args)\.'
+  cause: "{place} has a colon and a blank, so YAML reads it as a mapping"
+  advice: write the flag as --name=value, or put it in quotes
+  sample: >-
+    "Could not process manifest file" err="/etc/kubernetes/manifests/kube-controller-manager.yaml: couldn't parse as pod(json: cannot
+    unmarshal object into Go struct field Container.spec.containers.command of type string), please check config file"
+- name: api_object_in_static_pod
+  pattern: 'static pods may not reference (?P<what>\w+)'
+  check: setting
+  about: '(?i)secretKeyRef|secretRef|secretName|configMap|serviceAccountName|persistentVolumeClaim'
+  cause: "{place} refers to {what}, which a static pod cannot use"
+  advice: put the value into the manifest, or into a file that a hostPath volume contains
+  sample: >-
+    "Could not process manifest file" err="static pods may not reference secrets" path="/etc/kubernetes/manifests/kube-scheduler.yaml"
+- name: volume_unknown
+  pattern: 'volumeMounts\[\d+\]\.name: Not found: "(?P<subject>[^"]+)"'
+  check: setting
+  about: '^volumeMounts\.'
+  cause: "{place} mounts the volume {subject}, which the manifest does not define"
+  advice: give the mount the name of one of the volumes, or add that volume
+  sample: >-
+    "Could not process manifest file" err="invalid pod: [spec.containers[0].volumeMounts[0].name: Not found: \"kubeconf\"]"
+- name: host_path_wrong
+  pattern: 'hostPath type check failed: (?P<subject>\S+) is not a (?P<what>[\w ]+)'
+  check: setting
+  about: 'hostPath\.path='
+  cause: "{place} names {subject}, which is not a {what} on the host"
+  advice: create it, or correct the path or the type of the volume
+  sample: >-
+    Error: MountVolume.SetUp failed for volume "kubeconfig" (UniqueName:
+    "kubernetes.io/host-path/881cb79eb6a4511e9c077b51fa4ad9d7-kubeconfig") pod "kube-scheduler-m1" (UID:
+    "881cb79eb6a4511e9c077b51fa4ad9d7") : hostPath type check failed: /etc/kubernetes/schedule.conf is not a file
+- name: image_unavailable
+  pattern: '(?:ErrImage\w+|ImagePullBackOff|InvalidImageName)(?!.*sandbox image)'
+  check: setting
+  about: '^image='
+  cause: "{place} names {value}, which is not on the node and cannot be pulled"
+  advice: correct the name and the tag of the image, or make its registry reachable
+  sample: >-
+    "Error syncing pod, skipping" err="failed to \"StartContainer\" for \"kube-scheduler\" with ErrImagePull: \"failed to pull and
+    unpack image \\\"registry.k8s.io/kube-scheduler:v1.34.99\\\": failed to resolve image"
+- name: program_missing
+  pattern: 'exec: "(?P<subject>[^"]+)": (?:executable file not found|stat \S+ no such file|permission denied)'
+  check: setting
+  about: '^(?:command|args)=|^-'
+  cause: "{place} names the program {subject}, which its image does not have"
+  advice: the first item of the command must be the program of the component
+  sample: >-
+    "Error syncing pod, skipping" err="failed to \"StartContainer\" for \"kube-scheduler\" with RunContainerError: \"failed to create
+    containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process:
+    exec: \\\"kube-schedular\\\": executable file not found in $PATH\""
+- name: requests_too_high
+  pattern: '(?:\(res: |Insufficient |enough resource: )(?P<subject>[\w-]+)'
+  check: setting
+  about: '^resources\.\w+\.'
+  cause: "{place} asks for more {subject} than the node has left"
+  advice: lower the request
+  sample: >-
+    "Pod admission denied" pod="kube-system/kube-scheduler-m1" reason="UnexpectedAdmissionError" message="Unexpected error while
+    attempting to recover from admission failure: preemption: error finding a set of pods to preempt: no set of running pods found to
+    reclaim resources: [(res: cpu, q: 398550), ]"
+
+# systemd does not start the program.
+- name: unit_program_missing
+  pattern: 'Failed (?:at step EXEC spawning|to locate executable|to execute) (?P<subject>\S+): (?P<why>.*)'
+  check: setting
+  about: '^Exec'
+  cause: "{place} names {subject}, which systemd cannot run: {why}"
+  advice: correct the path or install the program, then run systemctl daemon-reload
+  sample: "kubelet.service: Failed at step EXEC spawning /usr/local/bin/kubelet: No such file or directory"
+- name: unit_environment_missing
+  pattern: 'Failed to load environment files'
+  check: absent_path
+  about: '^EnvironmentFile=/'
+  cause: "{place} names {value}, which does not exist"
+  advice: create the file, or put a dash before its path, then run systemctl daemon-reload
+  sample: "containerd.service: Failed to load environment files: No such file or directory"
+- name: unit_started_twice
+  pattern: 'more than one ExecStart= setting'
+  check: setting
+  about: '^ExecStart=.'
+  cause: "{place} adds a second command, so systemd refuses the unit"
+  advice: put an empty ExecStart= before it, then run systemctl daemon-reload
+  sample: >-
+    kubelet.service: Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services. Refusing.
+- name: unit_command_failed
+  pattern: '^a command of its unit failed'
+  check: setting
+  about: '^ExecStartP(?:re|ost)=.'
+  cause: "{place} fails: {message}"
+  advice: correct that command, or put a dash before it, then run systemctl daemon-reload
+  sample: a command of its unit failed, exit code 1
+
+# Codes of their own depend on these.
+- name: bootstrap_missing
+  pattern: 'unable to load bootstrap kubeconfig'
+  check: nothing
+  cause: its own credential is unusable, so it asks for a bootstrap kubeconfig
+  advice: repair the kubelet's kubeconfig or client certificate; the bootstrap file itself is not needed
+  sample: >-
+    "command failed" err="failed to run Kubelet: unable to load bootstrap kubeconfig: stat /etc/kubernetes/bootstrap-kubelet.conf: no
+    such file or directory"
+- name: cgroup_v1
+  pattern: 'configured to not run on a host using cgroup v1'
+  check: nothing
+  cause: its version does not accept cgroup v1
+  advice: "boot the machine with cgroup v2, or set failCgroupV1: false"
+  sample: kubelet is configured to not run on a host using cgroup v1. cgroup v1 support is unsupported
+- name: cgroup_driver_differs
+  pattern: 'kubelet cgroup driver: "(?P<own>\w+)" is different from docker cgroup driver: "(?P<other>\w+)"'
+  check: setting
+  about: '(?i)cgroup-?driver='
+  cause: its cgroup driver is {own}, and that of Docker {other}
+  advice: give the kubelet the driver of Docker
+  sample: 'misconfiguration: kubelet cgroup driver: \"systemd\" is different from docker cgroup driver: \"cgroupfs\"'
+- name: sandbox_lost
+  pattern: 'no PodsandBox found with Id'
+  check: nothing
+  cause: the runtime has a container whose sandbox is lost
+  advice: remove the exited containers of that sandbox
+  sample: "Failed to start ContainerManager: no PodsandBox found with Id 'f8'"
+- name: swap_on
+  pattern: '(?i)running with swap on is not supported'
+  check: nothing
+  cause: swap is on
+  advice: "turn swap off, or set failSwapOn: false"
+  sample: "failed to run Kubelet: running with swap on is not supported, please disable swap"
+- name: pid_file_left
+  pattern: 'pid file found'
+  check: nothing
+  cause: the pid file of an earlier one is left
+  advice: delete the pid file if no daemon runs
+  sample: "failed to start daemon: pid file found, ensure docker is not running or delete /var/run/docker.pid"
+- name: database_locked
+  pattern: 'flocked by another process|holds the file lock'
+  check: lock
+  cause: its database is locked by {holder}
+  advice: end that process
+  sample: '{"level":"info","msg":"db file is flocked by another process, or taking too long","path":"/var/lib/etcd/member/snap/db"}'
+- name: data_newer
+  pattern: '(?:determined.cluster.version\W+|unsupported storage version.*?|version "(?=\d\S* is not supported))(?P<version>\d+\.\d+)'
+  check: setting
+  about: '^(?:image|ExecStart)='
+  cause: its data is from etcd {version}, and its own version is older
+  advice: run the version of etcd that wrote the data
+  sample: >-
+    {"level":"fatal","msg":"invalid downgrade; server version is lower than determined cluster
+    version","current-server-version":"3.5.24","determined-cluster-version":"3.6"}
+- name: disk_unusable
+  pattern: 'no space left on device|disk quota exceeded|read-only file system|input/output error|structure needs cleaning|bad message'
+  check: nothing
+  cause: "{message}"
+  advice: make room on that file system, or repair it; a pod's mount may also be readOnly
+  sample: "failed to start daemon: Unable to get the TempDir under /var/lib/docker: mkdir /var/lib/docker/tmp: no space left on device"
+- name: files_exhausted
+  pattern: 'too many open files'
+  check: nothing
+  cause: "it cannot open or watch more files: {message}"
+  advice: raise fs.inotify.max_user_instances, and restart it
+  sample: "failed to create CRI service: failed to create fsnotify watcher: too many open files"
+- name: snapshotter_missing
+  pattern: 'failed to find snapshotter "(?P<subject>[^"]+)"'
+  check: setting
+  about: 'snapshotter='
+  cause: the snapshotter {subject} is not available
+  advice: check whether the kernel has the file system that its snapshotter needs (lsmod)
+  sample: 'level=warning msg="failed to load plugin" error="failed to find snapshotter \"zfs\"" id=io.containerd.cri.v1.images'
+
+# Flags.
+- name: flag_unknown
+  pattern: '(?:unknown flag: |unknown shorthand flag: .* in |flag provided but not defined: )(?P<subject>--?[\w.-]+)'
+  check: flag
+  cause: "{place} is not a flag of this version"
+  advice: remove the flag, or correct its name
+  sample: "Error: unknown flag: --insecure-port"
+- name: flag_invalid
+  pattern: 'invalid (?:argument|(?:boolean )?value) "(?P<given>.*?)" for (?:flag )?"?(?:-\w, )?(?P<subject>[\w-]+)"?(?: flag)?: (?P<why>.*)'
+  check: flag
+  cause: '{place} cannot have the value "{given}": {why}'
+  advice: correct the value
+  sample: 'Error: invalid argument "60" for "--request-timeout" flag: time: missing unit in duration "60"'
+- name: stray_word
+  pattern: '(?:does not take any arguments, got \["|unknown command:? "?|"(?=[^"]+" is not a valid flag))(?P<subject>[^"]+)'
+  check: flag
+  cause: "{place} has the word {subject}, which is not a flag"
+  advice: write each flag as one item, --name=value
+  sample: 'Error: "kube-apiserver" does not take any arguments, got ["stray"]'
+- name: feature_gate
+  pattern: '(?:unrecognized feature gate:|cannot set feature gate) (?P<subject>\w+)'
+  check: flag
+  about: '(?i)feature-?gates'
+  cause: "{place} sets the feature gate {subject}, which this version does not have or has locked"
+  advice: remove that feature gate
+  sample: '"command failed" err="cannot set feature gate SidecarContainers to false, feature is locked to true"'
+- name: variable_shadowed
+  pattern: 'conflicting environment variable.*?(?P<subject>ETCD_\w+)'
+  check: setting
+  cause: "{place} sets what a flag sets, too"
+  advice: remove the variable or the flag
+  sample: >-
+    {"level":"fatal","msg":"conflicting environment variable is shadowed by corresponding command-line flag (either unset environment
+    variable or disable flag))","environment-variable":"ETCD_NAME"}
+- name: flags_disagree
+  pattern: >-
+    (?:(?:must|should) be specified together|is a required flag|flag cannot be set when|invalid port value|unknown API version|invalid
+    value .*--\S+)
+  check: flag
+  cause: "{message}"
+  advice: set the flags as the message says
+  sample: '"command failed" err="oidc-issuer-url and oidc-client-id must be specified together when any oidc-* flags are set"'
+- name: lease_times
+  pattern: '(?:leaseDuration|renewDeadline) must be greater than'
+  check: setting
+  about: '(?i)lease-?duration|renew-?deadline|retry-?period'
+  cause: "{message}"
+  advice: make the lease last longer than its renewal may take
+  sample: "panic: leaseDuration must be greater than renewDeadline"
+- name: network_invalid
+  pattern: '(?i)invalid CIDR|not a valid cidr|cidr mask size|out the range of cluster cidr'
+  check: setting
+  about: '(?i)cidr|ip-range'
+  cause: "{message}"
+  advice: give it the network that the cluster was created with
+  sample: '"Error starting controllers" err="invalid CIDR[0]: <nil> (invalid CIDR address: 10.244.0.0/33)"'
+- name: member_name_unknown
+  pattern: "couldn't find local name \"(?P<subject>[^\"]+)\""
+  check: setting
+  about: '(?i)name='
+  cause: "{place} calls it {subject}, which is not in --initial-cluster"
+  advice: give it the name that it has in --initial-cluster
+  sample: >-
+    {"level":"fatal","msg":"discovery failed","error":"couldn't find local name \"m9\" in the initial cluster configuration"}
+
+# Files of the configuration.
+- name: quantity_invalid
+  pattern: "quantities must match the regular expression|unable to parse quantity's suffix"
+  check: setting
+  about: '^(?!.*Period).*(?i:resources\.|eviction|reserved|size|memory).*[=<][\d.]+(?![\d.]|(?:[KMGTPE]i|[mkMGTPE%])?(?:,|$))'
+  cause: "{place} has the amount {value}, whose unit is unknown"
+  advice: write amounts like 100Mi, 2Gi or 250m
+  sample: >-
+    "command failed" err="failed to run Kubelet: quantities must match the regular expression
+    '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
+- name: type_wrong
+  pattern: 'cannot (?:unmarshal|decode TOML) (?P<what>\w+).* into (?:Go )?struct field \S*\.(?P<subject>[\w-]+) of type (?P<kind>[^\s)]+)'
+  check: setting
+  cause: "{place} must be of type {kind}, not {what}"
+  advice: correct the value; mind its quotes and its indentation
+  sample: "containerd: toml: cannot decode TOML string into struct field config.RuntimeConfig.RestrictOOMScoreAdj of type bool"
+- name: version_unknown
+  pattern: 'no kind "\w+" is registered for version "(?P<subject>[^"]+)"|expected containerd config version'
+  check: setting
+  about: '^(?:apiVersion|kind|version)=|^-'
+  cause: "{message}"
+  advice: use a version of the file's format that this program knows
+  sample: >-
+    "command failed" err="no kind \"KubeSchedulerConfiguration\" is registered for version \"kubescheduler.config.k8s.io/v1beta2\" in
+    scheme \"pkg/scheduler/apis/config/scheme/scheme.go:29\""
+- name: defined_twice
+  pattern: 'toml: (?:table|key) (?P<what>\S+) (?:already exists|is already defined)'
+  check: syntax
+  cause: "{place} defines {what} a second time"
+  advice: merge the two into one
+  sample: "containerd: failed to unmarshal TOML: toml: table registry already exists"
+- name: syntax_wrong
+  pattern: '\b(?:yaml|toml): |failed to load TOML|invalid character .* (?:looking for|after|in string)|unexpected end of JSON'
+  check: syntax
+  cause: "{place} cannot be parsed: {why}"
+  advice: correct that line, or the one before it
+  sample: "containerd: failed to unmarshal TOML at row 11 column 7: toml: incomplete number"
+- name: pod_invalid
+  pattern: "invalid pod: |couldn't parse as pod|CreateContainerConfigError|Pod admission denied"
+  check: setting
+  cause: "{message}"
+  advice: correct the manifest
+  sample: >-
+    "Could not process manifest file" err="invalid pod: [spec.containers[0].ports[0].containerPort: Invalid value: 102570: must be
+    between 1 and 65535, inclusive]"
+- name: setting_invalid
+  pattern: 'invalid configuration: |strict decoding error|failed to verify flags|failed to validate kubelet|unable to configure the Docker'
+  check: setting
+  cause: "{message}"
+  advice: correct the setting as the message says
+  sample: >-
+    "command failed" err="failed to validate kubelet configuration, error: invalid configuration: imageGCLowThresholdPercent
+    (--image-gc-low-threshold) 80 must be less than imageGCHighThresholdPercent (--image-gc-high-threshold) 50, path:
+    &TypeMeta{Kind:,APIVersion:,}"
+- name: reserved_too_much
+  pattern: 'invalid Node Allocatable configuration. Resource "(?P<subject>[\w-]+)"'
+  check: setting
+  about: '(?i)reserved|eviction'
+  cause: "{place} reserves more {subject} than the node has"
+  advice: lower the reservation
+  sample: >-
+    "Failed to start ContainerManager" err="invalid Node Allocatable configuration. Resource \"memory\" has a reservation of
+    {{9663781273600 0} {<nil>}  BinarySI} but capacity of {{25273536512 0} {<nil>}  BinarySI}. Expected capacity >= reservation."
+- name: cpu_policy
+  pattern: 'unable to determine reserved CPU resources|unknown policy: '
+  check: setting
+  about: '(?i)manager-?policy='
+  cause: "{message}"
+  advice: the policies are none and static, and static needs reserved CPUs
+  sample: '"command failed" err="failed to run Kubelet: [cpumanager] unable to determine reserved CPU resources for static policy"'
+
+# What the configuration names.
+- name: runtime_unreachable
+  pattern: 'dial unix:? (?P<subject>/\S+): connect|Cannot connect to the Docker daemon|unknown service runtime\.'
+  check: socket
+  about: '(?i)endpoint='
+  cause: no container runtime listens at {subject}
+  advice: start the container runtime, or give the kubelet its socket
+  sample: >-
+    "command failed" err="failed to run Kubelet: validate service connection: validate CRI v1 runtime API for endpoint
+    \"unix:///run/containerd/containerd2.sock\": rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while
+    dialing: dial unix /run/containerd/containerd2.sock: connect: no such file or directory\""
+- name: file_missing
+  pattern: '(?:open|stat|lstat|mkdir) (?P<subject>[^\s:]+): no such file or directory'
+  check: file
+  cause: "{place} names {what}"
+  advice: correct the path or create the file; a pod also needs a volume and a mount that contain it
+  sample: '"command failed" err="open /etc/kubernetes/tokens.csv: no such file or directory"'
+- name: file_is_directory
+  pattern: '(?:read|open) (?P<subject>/[^\s:]+): is a directory'
+  check: setting
+  cause: "{place} names {subject}, which is a directory"
+  advice: a volume of type DirectoryOrCreate makes a directory where a file is missing; replace it with the file
+  sample: '"command failed" err="loading audit policy file: failed to read file path \"/root/t\": read /root/t: is a directory"'
+- name: file_closed
+  pattern: '(?:open|stat|mkdir) (?P<subject>/[^\s:]+): (?P<why>permission denied)'
+  check: access
+  cause: "{place} keeps it from using {subject}: {why}"
+  advice: run it as a user who may use that file, or correct the file's owner and mode
+  sample: >-
+    "command failed" err="error loading config file \"/etc/kubernetes/controller-manager.conf\": open
+    /etc/kubernetes/controller-manager.conf: permission denied"
+- name: key_mismatch
+  pattern: 'tls: private key (?:type )?does not match public key|tls: failed to find any PEM data'
+  check: setting
+  about: '(?i)(?:key|cert)-?file='
+  cause: "a certificate and its key do not belong together: {message}"
+  advice: name the key of that certificate
+  sample: '"command failed" err="tls: private key does not match public key"'
+- name: port_in_use
+  pattern: 'listen tcp\S* (?P<subject>\S+): bind: address already in use'
+  check: port
+  about: '(?i)^(?!.*(?:probe|advertise|ports\.))[^=]*(?:listen|port|address|host)'
+  cause: "{holder} uses its address {subject}"
+  advice: stop that process, or give one of them another port
+  sample: '{"level":"fatal","msg":"discovery failed","error":"listen tcp 127.0.0.1:2379: bind: address already in use"}'
+- name: address_absent
+  pattern: 'listen tcp\S* \[?(?P<subject>\S+?)\]?:\d+: bind: cannot assign requested address'
+  check: address
+  about: '(?i)^(?!.*(?:probe|advertise))[^=]*(?:listen|address)'
+  cause: "{place} has the address {subject}, which this node does not have"
+  advice: correct the address, or give it back to the node
+  sample: '"Failed to listen and serve" err="listen tcp 10.77.1.99:10250: bind: cannot assign requested address"'
+- name: server_untrusted
+  pattern: '(?:Addr: "|[{]|https://)(?P<subject>[\w.\[\]:-]+:\d+).*?(?P<why>x509: [^"]*)'
+  check: server
+  about: '(?i)etcd-cafile=|etcd-servers=|\.server=|^--master='
+  cause: "it does not trust {server} at {subject}: {why}"
+  advice: give it the CA of that server, and a name or address that is in the server's certificate
+  sample: >-
+    grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379", ServerName: "127.0.0.1:2379", }. Err: connection
+    error: desc = "transport: authentication handshake failed: tls: failed to verify certificate: x509: certificate signed by unknown
+    authority"
+- name: server_hangs_up
+  pattern: '(?:Addr: "|[{]|https?://)(?P<subject>[\w.\[\]:-]+:\d+).*?(?P<why>broken pipe|reset by peer|server preface: EOF|tls: [^"]*)'
+  check: server
+  about: '(?i)etcd-(?:cert|key)file=|etcd-servers=http:|\.server=|^--master='
+  cause: "{server} at {subject} ends its connections: {why}"
+  advice: use https, and a client certificate from the CA of that server
+  sample: >-
+    grpc: addrConn.createTransport failed to connect to {Addr: "127.0.0.1:2379", ServerName: "127.0.0.1:2379", }. Err: write tcp
+    127.0.0.1:43242->127.0.0.1:2379: write: broken pipe
+- name: server_unreachable
+  pattern: >-
+    (?:Addr: "|[{]|https?://|dial tcp )(?P<subject>[\w.\[\]:-]+:\d+).*?(?P<why>connection refused|no route to host|i/o timeout|no such
+    host|network is unreachable|server misbehaving)
+  check: server
+  about: '(?i)etcd-servers=|\.server=|^--master=|_proxy='
+  cause: "it cannot reach {server} at {subject}: {why}"
+  advice: repair that server, or correct its address
+  sample: >-
+    error retrieving resource lock kube-system/kube-controller-manager: Get
+    "https://127.0.0.1:6444/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager?timeout=5s": dial tcp
+    127.0.0.1:6444: connect: connection refused
+- name: waited_in_vain
+  pattern: '(?i)context deadline exceeded|timed out waiting|leaderelection lost'
+  check: nothing
+  cause: "{message}"
+  advice: repair etcd or the API server, for which it has waited
+  sample: "Error creating leases: error creating storage factory: context deadline exceeded"
+
+# It was killed.
+- name: out_of_memory
+  pattern: '^killed for lack of memory|^killed by the signal KILL|container init was OOM-killed'
+  check: memory
+  about: '^resources\.limits\.memory=|^Memory(?:Max|Limit)=\d'
+  cause: "{place} gives it only {value} of memory"
+  advice: raise or remove the limit; without one, free memory on the node
+  sample: killed for lack of memory
+- name: probe_fails
+  pattern: '^stopped by the kubelet'
+  check: probe
+  about: '^(?:liveness|startup)Probe\..*(?:path|port|scheme|host|command|Threshold|Seconds)='
+  cause: the kubelet stops it again and again, as it does if a liveness or startup probe fails
+  advice: correct the probe's port, path and scheme, or give it more time
+  sample: stopped by the kubelet, exit code 0
