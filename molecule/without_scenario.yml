@@ -77,3 +77,7 @@
 - reason: A torn power cut has left it, and it was repaired there (docs/testing.md). Unit tests judge the log of that member.
   codes:
     - etcd.data_inconsistent
+- reason: Only tested on captured answers of nodes.
+  codes:
+    - etcd.data_unmounted
+    - pki.certs_copied
