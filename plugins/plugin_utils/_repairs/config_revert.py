@@ -10,6 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiser
     keep_keys,
     urging_args,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_syntax import parses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_usual import usual_flags, usual_lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_ways import Trouble, Way, ways_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import (
@@ -30,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import changes_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import seen_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import COMPONENTS, RUNTIME, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
@@ -92,7 +94,16 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
         "/kubeadm-backup" in each.where for each in trouble.changes.references
     ):
         return ()  # upgrade_undo
-    return ways_of(trouble)
+    return () if component in _NODE and _may_start(cluster, node, trouble) else ways_of(trouble)
+
+
+def _may_start(cluster: Cluster, node: Node, trouble: Trouble) -> bool:
+    """Whether a unit is only stopped, or fails for a known reason that is not in its files."""
+    failure = trouble.failure
+    if failure is None or failure.is_own or not all(parses(each.form, each.text) for each in trouble.files.values()):
+        return False
+    seen = seen_of(cluster, node, failure.component)
+    return failure.rule is not None or (seen is not None and seen.is_stopped)
 
 
 def _components(finding: Finding, cluster: Cluster) -> list[str]:
@@ -101,11 +112,18 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
     about = _ABOUT.get(finding.code, ())
     if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
         return []  # another control plane node may have the file
+    if _API in about and _rejects_a_flag(cluster, finding.host, "etcd"):
+        return ["etcd"]  # with a misspelt address, the checks of etcd have no result
     if code and code not in _BACK_OFF:
         about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
         return [each for each in about if _is_suspect(cluster, finding, each)]
     named = (each for each in COMPONENTS if _is_named(cluster, finding, each))
     return [each for each in about if _is_suspect(cluster, finding, each)] or list(named)
+
+
+def _rejects_a_flag(cluster: Cluster, host: str, component: str) -> bool:
+    failure = _trouble(cluster, host, component).failure if _ways(cluster, host, component) else None
+    return failure is not None and failure.is_own and failure.rule is not None and failure.rule.check == "flag"
 
 
 def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
