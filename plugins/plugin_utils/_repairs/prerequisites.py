@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.starting import exits, is_restarted_in_vain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Refusal, Step
 
@@ -62,10 +61,7 @@ def _in_vain(step: Step, cluster: Cluster) -> Refusal | None:
     failure = exits(cluster, node, component) if component and is_restarted_in_vain(node, component) else None
     if failure is None:
         return None
-    name = "the container runtime" if component == RUNTIME else f"the {component}"
-    reason = (
-        f'"{step.title}" is skipped: {name} exits whenever systemd starts it; correct {failure.places[0].file} first'
-    )
+    reason = f'"{step.title}" is skipped, because systemd keeps trying that in vain: {failure.cause}'
     return Refusal(step.kind, step.host, step.codes, reason)
 
 

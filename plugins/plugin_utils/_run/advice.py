@@ -5,7 +5,6 @@ from __future__ import annotations
 import shlex
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import components_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -20,6 +19,14 @@ class Advice(NamedTuple):
     is_exact: bool = False  # it names the line to correct
 
 
+# By the first word of a code.
+_COMPONENTS = {
+    "runtime": (RUNTIME,),
+    "kubelet": ("kubelet",),
+    "etcd": ("etcd",),
+    "apiserver": ("kube-apiserver",),
+    "controllers": ("kube-controller-manager", "kube-scheduler"),
+}
 _LOG = "remove the cause of the last error in its log"
 _PODS = "kubectl get pods -A -o wide --field-selector status.phase!=Running,status.phase!=Succeeded"
 _EVENTS = "kubectl get events -A --field-selector type=Warning"
@@ -94,11 +101,11 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     node = next((each for each in cluster.nodes if each.name == finding.host), None)
     if usual.command:
         return usual
-    components = components_of(finding)
+    components = _COMPONENTS[finding.code.partition(".")[0]]
     failure = next(filter(None, (failure_of(cluster, node, name) for name in components if node is not None)), None)
     if failure is None or usual.text != _LOG:
         return Advice(usual.text, _log(node, components[0]))
-    text = failure.rule.advice if failure.rule is not None and failure.rule.advice else _LOG
+    text = failure.rule.advice if failure.is_own and failure.rule is not None and failure.rule.advice else _LOG
     if failure.places:
         place = failure.places[0]
         where = f"line {place.line} of {place.file}" if place.line else place.file

@@ -26,7 +26,6 @@ __all__ = [
     "NO_OBSTACLE",
     "awaits_api",
     "awaits_restore",
-    "components_of",
     "expected",
     "has_repaired",
     "repaired",
@@ -34,14 +33,6 @@ __all__ = [
     "wait_args",
 ]
 
-_API = "kube-apiserver"
-_COMPONENTS = {
-    "runtime": (RUNTIME,),
-    "kubelet": ("kubelet",),
-    "etcd": ("etcd",),
-    "apiserver": (_API,),
-    "controllers": ("kube-controller-manager", "kube-scheduler"),
-}
 # Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a repair.
 NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
 
@@ -49,8 +40,7 @@ NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
 def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ...]:
     """The findings, settling only if there is a reason to expect that they pass. A check cannot tell that from its own symptom.
 
-    There is none if the repair has failed, if the component exits because of its configuration, or if nothing was repaired and
-    nothing has started lately.
+    There is none if its repair has failed, or if nothing was repaired and nothing has started lately.
     """
     has_changed = has_repaired(cluster)
 
@@ -59,8 +49,6 @@ def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ..
         if node is None:  # outside --limit
             return has_changed or any(is_starting(cluster, each) for each in cluster.masters[:1])
         if cluster.attempts.get((finding.repair, finding.host)) == "failed":
-            return False
-        if any(exits(cluster, node, component) for component in components_of(finding)):
             return False
         return has_changed or is_starting(cluster, node)
 
@@ -73,17 +61,14 @@ def has_repaired(cluster: Cluster) -> bool:
     return any(state != "refused" for state in cluster.attempts.values())
 
 
-def components_of(finding: Finding) -> tuple[str, ...]:
-    """Those that a finding of its layer may be about."""
-    return _COMPONENTS.get(finding.code.partition(".")[0], ())
-
-
 def awaits_api(judgement: Judgement, cluster: Cluster) -> bool:
     """Whether a repair of this run may still bring API servers or kubelets back, which the repair of controllers needs."""
     if "done" not in cluster.attempts.values() or awaits_restore(judgement):
         return False
     masters = (node for node in cluster.masters if node.reachable)
-    if all(any(exits(cluster, node, name) for name in (RUNTIME, "kubelet", "etcd", _API)) for node in masters):
+    if all(
+        any(exits(cluster, node, name) for name in (RUNTIME, "kubelet", "etcd", "kube-apiserver")) for node in masters
+    ):
         return False
     return any(each.settling for each in expected(judgement.findings, cluster))
 

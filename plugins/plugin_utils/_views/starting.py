@@ -5,6 +5,7 @@ from __future__ import annotations
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import STARTING
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import (
+    COMPONENTS,
     RUNTIME,
     Failure,
     broken,
@@ -15,32 +16,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["exits", "is_restarted_in_vain", "is_starting"]
 
 _API = "kube-apiserver"
-_CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
-_NEEDS = {
-    RUNTIME: (),
-    "kubelet": (RUNTIME,),
-    "etcd": (RUNTIME, "kubelet"),
-    _API: (RUNTIME, "kubelet", "etcd"),
-    **dict.fromkeys(_CONTROLLERS, (RUNTIME, "kubelet", "etcd", _API)),
-}
-_SERVES = 20  # seconds after its start from which a component counts as there for those that need it
 _BETWEEN = 60  # seconds for which a component that has stopped may be between two containers
 
 
 def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
-    """Its failure, if that is about a line of its configuration, and happened although all that it needs was there."""
+    """Its failure, if it would fail in the same way at its next start."""
     failure = failure_of(cluster, node, component)
-    if failure is None or not failure.places or set(_NEEDS[component]) & set(broken(cluster, node)):
-        return None
-    if component in (RUNTIME, "kubelet"):
-        return failure  # systemd starts them again every few seconds, so their last exit is a recent one
-    since = _silent_for(node, component)
-    ages = [_age(node, "kubelet")]
-    if "etcd" in _NEEDS[component]:
-        ages += [age - _SERVES for each in cluster.masters if (age := _age(each, "etcd")) is not None]
-    if _API in _NEEDS[component] and (age := _age(node, _API)) is not None:
-        ages.append(age - _SERVES)
-    return failure if since is not None and all(age is None or since <= age for age in ages) else None
+    return failure if failure is not None and failure.is_own else None
 
 
 def is_restarted_in_vain(node: Node, component: str) -> bool:
@@ -67,7 +49,7 @@ def _has_started(cluster: Cluster, node: Node) -> bool:
     units = (_unit(node, name) for name in (RUNTIME, "kubelet"))
     if any(unit is not None and (unit.active, unit.result) == ("activating", "success") for unit in units):
         return True
-    if any(age is not None and age < STARTING for age in (_age(node, name) for name in _NEEDS)):
+    if any(age is not None and age < STARTING for age in (_age(node, name) for name in COMPONENTS)):
         return True
     stopped = (_silent_for(node, name) for name in broken(cluster, node))
     return any(since is not None and since < _BETWEEN for since in stopped)

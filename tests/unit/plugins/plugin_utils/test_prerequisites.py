@@ -11,12 +11,14 @@ from ansible.errors import AnsibleConnectionFailure
 from builders.captured import captured, changed
 from builders.sh_files import sh_text
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.precheck import obstacles, with_obstacles
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import cannot_settle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
 
 registry.load()
@@ -105,3 +107,25 @@ def test_nor_if_the_plan_refuses_to_start_the_runtime() -> None:
     cluster = changed(captured("legacy", "healthy"), "w1", "runtime", answers=False, live_restore=False)
     judgement = judged(changed(cluster, "w1", "kubelet", running=False, healthz="", active="inactive"))
     assert (judgement.steps, [each.kind for each in judgement.refusals]) == ((), ["runtime_start", "kubelet_start"])
+
+
+def looping(result: str = "exit-code", **more: Any) -> Cluster:
+    """systemd starts containerd on w1 again and again, with a flag that it does not have."""
+    now = int(HEALTHY.node("w1").host.node_time)
+    ending = Ending((Run(("flag provided but not defined: -nonsense",), now - 2, now - 2, 1),))
+    cluster = changed(stopped(**more), "w1", "runtime", active="activating", ending=ending)
+    state = {"active": "activating", "result": result, "restarts": 5}
+    units = (replace(u, **state) if u.name == "containerd" else u for u in HEALTHY.node("w1").host.units)
+    return changed(cluster, "w1", "host", units=tuple(units))
+
+
+def test_a_runtime_that_systemd_starts_in_vain_is_not_started_and_nothing_is_awaited() -> None:
+    judgement = judged(looping())
+    assert (judgement.steps, [each.kind for each in judgement.refusals]) == ((), ["runtime_start", "kubelet_start"])
+    assert "nonsense" in judgement.refusals[0].reason
+    assert cannot_settle(judgement)
+
+
+@pytest.mark.parametrize("cluster", [looping("success"), looping(attempts={("disk_space", "w1"): "done"})])
+def test_it_is_started_if_it_is_coming_up_or_its_node_was_changed(cluster: Cluster) -> None:
+    assert [step.kind for step in judged(cluster).steps] == ["runtime_start", "kubelet_start"]
