@@ -27,6 +27,7 @@ def stream(snapshot, blank=""):
 @pytest.fixture
 def node(shell, tmp_path):
     machine = Machine(tmp_path, shell)
+    machine.program("df", "echo; echo 'disk 100000000 9 90000000 9% /'")  # whatever this machine has free
     machine.program("etcdctl", "exit 127")
     machine.program("curl", f"cat {tmp_path}/stream")
     (tmp_path / "stream").write_text(stream(WHOLE))
