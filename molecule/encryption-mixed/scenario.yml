@@ -43,4 +43,4 @@ prove:
         done
         [ "$n" -eq 70 ]
       }
-everyday: false # only in make test-all: it takes ten minutes; encryption-majority goes the same way but for the rewriting
+everyday: false # only in make test-all: it takes ten minutes

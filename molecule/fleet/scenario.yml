@@ -16,4 +16,4 @@ finds:
 steps:
   certs_renew: [m1]
   controller_restart: [m1]
-everyday: false # only in make test-all: scheduled-current runs the same job on one cluster, and the unit tests several at once
+everyday: false # only in make test-all: unit tests run the job, also for several clusters at once

@@ -11,4 +11,4 @@ steps:
   kubelet_start: [w1]
 prove:
   - {at: w1, sh: openssl x509 -in /var/lib/kubelet/pki/kubelet-client-current.pem -noout -checkend 31000000}
-everyday: false # only in make test-all: compound-current plays the same steps for expired certificates
+everyday: false # only in make test-all: compound-1-31 plays the same steps for expired certificates

@@ -45,4 +45,4 @@ prove:
       shown=$(echo | openssl s_client -connect 127.0.0.1:10250 2>/dev/null | openssl x509)
       [ "$shown" = "$(openssl x509 -in $crt)" ]
       [ "$(ls /var/lib/kuberevive/*/files/var/lib/kubelet/pki | sort | tr '\n' ' ')" = "kubelet.crt kubelet.key " ]
-everyday: false # only in make test-all: scheduled-current renews by the same playbook, and unit tests judge every kind of request
+everyday: false # only in make test-all: unit tests judge every kind of request

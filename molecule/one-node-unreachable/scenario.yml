@@ -24,4 +24,4 @@ steps:
   kubelet_start: [m1, m2, w1]
 also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 ends: partly
-everyday: false # only in make test-all: unit tests have what is done without a node, and encryption-majority shows that no key is said
+everyday: false # only in make test-all: unit tests have what is done without a node

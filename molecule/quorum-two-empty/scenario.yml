@@ -22,7 +22,10 @@ prove:
   # What the survivor had is there, and alone it serves nobody.
   - at: m1
     sh: |
-      pgrep -x etcd && ls /var/lib/etcd/member/wal/*.wal && [ "$(stat -c %s /var/lib/etcd/member/snap/db)" -gt 1000000 ] || exit 1
+      pgrep -x etcd && ls -l /var/lib/etcd/member/wal/*.wal /var/lib/etcd/member/snap/db || exit 1
+      for key in namespaces/shop secrets/shop/ deployments/shop/ clusterroles/cluster-admin; do
+        grep -aq "/registry/$key" /var/lib/etcd/member/snap/db || { echo "the database lacks $key"; exit 1; }
+      done
       pki=/etc/kubernetes/pki/etcd
       ! curl -sf -m 10 --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key -d '{"key":"AA=="}' \
           https://127.0.0.1:2379/v3/kv/range
