@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import sys
 import sysconfig
@@ -49,7 +50,7 @@ def test_what_is_installed(venv: Path, tmp_path: Path) -> None:
     assert "name a control plane node or an inventory" in run(venv / "bin/kuberevive", "runs", cwd=tmp_path).stderr
     assert "--jobs-file" in run(venv / "bin/kuberevive-run", "--help", cwd=tmp_path).stdout
     (collection,) = venv.glob("lib/*/site-packages/ansible_collections/kuberevive/cluster")
-    for folder in ("meta", "playbooks", "plugins", "roles"):
+    for folder in ("docs", "meta", "playbooks", "plugins", "roles"):
         files = [path for path in (ROOT / folder).rglob("*") if path.is_file() and path.suffix != ".pyc"]
         assert [path for path in files if not (collection / path.relative_to(ROOT)).is_file()] == []
     listing = ("-m", "ansible", "playbook", "kuberevive.cluster.recover_power_loss", "--list-tags")
@@ -68,6 +69,9 @@ def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
     assert [node["name"] for node in report["nodes"]] == ["m1", "m2", "m3"]
     assert f" kuberevive recover {address}\n" in done.stderr
     assert "WARNING" not in done.stderr
+    pages = re.findall(r"\S*docs/\S+\.md", done.stderr)
+    assert pages
+    assert [page for page in pages if not (tmp_path / page).is_file()] == []
 
 
 def test_a_no_on_a_terminal_changes_nothing(venv: Path, tmp_path: Path) -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import walk
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.manual import see
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
     grouped,
@@ -82,7 +83,7 @@ def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
         if playbook := rerun.playbook_for(finding.repair):
             yield Line(f"{indent}         repaired by {rerun.mention(Path(playbook).stem, again)}")
         if finding.refs and not depth:
-            yield Line(f"{indent}         see {' and '.join(finding.refs)}")
+            yield Line(f"{indent}         {see(finding.refs)}")
 
 
 def _unproven(unproven: Collection[Outcome]) -> Iterator[Line]:

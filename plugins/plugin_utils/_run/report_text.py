@@ -9,6 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.entries import PLAN, Entry, Section, Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.manual import see
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import (
     NOT_ATTEMPTED,
     not_attempted,
@@ -142,5 +143,5 @@ def _lines(section: Section, columns: int) -> Iterator[Line]:
             yield from wrapped(detail, "detail", first="   -", columns=columns)
         yield from wrapped(entry.follows, columns=columns)
         if entry.refs:
-            yield from wrapped(f"see {' and '.join(entry.refs)}", "detail", columns=columns)
+            yield from wrapped(see(entry.refs), "detail", columns=columns)
         yield from command(entry.command, columns)

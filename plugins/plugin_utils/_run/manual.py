@@ -1,0 +1,17 @@
+"""Where the pages of the manual are on this machine."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import Path
+
+__all__ = ["see"]
+
+_COLLECTION = Path(__file__).resolve().parents[3]
+
+
+def see(refs: Iterable[str]) -> str:
+    """The sentence that names these pages, by paths that can be opened from the current directory."""
+    here = Path.cwd()
+    folder = _COLLECTION.relative_to(here) if _COLLECTION.is_relative_to(here) else _COLLECTION
+    return "see " + " and ".join(str(folder / ref) for ref in refs)
