@@ -26,7 +26,7 @@ lint: venv
 # tests/inputs, which runs whole playbooks, is part of make test.
 unit: venv
 	tests/lint.sh
-	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 4 --dist worksteal tests/unit
+	KUBEREVIVE_SHELLS=one $(VENV)/pytest -n 4 --dist worksteal -rsfE tests/unit
 
 # ansible-test sanity, which is part of make test-all.
 sanity: venv

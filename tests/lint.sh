@@ -17,6 +17,18 @@ check() {
   { "${@:2}" >"$out/$number" 2>&1 || touch "$out/$number.failed"; } &
 }
 
+# with PROGRAMS NAME COMMAND…: a check that needs programs which pip does not install.
+with() {
+  local program
+  for program in $1; do
+    if ! command -v "$program" >/dev/null && [ "${KUBEREVIVE_PROGRAMS:-}" != all ]; then
+      printf 'lint  skipped %s: %s is not installed\n' "$2" "$program"
+      return
+    fi
+  done
+  check "${@:2}"
+}
+
 # The probe is one text, so its parts are read as one; a repair has lib.sh in front.
 excluded=$(sed -n 's/^disable=//p' .shellcheckrc | paste -sd,)
 as_one() {
@@ -58,11 +70,11 @@ check "python: types of the lab" types lab/kr_lab
 check "yaml" yamllint --strict .
 check "changelog fragments" antsibull-changelog lint
 check "ansible" ansible-lint --offline --profile production
-check "sh: the probe" probe
-check "sh: the repairs" steps
-check "sh: dash, bash and busybox can read them" in_three_shells
+with shellcheck "sh: the probe" probe
+with shellcheck "sh: the repairs" steps
+with "dash busybox" "sh: dash, bash and busybox can read them" in_three_shells
 check "sh: no line is wider than 120 columns" narrow
-check "sh: this machine's scripts" shellcheck "${scripts[@]}"
+with shellcheck "sh: this machine's scripts" shellcheck "${scripts[@]}"
 
 wait
 failed=0

@@ -7,6 +7,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 unset PYTHONDONTWRITEBYTECODE # as in the Makefile, which CI does not run this from
+export KUBEREVIVE_PROGRAMS=all # make setup has installed them: a missing one is a failure, and skips nothing
 [ "${1:-}" != --all ] || export KUBEREVIVE_SCENARIOS=all
 tests/lint.sh
 said=$(mktemp)

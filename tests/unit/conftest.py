@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import signal
 import subprocess
 import tempfile
@@ -21,7 +22,7 @@ for _number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
     if signal.getsignal(_number) is signal.SIG_IGN:
         signal.signal(_number, lambda *_: None)
 
-_OTHER_SHELL = re.compile(r"(?:^|-)(?:bash|busybox)\b")  # as the names of tests say it
+_OTHER_SHELL = re.compile(r"(?:^|-)(bash|busybox)\b")  # as the names of tests say it
 
 _ansible = tempfile.TemporaryDirectory(prefix="kuberevive-unit-")  # where it is imported Ansible makes its directory
 os.environ["ANSIBLE_LOCAL_TEMP"] = _ansible.name
@@ -34,6 +35,17 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     others = [i for i in items if hasattr(i, "callspec") and _OTHER_SHELL.search(i.callspec.id)]
     config.hook.pytest_deselected(items=others)
     items[:] = [i for i in items if i not in set(others)]
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Skip a test whose mark `needs` names root or a program, and that is missing. With KUBEREVIVE_PROGRAMS=all it fails."""
+    needed = {name for mark in item.iter_markers("needs") for name in mark.args}
+    if hasattr(item, "callspec"):
+        needed.update(_OTHER_SHELL.findall(item.callspec.id))
+    missing = sorted(name for name in needed if not (os.geteuid() == 0 if name == "root" else shutil.which(name)))
+    if missing:
+        end = pytest.fail if os.environ.get("KUBEREVIVE_PROGRAMS") == "all" else pytest.skip
+        end(f"needs {' and '.join(missing)}")
 
 
 @pytest.fixture(params=list(SHELLS.values()), ids=list(SHELLS))

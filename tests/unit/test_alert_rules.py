@@ -61,12 +61,14 @@ def claims() -> list[Any]:
     return found
 
 
+@pytest.mark.needs("promtool")
 def test_promtool_accepts_the_rules() -> None:
     done = subprocess.run(["promtool", "check", "rules", str(RULES)], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "rules found" in done.stdout + done.stderr
 
 
+@pytest.mark.needs("promtool")
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_alerts_fire_and_stay_quiet_as_they_should(path: Path) -> None:
     done = subprocess.run(["promtool", "test", "rules", str(path)], capture_output=True, text=True, check=False)

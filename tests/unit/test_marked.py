@@ -6,9 +6,11 @@ import subprocess
 import time
 from pathlib import Path
 
+import pytest
 from builders.marked import left, living, marked
 
 
+@pytest.mark.needs("kill")
 def test_only_what_came_of_this_test_is_seen(tmp_path: Path) -> None:
     mine, others = str(tmp_path / "mine"), str(tmp_path / "others")
     script = "sleep 7654 & echo $!; wait"

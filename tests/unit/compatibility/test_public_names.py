@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shutil
 import subprocess
 from collections.abc import Collection
 from pathlib import Path
@@ -100,7 +99,7 @@ def test_the_former_alerts_are_the_same_rules_under_the_names_of_their_release()
     assert first <= {f"alert {rule.get('alert')}" for rule in former}
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="promtool is not installed")
+@pytest.mark.needs("promtool")
 def test_an_alert_fires_under_its_former_name(tmp_path: Path) -> None:
     cases = yaml.safe_load((ROOT / "tests" / "rules" / "controllers.test.yml").read_text(encoding="utf-8"))
     text = yaml.safe_dump({**cases, "rule_files": [str(FORMER_RULES)]}, width=10_000)

@@ -90,6 +90,7 @@ def test_an_inventory_that_cannot_be_read_stops_only_its_cluster(
     assert "cannot be read by user" in found[3].wrong
 
 
+@pytest.mark.needs("ssh-keygen")
 def test_what_is_right_passes(settings: Settings, job: Job, tmp_path: Path) -> None:
     inputs.check(settings, replace(job, ssh_key=key(tmp_path / "key")), NOW)
     assert (settings.state_dir.stat().st_mode & 0o777) == 0o700
@@ -155,11 +156,13 @@ class TestKey:
     def test_missing(self, settings: Settings, job: Job) -> None:
         assert "ssh_key /nowhere/key cannot be read: No such file" in self.check(settings, job, Path("/nowhere/key"))
 
+    @pytest.mark.needs("ssh-keygen")
     def test_denied(self, settings: Settings, job: Job, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
         path = key(tmp_path / "key")
         denied(monkeypatch, path)
         assert "cannot be read by user" in self.check(settings, job, path)
 
+    @pytest.mark.needs("ssh-keygen")
     def test_readable_by_others(self, settings: Settings, job: Job, tmp_path: Path) -> None:
         path = key(tmp_path / "key")
         path.chmod(0o640)
@@ -167,17 +170,20 @@ class TestKey:
             settings, job, path
         )
 
+    @pytest.mark.needs("ssh-keygen")
     def test_with_a_passphrase(self, settings: Settings, job: Job, tmp_path: Path) -> None:
         path = tmp_path / "key"
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "secret", "-f", str(path)], check=True)
         assert "works without a passphrase" in self.check(settings, job, path)
 
+    @pytest.mark.needs("ssh-keygen")
     def test_something_else(self, settings: Settings, job: Job, tmp_path: Path) -> None:
         path = tmp_path / "key"
         path.write_text("hello\n", encoding="utf-8")
         path.chmod(0o600)
         assert "is no private key" in self.check(settings, job, path)
 
+    @pytest.mark.needs("ssh-keygen")
     def test_a_certificate_that_has_ended(self, settings: Settings, job: Job, tmp_path: Path) -> None:
         authority, path = key(tmp_path / "ca"), key(tmp_path / "key")
         sign: list[Any] = ["ssh-keygen", "-q", "-s", authority, "-I", "job", "-n", "root"]

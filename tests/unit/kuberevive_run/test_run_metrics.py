@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
 from kuberevive_run import metrics
@@ -26,6 +27,7 @@ REPORT = Report(
 RESULT = Result("renew", "prod", "broken", "", 100.0, 130.5, 2, 4, "/a", REPORT, last_success=50.0, last_run=130.5)
 
 
+@pytest.mark.needs("promtool")
 def test_promtool_likes_them() -> None:
     for text in (metrics.of_cluster(RESULT), metrics.of_job("renew", 2, 130.5)):
         done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, check=False)

@@ -168,6 +168,7 @@ def verified(path: Path) -> str:
     return done.stdout + done.stderr
 
 
+@pytest.mark.needs("systemd-analyze")
 def test_systemd_likes_the_units(rendered: Path) -> None:
     assert "kuberevive" not in verified(rendered)
     service = (rendered / "kuberevive-run@.service").read_text(encoding="utf-8")
@@ -175,6 +176,7 @@ def test_systemd_likes_the_units(rendered: Path) -> None:
     assert service.count("ReadWritePaths=") == (2 if "NoNewPrivileges=yes" in service else 0)
 
 
+@pytest.mark.needs("systemd-analyze")
 def test_systemd_would_say_what_is_wrong(rendered: Path) -> None:
     path = rendered / "kuberevive-run@.service"
     right = path.read_text(encoding="utf-8")
@@ -238,6 +240,7 @@ def tasks(place: Path, name: str, user: str, directory: Path, **tools: str) -> s
     return done.stdout + (asked.read_text() if asked.exists() else "")
 
 
+@pytest.mark.needs("root", "kill")
 def test_the_directory_of_metrics_stays_whose_it_is(tmp_path: Path) -> None:
     """Others write there: the user is let in by an entry of its own, which goes with it."""
     directory = tmp_path / "textfile"

@@ -39,6 +39,7 @@ def source_of(path, mib):
     return node_files.Source("m2", str(path), hashlib.sha256(content).hexdigest(), len(content))
 
 
+@pytest.mark.needs("openssl")
 @pytest.mark.parametrize("secret", [False, True])
 def test_a_file_is_streamed_in_bounded_memory(shell, tmp_path, secret):
     work = work_with(tmp_path, shell, f'echo "$host" >>{tmp_path}/logins; echo "Welcome to $host"')

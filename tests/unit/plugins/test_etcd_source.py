@@ -29,6 +29,7 @@ def pems(tmp_path_factory: pytest.TempPathFactory) -> dict[str, str]:
     return {name: Host(tmp_path_factory.mktemp(name), []).ca.read_text() for name in ("own", "other")}
 
 
+@pytest.mark.needs("openssl")
 @pytest.mark.parametrize(
     ("published", "member", "refused"),
     [

@@ -23,6 +23,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
+pytestmark = pytest.mark.needs("openssl")
+
 KEY = "c2VjcmV0IGtleQ=="
 OURS, OTHERS = Authority("kubernetes"), Authority("kubernetes")
 

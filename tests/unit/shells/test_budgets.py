@@ -39,6 +39,7 @@ def programs(built: Built, *sections: str) -> Counter[str]:
     return found
 
 
+@pytest.mark.needs("curl", "openssl")
 @pytest.mark.parametrize("section", BUDGETS)
 def test_a_look_starts_no_more_programs_than_its_budget(section: str, built: Built) -> None:
     if section == "whole":

@@ -98,6 +98,7 @@ def server(tmp_path: Path) -> Iterator[Lister]:
         yield lister
 
 
+@pytest.mark.needs("curl", "busybox")
 @pytest.mark.parametrize("layer", _WORDS)
 @pytest.mark.parametrize("situation", ["healthy", "broken"])
 def test_no_cut_adds_a_repair_or_hides_a_fault(situation: str, layer: str, server: Lister) -> None:

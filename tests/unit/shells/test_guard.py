@@ -129,6 +129,7 @@ def test_a_child_that_ignores_term_is_killed_and_the_trap_runs_then(node: Node, 
     assert [parts for parts in left(str(node.home)) if str(mule) in parts] == []
 
 
+@pytest.mark.needs("kill")
 def test_a_child_that_cannot_be_ended_does_not_keep_the_channel_open(node: Node, tmp_path: Path) -> None:
     """As one in state D: nothing ends it, it is left out of every list of processes to end, and it has our stdout and stderr."""
     pid = tmp_path / "pid"
@@ -160,6 +161,7 @@ def test_a_step_that_waits_for_something_else_has_all_its_time(node: Node, tmp_p
     assert (answer.late, answer.lines, answer.done) == ("", ["repaired"], True)
 
 
+@pytest.mark.needs("kill")
 def test_a_step_whose_child_goes_on_alone_is_not_waited_for(node: Node, tmp_path: Path) -> None:
     answer = node.run(f"sleep {LONG} & echo $! >{tmp_path}/pid; kr_did repaired")
     assert (answer.done, answer.rc) == (True, 0)

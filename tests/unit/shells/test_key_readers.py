@@ -10,6 +10,7 @@ from builders.probe_functions import probe_section
 SECRET = "MIIEsecret"
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize(
     ("mode", "folder", "user", "told"),
     [

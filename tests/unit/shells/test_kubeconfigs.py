@@ -24,6 +24,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 
+pytestmark = pytest.mark.needs("openssl")
+
 TOKEN = "eyJhbGciOiJSUzI1NiJ9.c2VjcmV0"
 CURRENT = {"cluster": "ours", "user": "admin"}
 

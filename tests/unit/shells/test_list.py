@@ -16,6 +16,8 @@ from builders.probe_functions import probe_section, tool
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import controllers, rbac
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.lists import Listed, read_lists
 
+pytestmark = pytest.mark.needs("curl")
+
 _ANONYMOUS = 'KR_URL=https://a KR_ARG_CA=ca; kr_as() { shift; kr_get "$@"; }'
 # What would end a row, a page or an answer if it were not inside a string.
 NASTY = ('}]}', '{"a":"\\', '\\"},{', "curl: (28) x", "\n@code=200\n", '"continue":"x"', "ä\u2028")  # fmt: skip

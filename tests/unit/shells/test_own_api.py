@@ -20,6 +20,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
+pytestmark = pytest.mark.needs("curl")
+
 LEASES = "/apis/coordination.k8s.io/v1/namespaces"
 HEALTHY = {"/livez": (200, "ok"), "/readyz": (200, "ok")}
 
@@ -109,6 +111,7 @@ def verdict(facts: apiserver.ApiserverFacts) -> object:
     return not_ready(node, Cluster((node,), None))  # type: ignore[arg-type] # it asks for no time
 
 
+@pytest.mark.needs("openssl")
 def test_behind_a_virtual_address_the_node_asks_its_own_process(shell: list[str], master: Master) -> None:
     """127.0.0.2 stands for a VIP that another master holds: what is healthy there says nothing of this node."""
     own = master.ca.sign("kube-apiserver", "127.0.0.2")  # 127.0.0.1 is not among the names of kubeadm's certificates
@@ -145,6 +148,7 @@ def test_where_a_port_is_listened_on(shell: list[str], listeners: list[str], rep
     assert probe_section(shell, script).values.get("at") == at
 
 
+@pytest.mark.needs("openssl")
 @pytest.mark.parametrize("known", ["chain", "kubeconfig", "kubeconfig-file", "nobody"])
 def test_a_certificate_of_another_ca_is_believed_where_the_node_itself_knows_that_ca(
     shell: list[str], master: Master, known: str

@@ -165,6 +165,7 @@ def test_a_key_among_the_manifests_is_not_sent(shell: list[str], tmp_path: Path,
     assert probe_section(shell, f"{script}etcd.yaml").file(f"{tmp_path}/etcd.yaml").content == "kind: Pod\n"
 
 
+@pytest.mark.needs("openssl")
 def test_a_key_counts_as_looked_at_only_if_it_is_whole_and_signs_nothing(shell: list[str], tmp_path: Path) -> None:
     key = f"-----BEGIN PRIVATE KEY-----\n{SECRET}\n-----END PRIVATE KEY-----\n"
     for name, text in (("whole", key), ("torn", key[:40]), ("ca", key)):
@@ -276,6 +277,7 @@ def test_whether_a_controller_takes_part_in_an_election(
     assert seen.elects is elects
 
 
+@pytest.mark.needs("systemctl")
 def test_a_machine_tells_itself_from_all_others(shell: list[str]) -> None:
     first, again = (host.parse(probe_section(shell, "kr_section_host")).machine for _ in range(2))
     assert first == again

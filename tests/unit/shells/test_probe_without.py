@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 from builders.captured import FIXTURES
+from builders.probe_functions import tool
 from builders.wire import notation, read_probe
 from builders.without import TOOLS, altered
 from unit.plugins.plugin_utils.test_settle_sh import signed
@@ -88,6 +89,13 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Built]:
             link = folder / "bin" / program.name
             if not link.is_symlink():
                 link.symlink_to(program)
+    # On a disk that is nearly full, the probe also looks for what fills it.
+    (folder / "bin/df").unlink()
+    tool(
+        folder / "bin",
+        "df",
+        'echo head; for path; do case $path in /*) echo "disk 1000000 1 900000 9% /" ;; esac; done',
+    )
     ca_pem, ca_key, ca = signed("kubernetes", None)
     for name in ("ca", "etcd/ca", "front-proxy-ca"):
         (folder / "pki" / f"{name}.crt").write_bytes(ca_pem)
@@ -160,6 +168,7 @@ def whole(built: Built) -> str:
     return text
 
 
+@pytest.mark.needs("curl", "openssl", "ip", "systemctl", "journalctl")
 @pytest.mark.parametrize("tool", TOOLS)
 def test_without_a_tool_the_probe_says_what_the_altered_answers_say(tool: str, built: Built, whole: str) -> None:
     output = built.probe(tool)

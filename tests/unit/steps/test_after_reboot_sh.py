@@ -9,6 +9,8 @@ from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 
+pytestmark = pytest.mark.needs("root")
+
 
 @pytest.fixture
 def machine(shell: list[str], tmp_path: Path) -> Machine:

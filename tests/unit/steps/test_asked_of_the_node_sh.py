@@ -143,6 +143,7 @@ def try_kubeadm(machine: Machine) -> tuple[Path, dict[str, str], tuple[str, str]
     return live, answer.values, answer.refused
 
 
+@pytest.mark.needs("root")
 def test_kubeadm_generates_where_kubelet_does_not_see_it(machine: Machine) -> None:
     live, values, refused = try_kubeadm(machine)
     assert (values, refused) == ({"kube-apiserver": base64.b64encode(b"new\n").decode()}, None)

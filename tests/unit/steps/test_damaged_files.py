@@ -112,6 +112,7 @@ def test_the_probe_reports_the_lengths_of_lines(shell: list[str], tmp_path: Path
     assert list(pod_needs.parse(section).lines.values()) == [(2, 0, 3, 0), (2, 1), (*[1] * 400, 0)]
 
 
+@pytest.mark.needs("openssl")
 @pytest.mark.parametrize(("useless", "first"), [(True, ["stop kubelet.service"]), (False, [])])
 def test_a_unit_is_reloaded_with_its_copy_and_only_a_kubelet_without_its_flags_is_stopped_before(
     shell: list[str], tmp_path: Path, useless: bool, first: list[str]
@@ -215,6 +216,7 @@ def test_flags_of_another_node_get_this_name_and_address(flags: str, expected: s
     assert is_right
 
 
+@pytest.mark.needs("root")
 def test_flags_that_are_whole_by_now_are_kept(shell: list[str], tmp_path: Path) -> None:
     machine, file = Machine(tmp_path, shell), tmp_path / "flags.env"
     machine.program("systemctl", ":")

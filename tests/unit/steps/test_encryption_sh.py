@@ -78,6 +78,7 @@ resources:
 """
 
 
+@pytest.mark.needs("openssl")
 @pytest.mark.parametrize("count", [40, 41])
 def test_that_not_all_configurations_were_read_is_reported(shell: list[str], tmp_path: Path, count: int) -> None:
     place = tmp_path / "data"
@@ -93,6 +94,7 @@ def test_that_not_all_configurations_were_read_is_reported(shell: list[str], tmp
     assert len(keyring.candidates()) == 40
 
 
+@pytest.mark.needs("openssl")
 def test_keys_leave_a_node_only_for_this_run(shell: list[str], tmp_path: Path) -> None:
     place = tmp_path / "data"
     place.mkdir()
@@ -198,6 +200,7 @@ def test_what_etcd_refuses_is_no_empty_answer(shell: list[str], tmp_path: Path, 
     assert not answer.done
 
 
+@pytest.mark.needs("root")
 def test_a_configuration_is_written_whole_and_the_old_one_kept(shell: list[str], tmp_path: Path) -> None:
     file = tmp_path / "data" / "secrets.conf"
     file.parent.mkdir()
@@ -213,6 +216,7 @@ def test_a_configuration_is_written_whole_and_the_old_one_kept(shell: list[str],
     assert (again.done, again.changed) == (True, False)
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("agent", [False, True])
 def test_a_configuration_behind_a_link_is_written_there_unless_an_agent_writes_it(
     shell: list[str], tmp_path: Path, agent: bool

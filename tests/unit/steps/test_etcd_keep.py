@@ -52,6 +52,7 @@ class Masters(Work):
         return list(self.root.glob("*/*/run1/etcd-copy/*")), parts[-1].lines[-1]
 
 
+@pytest.mark.needs("openssl")
 @pytest.mark.parametrize(("full", "place"), [("", "m2"), ("m2", "m3"), ("m2 m3", "m1")])
 def test_it_is_copied_to_the_first_node_with_room(shell: list[str], tmp_path: Path, full: str, place: str) -> None:
     masters = Masters(tmp_path, shell, full)

@@ -10,6 +10,8 @@ import pytest
 from builders.etcd_node import FIRST, FULL, MANIFEST, Node, etcd_node
 from builders.sh_files import sh_file
 
+pytestmark = pytest.mark.needs("root")
+
 
 @pytest.fixture(params=[MANIFEST, FIRST], ids=["joined", "first"])
 def node(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Node]:
@@ -32,6 +34,7 @@ def test_hold_and_release_leave_everything_as_it_was(node: Node, shell: list[str
     assert node.read("etcd/member/snap/db") == "old"
 
 
+@pytest.mark.needs("kill")
 def test_start_moves_the_old_data_away_once_and_changes_two_arguments(node: Node, shell: list[str]) -> None:
     before = node.read("manifests/etcd.yaml")
     answer = node.run(shell, "start")
@@ -122,6 +125,7 @@ def test_a_manifest_that_cannot_be_rewritten_is_refused_before_the_data_is_moved
     assert node.read("etcd/member/snap/db") == "old"
 
 
+@pytest.mark.needs("kill")
 @pytest.mark.parametrize("quote", ['"', "'"])
 def test_quoted_arguments_stay_quoted(node: Node, shell: list[str], quote: str) -> None:
     lines = node.read("manifests/etcd.yaml").splitlines()
@@ -163,6 +167,7 @@ def test_an_etcd_that_knows_its_data_by_another_path_is_ended(node: Node, shell:
     assert "@did stopped etcd" in answer.stdout
 
 
+@pytest.mark.needs("kill")
 def test_of_a_manifest_behind_links_mode_and_disk_are_its_own(node: Node, shell: list[str]) -> None:
     """A link has mode 777, and is on another disk than what it leads to."""
     real = node.home / "etcd.yaml"

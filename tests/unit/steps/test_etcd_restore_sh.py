@@ -12,6 +12,8 @@ import pytest
 from builders.etcd_node import FIRST, MANIFEST, Node, etcd_node
 from builders.probe_functions import probe_section
 
+pytestmark = pytest.mark.needs("kill")
+
 
 @pytest.fixture(params=[MANIFEST, FIRST], ids=["joined", "first"])
 def node(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Node]:
@@ -88,6 +90,7 @@ def test_after_a_copy_that_lacks_something_all_is_as_it_was(node: Node, shell: l
     assert node.read("kubelet") == "active\n"
 
 
+@pytest.mark.needs("root")
 def test_a_survivor_that_has_lost_its_old_keys_is_no_source(node: Node, shell: list[str]) -> None:
     """After a torn power cut, one had the right revision, and 75 keys of the last seconds."""
     survivor(node, '{"header":{"revision":"42"},"count":"75"}', "/registry/configmaps/load/c1-1")
@@ -113,6 +116,7 @@ esac
 """
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("keys", [7, 0])
 def test_data_that_does_not_start_is_made_anew_from_the_database(node: Node, shell: list[str], keys: int) -> None:
     survivor(node, "")
@@ -167,6 +171,7 @@ def test_a_file_that_cannot_be_restored_is_not_offered_again(
     assert sorted(p.name for p in (node.home / "manifests").iterdir()) == ["etcd.yaml", "kube-apiserver.yaml"]
 
 
+@pytest.mark.needs("root")
 def test_where_nothing_is_left_it_is_made_from_a_snapshot(node: Node, shell: list[str]) -> None:
     survivor(node, "")
     program(node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7))
@@ -199,6 +204,7 @@ def test_what_is_not_restored(node: Node, shell: list[str], size: int, free: int
     assert (node.home / "manifests/etcd.yaml").exists()
 
 
+@pytest.mark.needs("root")
 def test_proven_data_that_a_power_cut_left_is_a_source(node: Node, shell: list[str]) -> None:
     survivor(node, "")
     program(node.home / "image" / "etcdutl", TOOL.format(home=node.home, keys=7))
@@ -308,6 +314,7 @@ def test_the_snapshot_of_an_etcd_for_events_is_not_restored(node: Node, shell: l
     assert ("it has no namespace kube-system" in done.stdout, node.read("etcd/member/snap/db")) == (True, "old")
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("gone", ["", "etcd/member", "etcd"])
 def test_restored_data_belongs_to_the_user_of_etcd(node: Node, shell: list[str], gone: str) -> None:
     """Seed 103: it had the owner of the old data, or of a new disk, and etcd did not start."""

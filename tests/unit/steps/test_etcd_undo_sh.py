@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 from builders.etcd_node import MANIFEST, Node, etcd_node
 
+pytestmark = pytest.mark.needs("root", "kill")
+
 UNDO = {"script": "etcd_undo.sh", "ID": "try"}
 RESTORING = "restoring try etcd is to be restored from the data on m1"
 

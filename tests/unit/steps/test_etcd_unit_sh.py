@@ -14,6 +14,8 @@ from builders.sh_files import sh_text
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
 
+pytestmark = pytest.mark.needs("root")
+
 UNIT = """[Service]
 # --initial-cluster=old
 ExecStart=/usr/local/bin/etcd \\

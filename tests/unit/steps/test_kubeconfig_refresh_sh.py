@@ -16,6 +16,8 @@ import yaml
 from builders.pki_host import Host
 from builders.rewritten import FORMS
 
+pytestmark = pytest.mark.needs("openssl")
+
 ADMIN = "/O=system:masters/CN=kubernetes-admin"
 
 
@@ -114,7 +116,7 @@ def test_another_certificate_than_the_judged_one_is_left_alone(host: Host) -> No
         assert copy.read_text() == before
 
 
-@pytest.mark.skipif(os.getuid() != 0, reason="only root can make somebody else an owner")
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("made", ["directory of another", "writable for all", "link to a directory of another"])
 def test_what_others_can_change_by_now_is_not_roots_own(host: Host, made: str) -> None:
     place = host.root / "home"
@@ -142,7 +144,7 @@ def _as_user(host: Host, reported: str) -> str:
     return user
 
 
-@pytest.mark.skipif(os.getuid() != 0 or not shutil.which("setpriv"), reason="only root can take a user's rights")
+@pytest.mark.needs("root", "setpriv")
 @pytest.mark.parametrize("swapped", [False, True], ids=["theirs", "a link put there meanwhile"])
 def test_a_users_copy_is_read_and_written_with_the_users_rights(host: Host, swapped: bool) -> None:
     home, stale = host.root / "home", host.sign("old", ADMIN)

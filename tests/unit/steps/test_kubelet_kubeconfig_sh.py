@@ -13,6 +13,8 @@ import yaml
 from builders.rewritten import FORMS
 from unit.plugins.plugin_utils.test_kubelet_steps import Machine
 
+pytestmark = pytest.mark.needs("openssl")
+
 
 @pytest.fixture
 def node(shell: list[str], tmp_path: Path) -> Machine:

@@ -11,6 +11,8 @@ import pytest
 from builders.confined import confined
 from builders.sh_files import sh_text
 
+pytestmark = pytest.mark.needs("openssl")
+
 DAYS = 60
 # What only a real node has: the kubelet, how it is asked, and time.
 STANDINS = """

@@ -191,6 +191,7 @@ def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
     assert plan(cluster, findings)[0] == ()
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize(
     ("saved", "runs", "result"), [("v1", "false", "2"), ("v0", "false", "no_backup"), ("v1", "true", "changed")]
 )
@@ -209,6 +210,7 @@ def test_the_newest_backup_of_that_version_comes_back(
     assert manifest.read_text().endswith("0") == bool(answer.refused)
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("may_reset", ["yes", ""])
 def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(
     shell: list[str], tmp_path: Path, may_reset: str
@@ -338,6 +340,7 @@ def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers
     assert planned == [("etcd", "m1", "v1.36.3")] * is_lost
 
 
+@pytest.mark.needs("openssl")
 def test_a_manifest_is_encrypted_on_its_way_to_the_controller(shell: list[str], tmp_path: Path) -> None:
     """Its variables may have a password, and -vvv prints what a node answers."""
     (tmp_path / "pod").write_text("value: hunter2\n")
@@ -353,6 +356,7 @@ def test_a_manifest_is_encrypted_on_its_way_to_the_controller(shell: list[str], 
     assert b"hunter2" not in base64.b64decode(pieces[0])
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize(("other", "refusal"), [(100, ""), (300, "other_data")])
 def test_a_guessed_data_directory_must_be_the_newest(
     shell: list[str], tmp_path: Path, other: int, refusal: str

@@ -17,6 +17,8 @@ from builders.pki_host import SANS, Host, openssl
 from builders.rewritten import FORMS
 from builders.sh_files import sh_file
 
+pytestmark = pytest.mark.needs("openssl")
+
 
 @pytest.fixture
 def host(shell: list[str], tmp_path: Path) -> Host:
@@ -96,6 +98,7 @@ def test_an_empty_kubeconfig_is_built_and_an_expired_one_gets_a_new_identity(hos
         assert "will not expire" in openssl("x509", "-noout", "-checkend", str(300 * 86400), text=pem)
 
 
+@pytest.mark.needs("root")
 def test_a_certificate_beside_its_kubeconfig_is_renewed_there(host: Host) -> None:
     """As kubectl config writes it without --embed-certs, for a component that does not run as root."""
     crt, key = host.sign("cm", "/CN=system:kube-controller-manager")

@@ -20,6 +20,7 @@ def machine(shell: list[str], tmp_path: Path) -> Machine:
     return here
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("before", ["resolvConf: /run/systemd/resolve/resolv.conf\n", ""])
 def test_the_kubelet_gets_another_resolver(machine: Machine, before: str) -> None:
     config = machine.root / "config.yaml"
@@ -41,6 +42,7 @@ def test_the_kubelet_gets_another_resolver(machine: Machine, before: str) -> Non
     assert (machine.root / "asked").read_text().endswith("is-active kubelet.service\nstop kubelet.service\n")
 
 
+@pytest.mark.needs("root")
 def test_a_kubelet_whose_file_cannot_be_replaced_runs_on(machine: Machine) -> None:
     """It was stopped, and stayed so: nobody had planned to start a kubelet that was healthy."""
     config = machine.root / "config.yaml"
@@ -155,6 +157,7 @@ def test_addresses_are_freed_whose_containers_are_gone(machine: Machine, runtime
     assert (silent.refused or ("",))[0] == "no_list"
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("before", [None, "", "\0\0\0", "kind: Pod\nspec:\n  contai"])
 def test_a_manifest_comes_back_and_etcds_only_with_its_data(machine: Machine, before: str | None) -> None:
     wal, path = machine.root / "etcd/member/wal", machine.root / "manifests/etcd.yaml"

@@ -28,6 +28,7 @@ def calls(machine: Machine) -> list[str]:
     return (machine.root / "calls").read_text().splitlines()
 
 
+@pytest.mark.needs("root")
 def test_a_backup_is_on_the_disk_before_its_file_is_replaced(machine: Machine) -> None:
     key = machine.root / "ca.key"
     key.write_text("old")
@@ -93,6 +94,7 @@ def test_a_kubelet_is_not_enabled_while_it_would_start_a_lost_member(machine: Ma
     assert [call for call in calls(machine) if call.startswith("enable")] == ["enable containerd.service"]
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize(("failing", "is_noted"), [("mv", True), ("chown", False)])
 def test_an_api_server_is_noted_right_before_its_keys_are_replaced(
     machine: Machine, failing: str, is_noted: bool
@@ -103,6 +105,7 @@ def test_an_api_server_is_noted_right_before_its_keys_are_replaced(
     assert (machine.root / "run/replaced-keys").exists() is is_noted
 
 
+@pytest.mark.needs("root")
 def test_a_member_has_its_note_from_before_its_manifest_is_moved(shell: list[str], tmp_path: Path) -> None:
     hold = sh_text("etcd_hold.sh")
     with etcd_node(tmp_path, MANIFEST) as node:
@@ -112,6 +115,7 @@ def test_a_member_has_its_note_from_before_its_manifest_is_moved(shell: list[str
         assert node.read("kuberevive-held/etcd-why").startswith("unusable 0 3 ")
 
 
+@pytest.mark.needs("root")
 def test_a_note_that_cannot_be_rewritten_stays(shell: list[str], tmp_path: Path) -> None:
     with etcd_node(tmp_path, MANIFEST) as node:
         node.run(shell, "hold", WHY="restoring run1 from m1")
@@ -140,6 +144,7 @@ def test_the_probe_sees_an_unfinished_repair_among_our_backups(shell: list[str],
     assert probe_section(shell, f"id() {{ echo 4711; }}\n{look}").value("unfinished") == ""
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("tail", ["\0" * 25, 'clusterDomain: "clus'], ids=["NUL bytes", "half a string"])
 def test_a_configuration_with_a_damaged_end_is_not_taken_for_repaired(machine: Machine, tail: str) -> None:
     """Seed 5 of tests/chaos."""

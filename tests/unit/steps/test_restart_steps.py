@@ -18,6 +18,8 @@ from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 
+pytestmark = pytest.mark.needs("root")
+
 KUBELET = "while :; do kube-scheduler 600; sleep 1; done"
 CLIENTS = {
     "docker": """#!/bin/sh
@@ -93,6 +95,7 @@ def place(tmp_path: Path) -> Path:
     return tmp_path
 
 
+@pytest.mark.needs("kill")
 @pytest.mark.parametrize(("client", "runtime", "socket", "shell"), CASES, ids=[c[0] for c in CASES])
 def test_a_component_is_ended_and_its_successor_waited_for(
     client: str, runtime: str, socket: str, shell: list[str], place: Path
@@ -127,6 +130,7 @@ esac
 """
 
 
+@pytest.mark.needs("kill")
 def test_both_are_ended_before_the_first_is_waited_for(place: Path) -> None:
     program(place, "kubelet", BOTH)
     shutil.copy2("/bin/sleep", place / "kube-controller-manager")
@@ -162,6 +166,7 @@ esac
 """
 
 
+@pytest.mark.needs("kill")
 def test_a_unit_is_restarted_by_systemd_without_kubelet_or_a_runtime(shell: list[str], place: Path) -> None:
     script(place, "systemctl", SYSTEMCTL)
     script(place, "journalctl", "#!/bin/sh\necho fine\n")

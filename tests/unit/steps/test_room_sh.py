@@ -94,6 +94,7 @@ def test_the_data_behind_a_linked_directory_stays_on_its_own_disk(shell: list[st
     assert not list((tmp_path / "vault").rglob("db"))
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize(("mounted", "beside"), [("/", True), ("/manifests", False)])
 def test_a_manifest_is_made_ready_where_a_rename_can_bring_it_from(
     shell: list[str], tmp_path: Path, mounted: str, beside: bool
@@ -189,6 +190,7 @@ def test_a_snapshot_leaves_room_for_the_member_that_the_quorum_needs(
     assert why in done.stdout
 
 
+@pytest.mark.needs("curl")
 def test_a_snapshot_is_not_taken_into_memory(shell: list[str], tmp_path: Path) -> None:
     (tmp_path / "vault").write_text("no directory")
     done = run(shell, tmp_path, "lib.sh etcd_snapshot.sh", db_size="9999", **SNAPSHOT)

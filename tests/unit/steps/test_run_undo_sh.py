@@ -17,6 +17,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo i
     Undo,
 )
 
+pytestmark = pytest.mark.needs("root")
+
 NOTHING = dict.fromkeys(("back", "away", "switches", "settings", "host_name", "addresses", "kubelet", "healthz"), "")
 SCRIPTS = "kubelet_lib.sh run_undo.sh"
 

@@ -57,6 +57,7 @@ def restore(nodes: Nodes, role: str, source: Path, target: Path) -> list[bool]:
     return [part.changed for part in keys_restore.apply(nodes, step)]
 
 
+@pytest.mark.needs("root", "openssl")
 def test_a_key_is_copied_without_being_shown(shell: list[str], tmp_path: Path) -> None:
     nodes, source, target = Nodes(Machine(tmp_path, shell)), tmp_path / "theirs.key", tmp_path / "pki" / "ca.key"
     source.write_bytes(key_of(OURS))
@@ -74,6 +75,7 @@ def test_a_key_is_copied_without_being_shown(shell: list[str], tmp_path: Path) -
     assert target.read_bytes() == key_of(OURS)
 
 
+@pytest.mark.needs("root", "openssl")
 @pytest.mark.parametrize(("role", "begins"), [("public", "PUBLIC KEY"), ("certificate", "CERTIFICATE")])
 def test_only_a_key_file_gets_a_private_key(shell: list[str], tmp_path: Path, role: str, begins: str) -> None:
     source, target = tmp_path / "both.pem", tmp_path / "target"
@@ -177,6 +179,7 @@ def test_the_probe_reports_which_key_signed_a_token_and_nothing_else_of_it(shell
     assert "hunter2" not in str(section)
 
 
+@pytest.mark.needs("openssl")
 def test_the_probe_tells_a_damaged_key_from_several(shell: list[str], tmp_path: Path) -> None:
     public = subprocess.run(["openssl", "pkey", "-pubout"], input=key_of(OURS), capture_output=True, check=True).stdout
     files = {"whole": public, "crlf": public.replace(b"\n", b"\r\n"), "no_end": public.rstrip(), "two": public * 2}
@@ -212,6 +215,7 @@ def test_etcd_is_only_restarted_if_no_quorum_depends_on_it(serving: str, result:
     assert (("component_restart", "m3") in work.asked) == (result != "refused")
 
 
+@pytest.mark.needs("openssl")
 def test_the_probe_finds_a_key_that_the_pod_has_from_another_path(shell: list[str], tmp_path: Path) -> None:
     (tmp_path / "sa.key").write_bytes(key_of(OURS))
     mount = "    volumeMounts:\n    - mountPath: /pki/sa.key\n      name: k\n"

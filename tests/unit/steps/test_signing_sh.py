@@ -16,6 +16,8 @@ from builders.pki_host import SANS, Host, openssl
 from builders.sh_files import sh_text
 from cryptography import x509
 
+pytestmark = pytest.mark.needs("openssl")
+
 
 @pytest.fixture
 def host(shell: list[str], tmp_path: Path) -> Host:
@@ -88,6 +90,7 @@ def test_a_master_signs_for_two_nodes_at_once(host: Host) -> None:
     assert all("BEGIN CERTIFICATE" in pem for pem in made)
 
 
+@pytest.mark.needs("root")
 @pytest.mark.parametrize("kind", ["intermediate", "rotation", "namesake", "nameless"])
 def test_whatever_a_ca_file_holds_what_its_key_signs_is_proven(host: Host, kind: str) -> None:
     """An intermediate alone, two CAs while one replaces the other, two of the same name, one without a key identifier."""

@@ -73,6 +73,7 @@ def test_only_a_snapshot_of_the_last_ten_minutes_is_used(
     assert (f"@value snapshot {snapshot}" in done.stdout) is fresh, done
 
 
+@pytest.mark.needs("curl")
 def test_settling_does_not_mind_a_clock_that_is_set(shell: list[str], tmp_path: Path) -> None:
     (tmp_path / "clock").write_text("0")
     stand_ins = f"""date() {{ echo $(($(cat {tmp_path}/clock) + 1000)) >{tmp_path}/clock; cat {tmp_path}/clock; }}

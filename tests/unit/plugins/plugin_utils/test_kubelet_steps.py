@@ -12,6 +12,8 @@ import pytest
 from builders.confined import confined
 from builders.sh_files import sh_file, sh_text
 
+pytestmark = pytest.mark.needs("openssl")
+
 EC = ("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256")
 WHO = "CN=system:node:w1,O=system:nodes"
 

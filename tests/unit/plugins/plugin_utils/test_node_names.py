@@ -329,6 +329,7 @@ def test_a_certificate_of_a_master_is_not_made_for_a_name_of_another() -> None:
     assert own_name_problem(given.node("m1"), given) == ""
 
 
+@pytest.mark.needs("openssl")
 def test_files_of_before_tell_names(tmp_path: Path) -> None:
     config = FileFact("/etc/kubernetes/kubelet.conf", "ok", content="users:\n- name: system:node:w1\n  user: {}\n")
     assert older_names((), PKI, (client("w2"),), config) == (f"{CURRENT}=w2", "/etc/kubernetes/kubelet.conf=w1")

@@ -162,6 +162,7 @@ def chromium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
         yield opened
 
 
+@pytest.mark.needs("chromium")
 @pytest.mark.parametrize(("width", "scheme"), [(1100, "light"), (1100, "dark"), (390, "light"), (390, "dark")])
 def test_the_page_works_in_a_browser(chromium: Browser, tmp_path: Path, width: int, scheme: str) -> None:
     cluster = captured("current", "power-loss")

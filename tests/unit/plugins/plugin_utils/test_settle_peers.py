@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import pytest
 from unit.plugins.plugin_utils.test_settle_sh import Api, State, api, listening
+
+pytestmark = pytest.mark.needs("curl")
 
 __all__ = ["api"]  # the fixture
 
@@ -26,6 +29,7 @@ def test_that_a_master_could_not_be_asked_by_itself_is_reported(api: Api) -> Non
     assert api.settle(["dash"], covered="configmaps", KR_ARG_UNASKED="m2").values["canary"] == "ok"
 
 
+@pytest.mark.needs("openssl")
 def test_a_master_whose_certificate_is_not_for_the_address_that_it_advertises_is_asked_by_one_of_its_names(
     shell: list[str], api: Api
 ) -> None:

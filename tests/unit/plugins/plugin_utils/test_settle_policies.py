@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 from unit.plugins.plugin_utils.test_settle_sh import Api, Handler, api
 
+pytestmark = pytest.mark.needs("curl")
+
 __all__ = ["api"]  # the fixture
 
 POLICIES = {

@@ -27,6 +27,8 @@ from cryptography.x509.oid import NameOID
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 
+pytestmark = pytest.mark.needs("curl")
+
 NODES = ("m1", "w1")
 MAPS = "/api/v1/namespaces/kube-system/configmaps"
 WORKS = "/apis/apps/v1/namespaces/kube-system/deployments"

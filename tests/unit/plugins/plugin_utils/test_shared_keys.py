@@ -63,6 +63,7 @@ def test_the_probe_finds_static_pods_by_their_uid(shell: list[str], tmp_path: Pa
     assert abs(int(second) - time.time()) < 120
 
 
+@pytest.mark.needs("openssl")
 def test_the_probe_tells_public_halves_and_no_key(shell: list[str], tmp_path: Path) -> None:
     subprocess.run(["openssl", "genrsa", "-out", "sa.key", "2048"], cwd=tmp_path, check=True, capture_output=True)
     subprocess.run(["openssl", "pkey", "-in", "sa.key", "-pubout", "-out", "sa.pub"], cwd=tmp_path, check=True)

@@ -73,6 +73,7 @@ class Frozen(StepBase):
         return {}
 
 
+@pytest.mark.needs("ssh")
 def test_a_connection_that_never_answers_is_given_up(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(step_base, "_GRACE", 0)
     monkeypatch.setattr(step_base, "_MARGIN", 0)
@@ -92,6 +93,7 @@ def looking(monkeypatch: pytest.MonkeyPatch, folder: Path, execute: Callable[...
     return SimpleNamespace(_task=task, _templar=None, _connection=None, _low_level_execute_command=execute)
 
 
+@pytest.mark.needs("ssh")
 def test_a_node_that_froze_while_it_was_looked_at_is_one_that_cannot_be_reached(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
