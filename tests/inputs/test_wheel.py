@@ -60,15 +60,14 @@ def test_what_is_installed(venv: Path, tmp_path: Path) -> None:
 def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
     replayed(tmp_path, "echo @done")
     address = f"ops@{ADDRESSES['m3']}:2222"
-    done = run(
-        venv / "bin/kuberevive", "diagnose", address, "--json", f"-eansible_ssh_executable={tmp_path}/ssh", cwd=tmp_path
-    )
+    options = ("--json", "-v", f"-eansible_ssh_executable={tmp_path}/ssh")
+    done = run(venv / "bin/kuberevive", "diagnose", address, *options, cwd=tmp_path)
     report = json.loads(done.stdout)
     assert (done.returncode, report.pop("exit_code"), report.pop("errors")) == (2, 2, [])
     assert report == json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))
     assert [node["name"] for node in report["nodes"]] == ["m1", "m2", "m3"]
     assert f" kuberevive recover {address}\n" in done.stderr
-    assert "WARNING" not in done.stderr
+    assert "WARNING]" not in done.stderr  # as Ansible marks its warnings
     pages = re.findall(r"\S*docs/\S+\.md", done.stderr)
     assert pages
     assert [page for page in pages if not (tmp_path / page).is_file()] == []
