@@ -79,5 +79,4 @@
     - etcd.data_inconsistent
 - reason: Only tested on captured answers of nodes.
   codes:
-    - etcd.data_unmounted
     - pki.certs_copied

@@ -88,7 +88,9 @@ FORMER_ALERTS = {
     "KubereviveServingCertificateExpiring": "KubereviveServingCertificateEnding",
     "KubereviveTargetMissing": "KubereviveNotWatched",
 }
-_ALLOW = registry.Option("kuberevive_allow", "list", "Names of the consents that you give. The manual lists them in docs/safety.md.")
+_ALLOW = registry.Option(
+    "kuberevive_allow", "list", "Names of the consents that you give. The manual lists them in docs/safety.md."
+)
 
 
 def files() -> dict[Path, str]:

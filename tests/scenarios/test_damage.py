@@ -1,4 +1,4 @@
-"""What nobody has chosen: each file of a control plane node damaged in turn, power cuts on disks that lie (docs/testing.md).
+"""What nobody has chosen: each file of a control plane node damaged in turn, wrong edits, power cuts on disks that lie (docs/testing.md).
 
 Only in make test-all, in its first shard, each on a lab of its own.
 """
@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from scenarios import files, torn_cuts
+from scenarios import edits, files, torn_cuts
 from scenarios.recovery import ends_well
 from scenarios.story import is_first_shard_of_all
 
@@ -20,6 +20,15 @@ def test_no_damaged_file_is_missed() -> None:
     cells = list(files.played("current"))
     assert len(cells) > 120
     assert [cell for cell in cells if cell.result in ("missed", "failed")] == []
+
+
+def test_wrong_edits_are_named_and_taken_back() -> None:
+    outcomes = list(edits.played(seed=1))
+    count, rows = edits.totals(outcomes), "\n".join(each.row() for each in outcomes)
+    assert count["broken"] >= edits.COUNT / 2, rows
+    assert count["called healthy"] == 0, rows
+    assert count["named"] >= 0.9 * count["broken"], rows
+    assert count["repaired"] >= 0.8 * count["broken"], rows
 
 
 @pytest.mark.parametrize(("profile", "seed"), _SEEDS)

@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import places
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_volume import unmounted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, Failure, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import forbids_probes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
@@ -23,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     once,
 )
 
-__all__ = ["NO_STATIC_PODS", "PLACES", "link", "raised", "without"]
+__all__ = ["NO_STATIC_PODS", "PLACES", "link", "possible", "raised", "without"]
 
 PLACES = ("any", "master", "mount", "probes", "own")
 # What keeps the whole control plane of a node from starting.
@@ -164,12 +165,14 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
     return first
 
 
+def possible(causes: tuple[str, ...], *, is_own: bool) -> tuple[str, ...]:
+    """Those of a finding's declared causes that can explain it. is_own: its component fails for a reason of its own."""
+    return tuple(each for each in causes if not is_own or ("@" not in each and each not in _CIRCUMSTANCES))
+
+
 def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
-    is_own = bool(_own_failures(finding.code, finding.host, cluster))
-    for each in causes:
+    for each in possible(causes, is_own=bool(_own_failures(finding.code, finding.host, cluster))):
         code, __, where = each.partition("@")
-        if is_own and (code in _CIRCUMSTANCES or where):
-            continue
         if where == "own" and not (_own_failures(code, finding.host, cluster) and _is_outage(finding)):
             continue
         if where == "probes":
@@ -181,13 +184,14 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
         if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):
             return cause
     # The only member has started empty, so every object of the API is missing.
-    is_of_api = finding.code.partition(".")[0] in _OF_THE_API or finding.code == "etcd.cluster_empty"
-    return first.get(("etcd.data_unmounted", "master", ""), "") if is_of_api and _has_one_member(cluster) else ""
+    is_of_api = finding.code.partition(".")[0] in _OF_THE_API
+    return first.get(("etcd.data_not_kept", "master", ""), "") if is_of_api and _runs_empty(cluster) else ""
 
 
 @once
-def _has_one_member(cluster: Cluster) -> bool:
-    return sum(m.etcd is not None and m.etcd.here for m in cluster.masters) == 1
+def _runs_empty(cluster: Cluster) -> bool:
+    members = [m for m in cluster.masters if m.etcd is not None and m.etcd.here]
+    return len(members) == 1 and unmounted(members[0]) is not None
 
 
 def _is_outage(finding: Finding) -> bool:

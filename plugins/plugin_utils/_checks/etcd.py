@@ -28,7 +28,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_ser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import kubelet_says
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rolled_back import older_than_others
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -296,22 +295,6 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
     summary = f"etcd on {node.name} does not answer, although it has its data"
     evidence = tuple(filter(None, (obstacle(facts), *evidence, *kubelet_says(node, "etcd"))))
     return with_reason(Found("critical", summary, evidence, settling=True), node, cluster, "etcd")
-
-
-@check("etcd.data_unmounted", on="masters", needs=("etcd",))
-def data_unmounted(node: Node, cluster: Cluster) -> Verdict:
-    """No volume of etcd's pod contains its `--data-dir`, for example after a snapshot was restored to another directory. etcd starts
-    empty, and loses its data whenever its container ends. The data on the node is not touched.
-
-    Repair: correct the flag, or the volume and its mount.
-    """
-    facts = facts_of(node, EtcdFacts)
-    if not facts.data_unmounted:
-        return Ok()
-    summary = f"etcd does not use its data: --data-dir names {facts.data_flag}, which is in none of the pod's volumes"
-    mounted = own_manifests(node)["etcd"].mounts if "etcd" in own_manifests(node) else ()
-    evidence = (f"its volumes on the host: {', '.join(mounted)}",) if mounted else ()
-    return with_reason(Found("critical", summary, evidence), node, cluster, "etcd", only_own=True)
 
 
 @check("etcd.start_overdue", on="masters", needs=("etcd",))

@@ -15,7 +15,7 @@ from builders.check_sources import CODE, modules
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import model
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import PLACES, link
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import PLACES, link, possible
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import RENEW_WITHIN
@@ -63,8 +63,17 @@ def test_causes_name_findings_that_exist() -> None:
 
 def test_no_finding_is_its_own_cause_by_way_of_others() -> None:
     """Else two findings would explain each other, and neither were a root cause."""
-    reached = {code: {cause.partition("@")[0] for cause in causes} for code, causes in engine.causes().items()}
-    for _ in reached:
+    # With each code, whether its component fails for a reason of its own: only such a finding is a cause "@own".
+    reached = {
+        (code, is_own): {
+            (cause.partition("@")[0], theirs)
+            for cause in possible(causes, is_own=is_own)
+            for theirs in (True, cause.endswith("@own"))
+        }
+        for code, causes in engine.causes().items()
+        for is_own in (False, True)
+    }
+    for _ in range(len(reached).bit_length()):  # each turn doubles the length of the ways
         reached = {code: seen.union(*(reached.get(each, set()) for each in seen)) for code, seen in reached.items()}
     assert {code for code, seen in reached.items() if code in seen} == set()
 
