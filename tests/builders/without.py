@@ -68,6 +68,7 @@ def _uncurled(text: str) -> str:
         tail = _out("log_0", _ETCD_LOG)
     if "etcd|val\tendpoint" in text:
         listens = "val\tlistening\tyes"
+        logs += ["val\tending_at\t1795269990", _out("paths", "1795269987 drwxr-xr-x /\n")]
         text = text.replace("etcd|end=", "".join(f"etcd|{line}\n" for line in (listens, *logs, tail)) + "etcd|end=")
     return text.replace("rbac|end=", "rbac|val\tapi\tno_tool\nrbac|end=")
 
@@ -142,7 +143,7 @@ TOOLS: dict[str, Missing] = {
     ),
     "ip": Missing((r"kubelet\|val\taddress\t",)),
     "timeout": Missing(),
-    "journalctl": Missing((r"kubelet\|out\tjournal\t",), _unlogged),
+    "journalctl": Missing((r"kubelet\|(out\t(journal|paths)|val\tending_at)\t",), _unlogged),
     "gzip": Missing((), _unpacked),
     "base64": Missing((), _nothing("base64")),
     "awk": Missing((), _nothing("awk")),

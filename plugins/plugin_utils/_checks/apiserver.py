@@ -111,7 +111,8 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict:
-    """Nothing listens on the port of kube-apiserver. The summary says [why](failures.md), or another finding does.
+    """Nothing listens on the port of kube-apiserver. The summary says [why](report.md#why-a-component-does-not-run),
+    or another finding does.
 
     Repair: repair its cause.
     """

@@ -177,7 +177,7 @@ def _state(node: Node, name: str) -> str:
 )
 def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
     """kube-controller-manager or kube-scheduler is not running, or cannot reach an API server that works. The summary says
-    [why](failures.md), or another finding does.
+    [why](report.md#why-a-component-does-not-run), or another finding does.
 
     Repair: repair its cause.
     """

@@ -264,7 +264,8 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
-    """An etcd member has its data, but does not answer. The summary says [why](failures.md), or another finding does.
+    """An etcd member has its data, but does not answer. The summary says [why](report.md#why-a-component-does-not-run),
+    or another finding does.
 
     Repair: repair its cause.
     """

@@ -256,7 +256,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet is not running or not healthy. The summary says [why](failures.md), or another finding does.
+    """The kubelet is not running or not healthy. The summary says [why](report.md#why-a-component-does-not-run), or another finding does.
 
     Repair: `kubelet_start`, after its cause was repaired.
     """

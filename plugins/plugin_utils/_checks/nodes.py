@@ -215,7 +215,9 @@ def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
     beats, count = heartbeats(cluster), coverage(cluster)
     if beats is None or count.nameless:
         return NotApplicable("it is unknown which nodes the inventory lacks")  # node.not_ready says why
-    ill = [name for name in count.unlisted if not beats.is_healthy(name)]
+    down = expected_down(cluster.settings)
+    expected = {there.name for there in beats.nodes.values() if down & {there.name, *there.addresses}}
+    ill = [name for name in count.unlisted if not beats.is_healthy(name) and name not in expected]
     if not ill:
         return Ok()
     return Found(

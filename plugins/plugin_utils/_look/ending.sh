@@ -5,10 +5,10 @@
 # kr_ending NAME COMPONENT UNIT FLAGS [FILE…]: NAME is that of the output with its words; the names of the other records
 # begin like it, up to its dot. UNIT is empty for a static pod. FILE: its manifest or configuration.
 kr_ending() {
-  kr_end_name=$1 kr_end_key=${1%"${1##*.}"} kr_end_flags=$4 kr_end_words='' kr_end_files=''
+  kr_end_name=$1 kr_end_key=${1%"${1##*.}"} kr_end_flags=$4 KR_END_WORDS='' kr_end_files=''
   if [ -n "$3" ]; then
-    kr_end_words=$(kr_log_end 4 "$3.service" 6000 0 | kr_last_words)
-    kr_text "$kr_end_name" "$kr_end_words"
+    KR_END_WORDS=$(kr_log_end 4 "$3.service" 6000 0 | kr_last_words)
+    kr_text "$kr_end_name" "$KR_END_WORDS"
     kr_end_files=$(kr_unit_sources "$3")
   else
     kr_ending_containers "$2"
@@ -16,8 +16,8 @@ kr_ending() {
   shift 4
   date "+val$TAB${kr_end_key}ending_at$TAB%s"
   kr_out "${kr_end_key}paths" kr_ending_paths "$@"
-  case $kr_end_words in *': bind: address already in use'*)
-    kr_end_port=${kr_end_words%': bind: address already in use'*}
+  case $KR_END_WORDS in *': bind: address already in use'*)
+    kr_end_port=${KR_END_WORDS%': bind: address already in use'*}
     kr_port_holder "${kr_end_key}port_holder" "${kr_end_port##*:}" ;;
   esac
 }
@@ -37,7 +37,7 @@ kr_ending_container() {
   [ -e "$3" ] || return 0
   kr_end_said=$(kr_limit 3 tail -n 6000 "$3" | tr -d '\000' | kr_last_words)
   kr_text "$1" "$kr_end_said"
-  kr_end_words=$kr_end_said$NL$kr_end_words
+  KR_END_WORDS=$kr_end_said$NL$KR_END_WORDS
   for kr_end_link in /var/log/containers/"$2"-*_kube-system_"$2"-*.log; do
     # shellcheck disable=SC3013 # every shell of a node has -ef
     [ "$kr_end_link" -ef "$3" ] || continue
@@ -89,7 +89,7 @@ kr_last_words() {
 # kr_ending_paths FILE…: of the paths in its words, its flags and these files, those that exist on the node: when each
 # last changed, and its type. By ctime, because a file that was put back has its old mtime.
 kr_ending_paths() {
-  kr_end_paths=$({ printf '%s\n' "$kr_end_files" "$@" "$kr_end_flags" "$kr_end_words"; cat /dev/null "$@"; } 2>/dev/null |
+  kr_end_paths=$({ printf '%s\n' "$kr_end_files" "$@" "$kr_end_flags" "$KR_END_WORDS"; cat /dev/null "$@"; } 2>/dev/null |
     grep -oE '/[A-Za-z0-9_.@+-][A-Za-z0-9_./@+-]*' | sort -u | head -n 400)
   # shellcheck disable=SC2086 # a list of paths, without blanks and patterns
   kr_limit 3 stat -L -c '%Z %A %n' / $kr_end_paths 2>/dev/null

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.starting import exits, is_restarted_in_vain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Refusal, Step
 
@@ -41,8 +41,8 @@ def _without_prerequisite(
     refused: dict[tuple[str, str], Refusal],
 ) -> Refusal | None:
     """A step that leaves something stopped has the prerequisites of the step that starts it again."""
-    kind = KINDS[step.kind]
-    for code in (*kind.needs, *(KINDS[kind.then].needs if kind.then else ())):
+    kind = registry.KINDS[step.kind]
+    for code in (*kind.needs, *(registry.KINDS[kind.then].needs if kind.then else ())):
         repairs = [(f.repair, f.host) for f in _with_causes(known.get(f"{code}@{step.host}"), known) if f.repair]
         failed = [each for each in repairs if cluster.attempts.get(each) in ("failed", "refused")]
         stopped = [each for each in repairs if each in failed or each in refused]
@@ -57,7 +57,7 @@ def _without_prerequisite(
 
 def _in_vain(step: Step, cluster: Cluster) -> Refusal | None:
     """One more start adds nothing to those that systemd makes."""
-    node, component = cluster.node(step.host), KINDS[step.kind].starts
+    node, component = cluster.node(step.host), registry.KINDS[step.kind].starts
     failure = exits(cluster, node, component) if component and is_restarted_in_vain(node, component) else None
     if failure is None:
         return None

@@ -31,7 +31,6 @@ kr_refuse() {
 
 # kr_no_obstacle: all before it has only read, and found no reason to refuse. A precheck (precheck.py) ends here.
 kr_no_obstacle() { [ -z "${KR_ARG_PRECHECK:-}" ] || { echo @done; exit 0; }; }
-[ -z "${KR_ARG_PRECHECK:-}" ] || KR_NO_JOURNAL=1
 
 # kr_fail TEXT: the step did not do its work.
 kr_fail() {
@@ -126,7 +125,7 @@ kr_places() {
 }
 
 kr_journal() {
-  [ -z "${KR_NO_JOURNAL:-}" ] || return 0
+  [ -z "${KR_NO_JOURNAL:-}${KR_ARG_PRECHECK:-}" ] || return 0
   KR_BACKUP=$(kr_backup_dir) || return 0
   printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_BACKUP/journal" 2>/dev/null || :
 }

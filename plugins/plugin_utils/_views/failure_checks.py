@@ -147,10 +147,12 @@ def _server(case: Case) -> Result:
     words = {"server": "etcd" if case.component == "kube-apiserver" else "the API server"}
     if case.component == "etcd":
         return Result(False, (), {"server": "its peer"})
-    if case.component == "kubelet":  # an address that all of them have is not the mistake of one
-        own = case.node.kubelet.kubeconfig_server if case.node.kubelet is not None else ""
-        others = {n.kubelet.kubeconfig_server for n in case.cluster.nodes if n.kubelet and n is not case.node}
-        return Result(bool(others) and own not in others, case.places, words)
+    if case.component == "kubelet":
+        # Workers share one address, so another one is a mistake. The kubelet of a control plane node may use its own API server.
+        servers = {n.name: n.kubelet.kubeconfig_server for n in case.cluster.workers if n.kubelet is not None}
+        own = servers.pop(case.node.name, "")
+        is_odd = bool(own and servers) and own not in servers.values()
+        return Result(is_odd or case.is_edited, case.places, words)
     moment = case.seen.cut_off_at or case.run.ended
     return Result(server_has_run_since(case.cluster, case.node, case.component, moment), case.places, words)
 

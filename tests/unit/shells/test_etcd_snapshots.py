@@ -94,6 +94,7 @@ def test_who_has_a_port_or_a_lock_is_told(shell: list[str], tmp_path: Path) -> N
         '{"level":"fatal","error":"listen tcp 10.77.0.12:2380: bind: address already in use"}\n'
     )
     script = f"KR_ETCD_WORDS= kr_db={database}\nkr_etcd_log log_0 kr_etcd_tail {log}\nkr_etcd_blocked\nkr_val unit etcd"
+    script += f"\nkr_pod_log() {{ KR_LOG={log}; }}\nkr_ending words etcd '' ''"
     assert parse(probe_section(shell, script, root=tmp_path)).blocked == Blocked(
         "haproxy (PID 812, haproxy.service)", "etcdutl (PID 99)"
     )

@@ -25,7 +25,7 @@ PLUGINS = Path(_scripts.__file__).parents[2]
 HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
 # Who may send a text to a node at all.
 SENDERS = {"plugin_utils/_remote/channel.py", "plugin_utils/_remote/step_base.py", "plugin_utils/_remote/look.py"}
-OF_THE_KINDS = "action/step.py"  # sends what the entry of a kind of step names
+OF_THE_KINDS = {"action/step.py", "plugin_utils/_remote/precheck.py"}  # send what the entry of a kind of step names
 # A function that sets a variable its caller still needs, but to the same value.
 SAME = {
     ("kr_health", "kr_ca"),  # handed on to kr_get, which keeps it under the same names
@@ -74,13 +74,13 @@ def sent(path: str, tree: ast.Module) -> Iterator[str]:
         elif isinstance(script, ast.Name) and known.get(script.id):
             yield from known[script.id]
         else:
-            assert path == OF_THE_KINDS, f"{path}:{call.lineno}: what is sent must be plain to read"
+            assert path in OF_THE_KINDS, f"{path}:{call.lineno}: what is sent must be plain to read"
 
 
 @cache
 def combinations() -> list[str]:
     registry.load()
-    named = {kind.scripts for kind in registry.KINDS.values() if kind.scripts}
+    named = {scripts for kind in registry.KINDS.values() for scripts in (kind.scripts, kind.precheck) if scripts}
     return sorted(named | {scripts for path, tree in sources() for scripts in sent(path, tree)})
 
 

@@ -120,7 +120,7 @@ def test_the_containerd_below_docker_runs_without_its_database(shell: list[str],
     findings, _ = judge(cluster)
     steps = [(s.kind, s.args.get("daemon")) for s in plan(cluster, findings)[0]]
     assert steps == [("runtime_start", None) if later else ("runtime_database", "containerd")]
-    assert "unknown service" in next(f for f in findings if f.code == "runtime.down").evidence[1]
+    assert "unknown service" in next(f for f in findings if f.code == "runtime.down").evidence[0]
 
 
 def test_no_kubelet_is_started_while_that_consent_is_missing() -> None:
@@ -170,7 +170,7 @@ def test_a_stale_pid_file_is_named() -> None:
     (finding,) = judge(_docker(FAILED + "pid file found, ensure docker is not running or delete /var/run/docker.pid"))[
         0
     ]
-    assert ("because of the pid file" in finding.summary, finding.repair) == (True, "runtime_start")
+    assert ("the pid file of an earlier one is left" in finding.summary, finding.repair) == (True, "runtime_start")
 
 
 @pytest.mark.parametrize(
