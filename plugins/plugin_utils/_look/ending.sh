@@ -44,7 +44,8 @@ kr_ending_container() {
     kr_end_id=${kr_end_link##*-} kr_end_id=${kr_end_id%.log}
     if [ "$KR_RUNTIME" = containerd ]; then
       kr_end_root=$(sed -n "/^ *\[/q; s/^ *root *= *[\"']\([^\"']*\).*/\1/p" /etc/containerd/config.toml 2>/dev/null)
-      kr_out "$1.status" cat "${kr_end_root:-/var/lib/containerd}/io.containerd.grpc.v1.cri/containers/$kr_end_id/status"
+      kr_end_root=${kr_end_root:-/var/lib/containerd}/io.containerd.grpc.v1.cri
+      kr_out "$1.status" cat "$kr_end_root/containers/$kr_end_id/status"
     elif [ "$KR_RUNTIME" = docker ] && kr_find_own dockerd; then # a question to a stopped Docker would start it
       kr_out "$1.status" kr_limit 3 docker inspect --format '{{json .State}}' "$kr_end_id"
     fi
@@ -89,8 +90,8 @@ kr_last_words() {
 # kr_ending_paths FILE…: of the paths in its words, its flags and these files, those that exist on the node: when each
 # last changed, and its type. By ctime, because a file that was put back has its old mtime.
 kr_ending_paths() {
-  kr_end_paths=$({ printf '%s\n' "$kr_end_files" "$@" "$kr_end_flags" "$KR_END_WORDS"; cat /dev/null "$@"; } 2>/dev/null |
-    grep -oE '/[A-Za-z0-9_.@+-][A-Za-z0-9_./@+-]*' | sort -u | head -n 400)
+  kr_end_paths=$({ printf '%s\n' "$kr_end_files" "$@" "$kr_end_flags" "$KR_END_WORDS"; cat /dev/null "$@"; } \
+    2>/dev/null | grep -oE '/[A-Za-z0-9_.@+-][A-Za-z0-9_./@+-]*' | sort -u | head -n 400)
   # shellcheck disable=SC2086 # a list of paths, without blanks and patterns
   kr_limit 3 stat -L -c '%Z %A %n' / $kr_end_paths 2>/dev/null
 }
