@@ -19,6 +19,10 @@ __all__ = ["create_cluster", "init_documents", "join_document", "kubectl"]
 
 _SOCKETS = {"containerd": "unix:///run/containerd/containerd.sock", "docker": "/var/run/dockershim.sock"}
 _CONFIG = "/root/kubeadm.yaml"
+_PATCHES = "/run/kubeadm-patches"
+# Early releases of 1.20 request ephemeral storage for etcd. A kubelet that does not know its disk yet then rejects the pod for good, and
+# the join hangs (kubernetes/kubernetes#99305). Later releases have dropped the request, and so does the lab.
+_NO_STORAGE_REQUEST = '[{"op": "remove", "path": "/spec/containers/0/resources/requests/ephemeral-storage"}]'
 
 
 def _minor(lab: Lab) -> int:
@@ -114,6 +118,9 @@ def kubectl(lab: Lab, *arguments: str, stdin: str | None = None, timeout: float 
 def _kubeadm(lab: Lab, node: Node, verb: str, config: str, skip: str = "", extra: str = "") -> None:
     """Without preflight: some versions insist there on crictl, with which nothing is done on these nodes."""
     node_sh(lab, node, f"umask 077; cat > {_CONFIG}", stdin=config)
+    if lab.kubernetes.startswith("1.20.") and node.role == "master":
+        node_sh(lab, node, f"mkdir -p {_PATCHES}; cat > {_PATCHES}/etcd+json.json", stdin=_NO_STORAGE_REQUEST)
+        extra += f" --experimental-patches {_PATCHES}"
     # It is ended on the node, before our own limit, so that the error has its log.
     script = f"timeout 410 kubeadm {verb} --config {_CONFIG} --skip-phases=preflight{skip} -v=1 {extra}"
     done = try_sh(lab, node, f"{script} >/var/log/kubeadm.log 2>&1", timeout=420)

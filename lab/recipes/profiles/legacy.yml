@@ -1,7 +1,7 @@
 ---
 runtime: docker
 components:
-  - kubernetes-1.20.3
+  - kubernetes-1.20.1
   - libc-2.36
   - etcd-3.4.23
   - coredns-1.7.0

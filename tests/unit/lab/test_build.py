@@ -222,7 +222,7 @@ def test_image_names_are_what_kubeadm_prints(cache: Path, tmp_path: Path) -> Non
     printed = "k8s.gcr.io/kube-proxy:v1.20.15\\nregistry.k8s.io/coredns/coredns:v1.8.6\\nlocalhost:5000/pause:3.2\\n"
     kubeadm = cache / "components" / "bin" / "kubeadm"
     kubeadm.parent.mkdir(parents=True)
-    kubeadm.write_text(f'#!/bin/sh\n[ "$5" = v1.20.3 ] && printf "{printed}"\n', encoding="utf-8")
+    kubeadm.write_text(f'#!/bin/sh\n[ "$5" = v1.20.1 ] && printf "{printed}"\n', encoding="utf-8")
     kubeadm.chmod(0o755)
     kubernetes = next(recipe for recipe in plan.components if recipe.name == "kubernetes")
     tags = build._image_tags(plan, [build._Built(kubernetes, kubeadm.parent.parent)])
