@@ -117,8 +117,11 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
     if code and code not in _BACK_OFF:
         about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
         return [each for each in about if _is_suspect(cluster, finding, each)]
-    named = (each for each in COMPONENTS if _is_named(cluster, finding, each))
-    return [each for each in about if _is_suspect(cluster, finding, each)] or list(named)
+    named = [each for each in COMPONENTS if _is_named(cluster, finding, each)]
+    if finding.code == "kubelet.pods_stuck" and finding.severity == "critical" and not named:
+        # The runtime's errors about a pod seldom name the setting that causes them.
+        about = (RUNTIME,) if _trouble(cluster, finding.host, RUNTIME).changes.suspects else ()
+    return [each for each in about if _is_suspect(cluster, finding, each)] or named
 
 
 def _rejects_a_flag(cluster: Cluster, host: str, component: str) -> bool:

@@ -8,9 +8,10 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.pods import with_pods, without_sandbox
 from builders.work import Work
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History, Peer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import problem_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import config_revert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
@@ -69,3 +70,15 @@ def test_the_real_file_keeps_its_setting_and_its_secret():
 def test_a_file_that_was_cut_off_is_restored_unasked():
     result = judgement(whole()[:30])
     assert [(each.kind, each.consent) for each in result.steps] == [("runtime_config", "")]
+
+
+@pytest.mark.parametrize("is_edited", [True, False])
+def test_an_edit_of_the_runtime_is_offered_back_if_no_pod_starts_since(is_edited):
+    cluster = with_pods(without_sandbox("runc create failed: can't get final child's PID from pipe: EOF"))
+    path, now = cluster.node("w1").runtime.config.path, int(cluster.now.timestamp())
+    text = whole().replace("restrict_oom_score_adj", "restrict_oom_core_adj") if is_edited else whole()
+    own, peers = ConfigFile(path, "toml", "ok", "a", now - 60, text), ConfigFile(path, "toml", "ok", "b", 0, whole())
+    history = History({"runtime": (own,)}, now=now, peers={"runtime": Peer("m1", (peers,))})
+    nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)
+    refusals = judged(replace(cluster, nodes=nodes)).refusals
+    assert [(each.kind, each.consent) for each in refusals] == [("config_revert", "config.revert")] * is_edited
