@@ -65,7 +65,10 @@ def test_kubernetes_folder_pins_its_own_version(folder: Path) -> None:
     """A few modules of some patches were never published: they have the nearest one of the same minor version."""
     recipe = load_recipe(folder)
     if recipe.kind == "conda":
-        assert {name.rsplit("-", 1)[0] for name in recipe.conda} == {f"{each}-{recipe.version}" for each in PREBUILT}
+        versions = dict.fromkeys(PREBUILT, recipe.version)
+        if recipe.version == "1.20.1":  # conda-forge has no kubectl of that release
+            versions["kubernetes-client"] = "1.20.3"
+        assert {name.rsplit("-", 1)[0] for name in recipe.conda} == {f"{k}-{v}" for k, v in versions.items()}
         assert all(len(bytes.fromhex(sha256)) == 32 for sha256 in recipe.conda.values())
         return
     minor = recipe.version.removeprefix("1.")
