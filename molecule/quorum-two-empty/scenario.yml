@@ -22,6 +22,8 @@ prove:
   # What the survivor had is there, and alone it serves nobody.
   - at: m1
     sh: |
+      # The run does not wait for it, because it cannot change the result.
+      for _ in $(seq 90); do pgrep -x etcd && break; sleep 1; done
       pgrep -x etcd && ls -l /var/lib/etcd/member/wal/*.wal /var/lib/etcd/member/snap/db || exit 1
       for key in namespaces/shop secrets/shop/ deployments/shop/ clusterroles/cluster-admin; do
         grep -aq "/registry/$key" /var/lib/etcd/member/snap/db || { echo "the database lacks $key"; exit 1; }
