@@ -77,6 +77,3 @@
 - reason: A torn power cut has left it, and it was repaired there (docs/testing.md). Unit tests judge the log of that member.
   codes:
     - etcd.data_inconsistent
-- reason: Only tested on captured answers of nodes.
-  codes:
-    - pki.certs_copied
