@@ -5,6 +5,7 @@ encryption: secretbox
 breaks:
   - {fault: apiserver.encryption_broken_indentation, at: [m2]}
   - {fault: apiserver.encryption_config_empty, at: [m3]}
+allow: [config.revert]
 finds:
   apiserver.encryption_config_invalid: [m2, m3]
 follows: ["apiserver.*", "controllers.*", "node.*", "*.crash_loop_backoff"]

@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import keep_keys, restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Case,
     Planned,
@@ -89,6 +90,12 @@ def _not_mixed(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """If the masters wrote with different keys, no single configuration is right."""
     found = truth(cluster)
     return found.candidate is not None or not found.mixed
+
+
+def _has_text(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Then somebody may have added a key to it."""
+    facts = encryption_of(node)
+    return facts is not None and facts.file is not None and facts.file.state == "ok"
 
 
 def _is_proven(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -215,7 +222,7 @@ register(
         _synced,
         answers=(
             "apiserver.encryption_config_missing",
-            Case("apiserver.encryption_config_invalid", when=critical),
+            Case("apiserver.encryption_config_invalid", when=critical, consent=CONSENT, asks=_has_text),
             Case("apiserver.encryption_key_differs", when=_not_mixed),
             Case(
                 "apiserver.encryption_config_not_loaded",

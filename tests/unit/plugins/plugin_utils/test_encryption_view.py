@@ -110,6 +110,19 @@ def test_the_differing_one_gets_what_opens_the_records() -> None:
     assert "of m1, and restart it" in output["m3"]
 
 
+@pytest.mark.parametrize(
+    ("state", "allow", "is_refused"), [("ok", (), True), ("ok", ("config.revert",), False), ("empty", (), False)]
+)
+def test_an_invalid_file_with_text_is_only_replaced_with_consent(
+    state: str, allow: tuple[str, ...], is_refused: bool
+) -> None:
+    seen = cluster(proof({A: 40}, rules(A), rules(A)), rules(A), rules(A), allow=allow)
+    broken = master(3, (), problem="line 7: invalid YAML", file=FileFact(PATH, state, 300, "600", "root:root"))
+    found, output, _ = outcome(replace(seen, nodes=(*seen.nodes, broken)))
+    assert found == {"config_invalid@m3"}
+    assert output["m3"].startswith("refused" if is_refused else "restore the encryption configuration")
+
+
 def test_the_majority_is_wrong_where_the_records_say_so() -> None:
     reported = (rules(B), rules(B), rules(A))
     found, output, _ = outcome(cluster(proof({A: 40}, *reported), *reported))
