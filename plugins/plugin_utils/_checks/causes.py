@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     once,
 )
 
-__all__ = ["NO_STATIC_PODS", "PLACES", "link", "possible", "raised", "without"]
+__all__ = ["COMPONENTS_OF", "NO_STATIC_PODS", "PLACES", "link", "possible", "raised", "without"]
 
 PLACES = ("any", "master", "mount", "probes", "own")
 # What keeps the whole control plane of a node from starting.
@@ -58,7 +58,7 @@ _BELOW_A_MOUNT: dict[str, Callable[[Node], tuple[str, ...]]] = {
 }
 
 # Findings that say that a component does not work.
-_COMPONENTS_OF = {
+COMPONENTS_OF = {
     "runtime.down": (RUNTIME,),
     "kubelet.down": ("kubelet",),
     "kubelet.endpoint_unreachable": ("kubelet",),
@@ -70,7 +70,7 @@ _COMPONENTS_OF = {
 # They can keep a component from working, but they do not make it reject its configuration. Nor does a finding of another node.
 _CIRCUMSTANCES = frozenset(
     (
-        *_COMPONENTS_OF.keys() - {"kubelet.endpoint_unreachable"},
+        *COMPONENTS_OF.keys() - {"kubelet.endpoint_unreachable"},
         *("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff", "etcd.start_overdue"),
         *("host.service_disabled", "host.swap_on", "host.disk_full", "host.inodes_exhausted"),
     )
@@ -122,7 +122,7 @@ def _worst(findings: tuple[Finding, ...]) -> dict[str, Severity]:
 
 
 def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
-    found = (failure_of(cluster, cluster.node(host), name) for name in _COMPONENTS_OF.get(code, ()))
+    found = (failure_of(cluster, cluster.node(host), name) for name in COMPONENTS_OF.get(code, ()))
     return [each for each in found if each is not None and each.is_own]
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import COMPONENTS_OF
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import Difference, changes_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import broken, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.peers import troubled
@@ -42,7 +43,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
         return findings
     roots: dict[str, list[Finding]] = {}
     for finding in findings:
-        if finding.cause in ("", finding.id) and any(_layer(finding) in each for each in _LAYERS.values()):
+        is_of_component = any(_layer(finding) in each for each in _LAYERS.values())
+        if finding.cause in ("", finding.id) and is_of_component and "_cert_" not in finding.code:
             roots.setdefault(finding.host, []).append(finding)
     causes = {finding.cause for finding in findings}
     told: dict[Finding, Finding] = {}
@@ -52,9 +54,11 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
         )
         edits = _unexplained(cluster, node)
         for edit in sorted(edits, key=lambda edit: not any(edit.is_in(finding) for finding in grave)):
-            # An edit may show in another component: etcd on another port stops kube-apiserver.
-            own = (finding for finding in grave if _layer(finding) in _LAYERS[edit.component])
-            about = next(chain(filter(edit.is_in, grave), own, grave), None)
+            own = [finding for finding in grave if _layer(finding) in _LAYERS[edit.component]]
+            # An edit may show in another component: etcd on another port stops kube-apiserver. If only its date is known, it
+            # merely explains that its own component does not work.
+            others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
+            about = next(chain(filter(edit.is_in, grave), others), None)
             if about and about not in told:
                 told[about] = replace(about, summary=f"{about.summary}; changed shortly before: {_named(edit)}")
     return tuple(told.get(finding, finding) for finding in findings)

@@ -58,6 +58,7 @@ def next_steps(
     for same in groups:
         hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
         found.append(_for_problem(same[0], hosts, stopped, cluster, again))
+        found += _last_resort(same, stopped, cluster, again)
     told = covered | {(each.code, each.host) for same in groups for tree in same for each in tree}
     left = {(each.code, each.host) for each in judgement.findings}
     refusals = set(judgement.refusals)
@@ -112,13 +113,24 @@ def _for_problem(
     if consent := _consent(tree, stopped):
         return _asking(what, consent, cluster, again)
     no = stopped.get((root.code, root.host))
-    if root.settling and (no is None or no.later):
-        return NextStep(f"The cluster is still starting ({what}). Wait two minutes, then run:", tuple(again))
     advice = advice_for(root, cluster)
+    if root.settling and (no is None or no.later) and not advice.is_exact:
+        return NextStep(f"The cluster is still starting ({what}). Wait two minutes, then run:", tuple(again))
     text = tidy(no.reason) if no is not None and not advice.is_exact else advice.text
     return NextStep(
         f"Solve this by hand: {what}: {text}. Then run again. Begin on {root.host} with:", (advice.command,)
     )
+
+
+def _last_resort(
+    trees: Sequence[Sequence[Finding]], stopped: Stopped, cluster: Cluster, again: Collection[str]
+) -> list[NextStep]:
+    """A consent that repairs a consequence, if the repair of the root cause is refused."""
+    asking = (no for tree in trees for f in tree if (no := stopped.get((f.code, f.host))) and no.consent)
+    if _consent(trees[0], stopped) or (first := next(asking, None)) is None:
+        return []
+    text, command = _for_refusal(first, cluster, again)
+    return [NextStep(f"If that is not possible, r{text[1:]}", command)]
 
 
 def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextStep:

@@ -12,6 +12,8 @@ _MARGIN = 13  # the longest layer, and a space
 
 def layer_of(kind: str) -> str:
     """The layer that a kind of repair belongs to."""
+    if kind == "config_revert":  # it runs in the phase of whichever component it repairs
+        return "config"
     return KINDS[kind].phase.partition("_")[0] if kind in KINDS else ""
 
 

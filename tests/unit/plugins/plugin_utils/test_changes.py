@@ -296,6 +296,25 @@ def test_without_a_reference_the_finding_names_the_file(run):
     assert with_changes(FINDINGS[1:], cluster)[0].summary.endswith("before: /etc/containerd/config.toml")
 
 
+def test_a_change_is_not_blamed_for_what_it_cannot_cause(run):
+    expired = Finding("kubelet.client_cert_expired", "w1", "critical", "expired")
+    assert with_changes((expired,), run.look()) == (expired,)
+    only_dated = with_history(run.look(), "w1", peers={})
+    for code in ("runtime.image_missing", "etcd.member_data_lost"):
+        finding = Finding(code, "w1", "critical", "gone")
+        assert with_changes((finding,), only_dated) == (finding,)
+
+
+def test_a_manifest_that_a_repair_holds_was_not_edited(run):
+    held = "/etc/kubernetes/kuberevive-held/kube-apiserver.yaml"
+    cluster = run.look()
+    files = cluster.node("m1").history.files
+    cluster = with_history(
+        cluster, "m1", files={**files, "kube-apiserver": (replace(files["kube-apiserver"][0], path=held),)}
+    )
+    assert changes_of(cluster, cluster.node("m1"), "kube-apiserver").recent == ()
+
+
 def test_a_file_that_is_empty_is_not_listed_line_by_line(run):
     cluster = with_file(run.look(), "m1", "kube-apiserver", API, state="empty", text="")
     assert with_changes(FINDINGS[:1], cluster) == FINDINGS[:1]
