@@ -274,7 +274,7 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
     if seen.state != "good":
         return NotApplicable("this node has no etcd member that could answer")
     if not facts.asked_with:
-        return CouldNotTell("there is no curl on this node to query the member with")
+        return _not_asked(node, cluster, facts)
     if facts.linearizable:
         return Ok()
     if facts.closed and facts.linearizable is None:
@@ -296,6 +296,16 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
     summary = f"etcd on {node.name} does not answer, although it has its data"
     evidence = tuple(filter(None, (obstacle(facts), *evidence, *kubelet_says(node, "etcd"))))
     return with_reason(Found("critical", summary, evidence, settling=True), node, cluster, "etcd")
+
+
+def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
+    """Of a member that could not be queried. One that exits because of its own configuration needs no query."""
+    silent = Found("critical", f"etcd on {node.name} does not answer, although it has its data")
+    if (found := with_reason(silent, node, cluster, "etcd", only_own=True)) is not silent:
+        return found
+    if facts.parses and "--listen-client-urls" not in (facts.manifest.content if facts.manifest else ""):
+        return CouldNotTell("its manifest has no --listen-client-urls, at which the member could be queried")
+    return CouldNotTell("there is no curl on this node to query the member with")
 
 
 @check("etcd.start_overdue", on="masters", needs=("etcd",))

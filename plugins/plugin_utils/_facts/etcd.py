@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -229,11 +230,10 @@ def _with_flags(facts: EtcdFacts) -> EtcdFacts:
     except ManifestUnreadable:
         return facts
     configured = _with_values(facts, flags)
-    mounts = [str(each.get("mountPath", "")).rstrip("/") + "/" for each in container.get("volumeMounts") or ()]
     return replace(
         configured,
         parses=True,
-        data_unmounted=bool(mounts and configured.data_dir) and not f"{configured.data_dir}/".startswith(tuple(mounts)),
+        data_unmounted=_is_unmounted(pod, container, configured.data_dir),
         blocked=Blocked(user=user_of(pod, container)),
         rejoinable=_OWN_LINE.search(facts.manifest.content if facts.manifest else "") is not None,
         data_dir=_place(pod, container, configured.data_dir),
@@ -266,6 +266,14 @@ def _with_values(facts: EtcdFacts, flags: dict[str, str]) -> EtcdFacts:
         ca_file=flags.get("trusted-ca-file", ""),
         quota=((quota := flags.get("quota-backend-bytes", "")).isdigit() and int(quota)) or _QUOTA,
     )
+
+
+def _is_unmounted(pod: dict[str, Any], container: dict[str, Any], path: str) -> bool:
+    """An emptyDir ends with its pod, so it does not count. A relative path begins at the root of the container."""
+    empty = {v.get("name") for v in pod["spec"].get("volumes") or () if "emptyDir" in v}
+    mounts = container.get("volumeMounts") or ()
+    kept = tuple(str(m.get("mountPath", "")).rstrip("/") + "/" for m in mounts if m.get("name") not in empty)
+    return bool(mounts and path) and not f"{posixpath.normpath(posixpath.join('/', path))}/".startswith(kept)
 
 
 def _place(pod: dict[str, Any], container: dict[str, Any], path: str) -> str:

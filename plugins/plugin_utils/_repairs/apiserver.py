@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import unit_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import last_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
@@ -119,7 +120,7 @@ def keep_keys(node: Node, cluster: Cluster) -> None:
 def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> dict[str, Any]:
     """Arguments of component_restart.sh. Refuses if the restart is impossible."""
     runtime, kubelet, api = node.runtime, node.kubelet, node.apiserver
-    units = [_unit(node, name) or "-" for name in components]
+    units = [unit_of(node, name) or "-" for name in components]
     if runtime is None or kubelet is None or api is None:
         raise Refuse("the container runtime, the kubelet or kube-apiserver could not be inspected")
     if "-" in units and not kubelet.running:
@@ -154,16 +155,6 @@ def _restart_needs(node: Node, cluster: Cluster) -> list[str]:
         "its drop-in 10-kubeadm.conf": kubelet.standalone,
     }
     return [*needed_to_start(node, cluster), *(name for name, is_needed in at_start.items() if is_needed)]
-
-
-def _unit(node: Node, component: str) -> str:
-    """The systemd unit that runs it, or empty: a static pod."""
-    if component == _APISERVER:
-        return node.apiserver.unit if node.apiserver else ""
-    if component == "etcd":
-        return node.etcd.unit if node.etcd else ""
-    each = node.controllers.controller(component) if node.controllers else None
-    return each.unit if each else ""
 
 
 def _started(node: Node, component: str) -> int:

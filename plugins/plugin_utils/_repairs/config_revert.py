@@ -31,7 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import changes_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import seen_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import seen_of, unit_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import COMPONENTS, RUNTIME, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
@@ -112,8 +112,6 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
     about = _ABOUT.get(finding.code, ())
     if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
         return []  # another control plane node may have the file
-    if _API in about and _rejects_a_flag(cluster, finding.host, "etcd"):
-        return ["etcd"]  # with a misspelt address, the checks of etcd have no result
     if code and code not in _BACK_OFF:
         about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
         return [each for each in about if _is_suspect(cluster, finding, each)]
@@ -122,11 +120,6 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
         # The runtime's errors about a pod seldom name the setting that causes them.
         about = (RUNTIME,) if _trouble(cluster, finding.host, RUNTIME).changes.suspects else ()
     return [each for each in about if _is_suspect(cluster, finding, each)] or named
-
-
-def _rejects_a_flag(cluster: Cluster, host: str, component: str) -> bool:
-    failure = _trouble(cluster, host, component).failure if _ways(cluster, host, component) else None
-    return failure is not None and failure.is_own and failure.rule is not None and failure.rule.check == "flag"
 
 
 def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
@@ -186,13 +179,6 @@ def _shown(trouble: Trouble, way: Way) -> list[str]:
     return [line for path, each in _hunks(trouble, way).items() for line in shown(path, each)]
 
 
-def _unit(node: Node, component: str) -> str:
-    """Empty for a static pod."""
-    controller = node.controllers.controller(component) if node.controllers is not None else None
-    facts = {RUNTIME: node.runtime, "etcd": node.etcd, _API: node.apiserver}.get(component, controller)
-    return "kubelet" if component == "kubelet" else facts.unit if facts is not None else ""
-
-
 def _check_start(node: Node, cluster: Cluster, component: str) -> str:
     """Refuses if the component must not be started, or could not be. Returns the hosts whose etcd must be held before."""
     runtime, kubelet = node.runtime, node.kubelet
@@ -210,7 +196,7 @@ def _check_start(node: Node, cluster: Cluster, component: str) -> str:
         for name in reported_names(node):
             if why := may_be_taken(node, name, cluster):
                 raise Refuse(f"the kubelet would register as {name}, but {why}")
-    elif not _unit(node, component) and not kubelet.running:
+    elif not unit_of(node, component) and not kubelet.running:
         raise Refuse(f"the kubelet is not running, so it would not start {component}", later=True)
     if component == _API:
         keep_keys(node, cluster)
@@ -223,7 +209,7 @@ def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
     trouble, ways, unit = (
         _trouble(cluster, node.name, component),
         _ways(cluster, node.name, component),
-        _unit(node, component),
+        unit_of(node, component),
     )
     runtime, etcd = node.runtime, node.etcd if component == "etcd" else None
     return {

@@ -2,21 +2,15 @@
 
 from __future__ import annotations
 
-import json
 import re
-import sys
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-import yaml
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml, load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import lines_of, text_of
-
-if sys.version_info >= (3, 11):
-    import tomllib
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_lines import unparsable
 
 __all__ = ["block_end", "indent_of", "mended", "parses", "without_broken_lines"]
 
@@ -139,21 +133,14 @@ def block_end(form: str, lines: list[str], at: int) -> int:
 
 
 def _reading(form: str, text: str) -> _Reading:
-    last = len(lines_of(text))
-    try:
-        if form == "toml":
-            if sys.version_info >= (3, 11):  # an older controller cannot tell
-                tomllib.loads(text)
-        elif form == "json":
-            json.loads(text)
-        elif form in _SLIPS:
-            document = first_yaml(text) if "\n---\n" in text else load_yaml(text)
-            flaws = tuple(_flaws(document, ""))
-            return _Reading(0 if isinstance(document, dict) else last + 1, len(flaws), flaws)
-    except (ValueError, yaml.YAMLError) as error:
-        line = int(([last, *re.findall(r"\bline (\d+)", str(error))])[-1])
-        return _Reading(max(1, last - line + 1), 0)
-    return _Reading(0, 0)
+    last, load = len(lines_of(text)), first_yaml if "\n---\n" in text else load_yaml
+    if error := unparsable(form, text, load):
+        return _Reading(max(1, last - (error[0] or last) + 1), 0)
+    if form not in ("manifest", "yaml"):
+        return _Reading(0, 0)
+    document = load(text)
+    flaws = tuple(_flaws(document, ""))
+    return _Reading(0 if isinstance(document, dict) else last + 1, len(flaws), flaws)
 
 
 def _flaws(value: Any, parent: str) -> Iterator[str]:

@@ -9,6 +9,7 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import hunks, shown
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import control_plane_facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_cut_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
@@ -52,8 +53,7 @@ def main_file(node: Node, component: str) -> FileFact | None:
     if component in ("runtime", "kubelet"):
         facts = node.runtime if component == "runtime" else node.kubelet
         return facts.config if facts is not None and not getattr(facts, "config_secret", False) else None
-    controller = node.controllers.controller(component) if node.controllers is not None else None
-    pod = {"etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, controller)
+    pod = control_plane_facts(node, component)
     file = pod.manifest if pod is not None else None
     if file is None or file.content or node.kubelet is None:
         return file

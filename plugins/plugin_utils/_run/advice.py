@@ -5,7 +5,9 @@ from __future__ import annotations
 import shlex
 from typing import NamedTuple
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import unit_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, failure_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pods import obstacles
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__ = ["Advice", "advice_for"]
@@ -16,7 +18,7 @@ class Advice(NamedTuple):
 
     text: str
     command: str = ""  # empty in the table: the one that shows the log of the finding's component
-    is_exact: bool = False  # it names the line to correct
+    is_exact: bool = False  # it names the line to correct, or the remedy: waiting does not help
 
 
 # By the first word of a code.
@@ -99,6 +101,9 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     """The line to correct if a component names one, else what is usual for its kind of finding."""
     usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
     node = next((each for each in cluster.nodes if each.name == finding.host), None)
+    if finding.code == "kubelet.pods_stuck" and node is not None:
+        remedy = next((each.advice for each in obstacles(node, cluster)), "") if node.kubelet is not None else ""
+        return Advice(remedy or _LOG, _log(node, "kubelet"), bool(remedy))
     if usual.command:
         return usual
     components = _COMPONENTS[finding.code.partition(".")[0]]
@@ -116,15 +121,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
 
 def _log(node: Node | None, component: str) -> str:
     """The command that shows the end of its log."""
-    unit = _unit(node, component) if node is not None else ""
+    unit = unit_of(node, component) if node is not None else ""
     if unit or component in (RUNTIME, "kubelet"):
         name = unit or ("containerd" if component == RUNTIME else component)
         return f"journalctl -u {shlex.quote(name)} -n 40 --no-pager"
     return f"tail -n 20 /var/log/containers/{component}-*"
-
-
-def _unit(node: Node, component: str) -> str:
-    """Empty for a static pod."""
-    controller = node.controllers.controller(component) if node.controllers is not None else None
-    facts = {RUNTIME: node.runtime, "etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, controller)
-    return facts.unit if facts is not None else ""

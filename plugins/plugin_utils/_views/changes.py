@@ -10,9 +10,7 @@ from typing import Literal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History, Peer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import (
     Difference,
-    Line,
     differences,
-    is_yaml,
     parsed,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.mirror_manifest import (
@@ -22,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.mirror_m
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import as_own, is_own_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.recent import DAY, is_recent, last_good_start
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, is_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]
@@ -29,6 +28,7 @@ __all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes
 Source = Literal["mirror_pod", "container", "backup", "configmap", "peer"]
 _OF_EACH_NODE = ("containerRuntimeEndpoint", "resolvConf")  # kubeadm adds them to what the ConfigMap says
 _STEP = 5  # seconds between our backup of a file and the writing of the new one
+_HELD = "/kuberevive-held/"  # a manifest there was moved by a repair, which is no edit
 _LONG = 30  # seconds for which a container must have run to count as working
 
 
@@ -103,7 +103,7 @@ def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
     # The time of a missing file is that of its directory. It only counts if the file is known to belong there.
     lost = {one.file for each in references if each.source != "backup" for one in each.differences}
     dated = sorted((f for f in files if f.state != "missing" or f.path in lost), key=lambda f: -f.changed)
-    recent = [file for file in dated if is_recent(history, component, file.changed)]
+    recent = [file for file in dated if is_recent(history, component, file.changed) and _HELD not in file.path]
     events = sorted(_events(history, component, recent), key=lambda event: event.at)
     return Changes(files, tuple(events), references, tuple(file.path for file in recent))
 

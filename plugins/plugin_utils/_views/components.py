@@ -4,16 +4,28 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import COMPONENTS, ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import obstacle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import match
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["COMPONENTS", "RUNTIME", "Seen", "broken", "seen_of", "server_has_run_since"]
+__all__ = [
+    "COMPONENTS",
+    "RUNTIME",
+    "Seen",
+    "broken",
+    "control_plane_facts",
+    "seen_of",
+    "server_has_run_since",
+    "unit_of",
+]
 
 RUNTIME = "runtime"  # containerd or Docker, whichever the kubelet uses
 _UNIT_AGAIN = 60  # seconds in which systemd has started a failing unit again
@@ -34,6 +46,18 @@ class Seen:
     since: int = 0  # of a pod: when the kubelet started, which has not tried anything that ended before
     cut_off: str = ""  # the line in which it says that it reaches no API server
     cut_off_at: int = 0  # epoch seconds of that line; 0: unknown
+
+
+def control_plane_facts(node: Node, component: str) -> EtcdFacts | ApiserverFacts | Controller | None:
+    """Of etcd or one of the three control plane components. None: it was not inspected."""
+    controller = node.controllers.controller(component) if node.controllers is not None else None
+    return {"etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, controller)
+
+
+def unit_of(node: Node, component: str) -> str:
+    """The systemd unit that runs it. Empty for a static pod, and if it was not inspected."""
+    facts = node.runtime if component == RUNTIME else control_plane_facts(node, component)
+    return "kubelet" if component == "kubelet" else facts.unit if facts is not None else ""
 
 
 def broken(cluster: Cluster, node: Node) -> tuple[str, ...]:
@@ -83,6 +107,10 @@ def _config(file: FileFact | None, is_manifest: bool = False) -> ConfigFile | No
     )
 
 
+def _is_stopped(held: str, service: Unit | None) -> bool:
+    return bool(held) or (service is not None and service.active == "inactive")
+
+
 def _runtime(node: Node) -> Seen | None:
     facts = node.runtime
     if facts is None:
@@ -127,7 +155,7 @@ def _etcd(node: Node) -> Seen | None:
         return None
     container = node.runtime.container("etcd") if node.runtime is not None else None
     runs = facts.status is not None or (container is not None and container.running)
-    is_stopped = bool(facts.manifest_held) or (facts.service is not None and facts.service.active == "inactive")
+    is_stopped = _is_stopped(facts.manifest_held, facts.service)
     file = _config(facts.manifest, is_manifest=True)
     since = node.apiserver.kubelet_started if node.apiserver is not None else 0
     return Seen("etcd", not facts.unit, runs, facts.ending, (line,) if line else (), file, is_stopped, since)
@@ -137,7 +165,7 @@ def _apiserver(node: Node) -> Seen | None:
     facts = node.apiserver
     if facts is None or not facts.present or (facts.listening and (facts.serves or not facts.asked or facts.tls_error)):
         return None
-    is_stopped = bool(facts.manifest_held) or (facts.service is not None and facts.service.active == "inactive")
+    is_stopped = _is_stopped(facts.manifest_held, facts.service)
     file = _config(facts.manifest, is_manifest=True)
     since = facts.now - _UNIT_AGAIN if facts.unit else facts.kubelet_started
     log = facts.log_tail if facts.started or 0 < since < facts.log_written else ()
@@ -145,7 +173,7 @@ def _apiserver(node: Node) -> Seen | None:
 
 
 def _controller(cluster: Cluster, node: Node, each: Controller) -> Seen | None:
-    is_stopped = bool(each.held) or (each.service is not None and each.service.active == "inactive")
+    is_stopped = _is_stopped(each.held, each.service)
     since = 0 if each.unit or node.controllers is None else node.controllers.kubelet_started
     log = each.log_tail if since < each.log_written else ()
     seen = Seen(each.name, not each.unit, bool(each.started), each.ending, log, None, is_stopped, since)

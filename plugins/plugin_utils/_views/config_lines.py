@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
 
@@ -13,17 +13,16 @@ import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_nodes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
 
 if sys.version_info >= (3, 11):
     import tomllib
 
-__all__ = ["Place", "places_in", "syntax_error"]
+__all__ = ["Place", "places_in", "syntax_error", "unparsable"]
 
 _FLAG = re.compile(r"""(?<![\w/.-])(--?[A-Za-z][\w.-]*)(?:=([^\s"']*|"[^"]*")|[ \t]+([^\s"'\\$-][^\s"']*))?""")
 _ASSIGNED = re.compile(r"""\s*(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)""")
 _VARIABLE = re.compile(r"""([A-Za-z_]\w*)=([^\s"']*)""")
-_TABLE = re.compile(r"\s*\[+\s*([^\[\]]+?)\s*\]+\s*(?:#.*)?$")
-_TOML_KEY = re.compile(r"""\s*([\w."'-]+)\s*=\s*(.*?)\s*(?:\s#.*)?$""")
 _CONTAINER = re.compile(r"^spec\.(?:containers\.[^.]+\.)?")
 _MOST = 5000  # places of one file; aliases can make a small document endless
 
@@ -47,30 +46,35 @@ def places_in(file: ConfigFile) -> tuple[Place, ...]:
             return tuple(place for __, place in zip(range(_MOST), found, strict=False))
         except (yaml.YAMLError, ValueError, RecursionError):
             return ()
-    lines = [(n, line) for n, line in enumerate(file.text.split("\n"), 1) if not line.lstrip().startswith(("#", ";"))]
-    return tuple((_of_toml if file.form == "toml" else _of_unit)(file.path, lines))
+    return tuple((_of_toml if file.form == "toml" else _of_unit)(file.path, said_in(file.text, file.form)))
 
 
 @lru_cache(maxsize=256)
 def syntax_error(file: ConfigFile) -> tuple[Place, str] | None:
     """Where the file cannot be parsed, and why. None: it can, or its form has no parser."""
+    found = unparsable(file.form, file.text) if file.text.strip() else None
+    return (Place(file.path, found[0], ""), found[1]) if found else None
+
+
+def unparsable(form: str, text: str, load: Callable[[str], object] = first_nodes) -> tuple[int, str] | None:
+    """The line (0: unknown) at which the parser of that form gives up, and why. load: the parser of YAML."""
     try:
-        if file.form == "json" and file.text.strip():
-            json.loads(file.text)
-        elif file.form in ("manifest", "yaml", "kubeconfig"):
-            first_nodes(file.text)
-        elif file.form == "toml" and sys.version_info >= (3, 11):
-            tomllib.loads(file.text)
+        if form == "json":
+            json.loads(text)
+        elif form in ("manifest", "yaml", "kubeconfig"):
+            load(text)
+        elif form == "toml" and sys.version_info >= (3, 11):  # an older controller cannot tell
+            tomllib.loads(text)
     except json.JSONDecodeError as error:
-        return Place(file.path, error.lineno, ""), error.msg
+        return error.lineno, error.msg
     except yaml.MarkedYAMLError as error:
         # Of a key without a colon, or an open quote, the parser only notices the consequence, lines later.
         began = error.context_mark if "while scanning" in (error.context or "") else None
         mark = began or error.problem_mark
-        return Place(file.path, mark.line + 1 if mark else 0, ""), error.problem or ""
+        return mark.line + 1 if mark else 0, error.problem or ""
     except (yaml.YAMLError, ValueError) as error:
         at = re.search(r" \(at line (\d+), column \d+\)", str(error))
-        return Place(file.path, int(at[1]) if at else 0, ""), str(error).replace(at[0] if at else "", "")
+        return int(at[1]) if at else 0, str(error).replace(at[0] if at else "", "")
     return None
 
 
@@ -101,19 +105,17 @@ def _short(file: ConfigFile, path: str) -> str:
     return _CONTAINER.sub("", path) if file.form == "manifest" else path
 
 
-def _of_toml(path: str, lines: list[tuple[int, str]]) -> Iterator[Place]:
-    table = ""
-    for number, line in lines:
-        if header := _TABLE.match(line):
-            table = re.sub("[\"']", "", header[1])
-            yield Place(path, number, table)
-        elif pair := _TOML_KEY.match(line):
-            yield Place(path, number, ".".join(filter(None, (table, pair[1].strip("\"'")))), pair[2].strip("\"'"))
+def _of_toml(path: str, lines: list[Line]) -> Iterator[Place]:
+    for line in lines:
+        if line.value.startswith("="):
+            yield Place(path, line.number, ".".join(line.path), line.value[1:].strip('"'))
+        elif re.match(r"\[+[A-Za-z]", line.value):
+            yield Place(path, line.number, line.path[0])
 
 
-def _of_unit(path: str, lines: list[tuple[int, str]]) -> Iterator[Place]:
+def _of_unit(path: str, lines: list[Line]) -> Iterator[Place]:
     """Of a unit or a file of variables. Flags are often the value of a variable, or on continued lines."""
-    for number, line in lines:
+    for number, line in ((each.number, each.text) for each in lines):
         if assigned := _ASSIGNED.match(line):
             value = assigned[2].strip("\"' ")
             if assigned[1] == "Environment":

@@ -5,11 +5,7 @@ from __future__ import annotations
 import posixpath
 from dataclasses import dataclass
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
-    ManifestUnreadable,
-    component_of,
-    pod_of,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import component_of, pod_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 __all__ = ["Unmounted", "unmounted"]
@@ -17,7 +13,7 @@ __all__ = ["Unmounted", "unmounted"]
 
 @dataclass(frozen=True)
 class Unmounted:
-    """A --data-dir that is in none of the pod's hostPath volumes."""
+    """A --data-dir that is in none of the pod's volumes."""
 
     directory: str
     manifest: str
@@ -28,18 +24,11 @@ class Unmounted:
 def unmounted(node: Node) -> Unmounted | None:
     """Only of a member that answers: then its data is certainly where the flag says."""
     facts = node.etcd
-    if facts is None or facts.status is None or facts.manifest is None or not facts.data_flag.startswith("/"):
+    if facts is None or facts.status is None or facts.manifest is None or not facts.data_unmounted:
         return None
-    try:
-        pod = pod_of(facts.manifest.content)
-        mounts = component_of(pod, "etcd").get("volumeMounts") or ()
-    except ManifestUnreadable:
-        return None
+    pod = pod_of(facts.manifest.content)
     paths = {v.get("name"): v["hostPath"].get("path") for v in pod["spec"].get("volumes") or () if v.get("hostPath")}
-    kept = [m for m in mounts if m.get("name") in paths and m.get("mountPath")]
-    directory = posixpath.normpath(facts.data_flag)
-    if not mounts or any(f"{directory}/".startswith(f"{m['mountPath'].rstrip('/')}/") for m in kept):
-        return None
+    mounts = (m for m in component_of(pod, "etcd")["volumeMounts"] if m.get("name") in paths and not m.get("readOnly"))
     line = next((n for n, text in enumerate(facts.manifest.content.splitlines(), 1) if "--data-dir" in text), 0)
-    volumes = tuple(f"{paths[m['name']]} at {m['mountPath']}" for m in kept if not m.get("readOnly"))
-    return Unmounted(directory, facts.manifest.path, line, volumes)
+    volumes = tuple(f"{paths[m['name']]} at {m.get('mountPath')}" for m in mounts)
+    return Unmounted(posixpath.normpath(facts.data_flag), facts.manifest.path, line, volumes)

@@ -8,7 +8,8 @@ import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mirror_pods import MirrorPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import Line, lines_of, parsed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import parsed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
 
 __all__ = ["is_unknown_to_mirror", "manifest_of", "with_command"]
 
@@ -49,7 +50,7 @@ def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
     notes = {k: v for k, v in stored["metadata"]["annotations"].items() if not k.startswith("kubernetes.io/config.")}
     meta = {**stored["metadata"], "name": component, "annotations": notes, "creationTimestamp": None}
     written: dict[_Path, set[str]] = {}
-    for line in lines_of(text, "manifest"):
+    for line in said_in(text, "manifest"):
         written.setdefault(tuple(filter(None, line.path)), set()).add(line.value)
     whole = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": stored["spec"]}
     return yaml.safe_dump(_like(whole, parsed(text), (), written), sort_keys=False, width=1_000_000)
@@ -85,7 +86,7 @@ def _same_item(item: Any, own: Any, number: int) -> Any:
 
 def with_command(text: str, command: tuple[str, ...]) -> str:
     """The manifest with these flags in place of its own; empty if they are not one list of flags in it."""
-    flags = [line for line in lines_of(text, "manifest") if line.flag]
+    flags = [line for line in said_in(text, "manifest") if line.flag]
     if not command[1:] or not all(word.startswith("--") for word in command[1:]) or len({f.path for f in flags}) != 1:
         return ""
     numbers = {line.number for line in flags}

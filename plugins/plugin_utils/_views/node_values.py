@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import Line, lines_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 __all__ = ["as_own", "is_own_value"]
@@ -39,7 +39,7 @@ def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
     """The peer's text for this node's file. A line that both have stays: it may name the peer for good reason."""
     if file.form == "kubeconfig" and not (node.is_master and peer.is_master):
         return _with_server(text, file, peer, node)
-    swaps, shared = _swaps(peer, node), {line.text for line in lines_of(file.text, file.form)}
+    swaps, shared = _swaps(peer, node), {line.text for line in said_in(file.text, file.form)}
     words = "|".join(map(re.escape, sorted({*swaps, *swaps.values()}, key=len, reverse=True))) or "(?!)"
     # Only where a value or the host of a URL begins: a node may be called "master" or "etcd".
     pattern = re.compile(rf"(?:(?<=[=,\[])|(?<=//)|(?<=: )|(?<==[\"']))({words})(?![\w.-])")

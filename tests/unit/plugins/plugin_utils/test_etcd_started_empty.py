@@ -9,6 +9,7 @@ import pytest
 from builders.captured import captured, changed
 from builders.etcd_nodes import EMPTY
 from builders.judged import judge
+from builders.parsed import parsed_etcd
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
@@ -137,7 +138,10 @@ def with_data_dir(subject: Cluster, directory: str) -> Cluster:
     manifest = facts_of(subject.node("m1"), EtcdFacts).manifest
     assert manifest is not None
     edited = replace(manifest, content=manifest.content.replace("--data-dir=/var/lib/etcd", f"--data-dir={directory}"))
-    return changed(subject, "m1", "etcd", manifest=edited, data_flag=directory)
+    parsed = parsed_etcd(manifest=edited)
+    return changed(
+        subject, "m1", "etcd", manifest=edited, data_flag=parsed.data_flag, data_unmounted=parsed.data_unmounted
+    )
 
 
 def test_a_data_directory_in_no_volume_is_the_cause() -> None:

@@ -11,7 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_checks import EXAMINATIONS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import Rule, cleaned, match, rules
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
 TOKENS = "/etc/kubernetes/tokens.csv"
 
@@ -62,3 +62,23 @@ def test_copied_certificates_are_the_first_finding() -> None:
         cluster = changed(cluster, host, "pki", certs=cluster.node("m1").pki.certs)
     first = judged(cluster).findings[0]
     assert (first.severity, first.summary) == ("critical", "m2 and m3 have the certificates of m1")
+
+
+def _etcd_with(flag: str, message: str = "") -> Cluster:
+    cluster = captured("current", "healthy")
+    etcd, now = cluster.node("m1").etcd, cluster.node("m1").apiserver.now
+    manifest = replace(etcd.manifest, content=etcd.manifest.content.replace("--listen-client-urls", flag))
+    ending = Ending((Run((message,), now - 1, now, 2),) if message else ())
+    unasked = {"asked_with": "", "endpoint": "", "status": None, "linearizable": None, "listening": None}
+    return changed(cluster, "m1", "etcd", manifest=manifest, ending=ending, **unasked)
+
+
+def test_etcd_that_rejects_its_misspelt_address_is_reported_without_a_query() -> None:
+    first = judged(_etcd_with("--listen-clent-urls", "flag provided but not defined: -listen-clent-urls")).findings[0]
+    assert first.id == "etcd.member_unreachable@m1"
+    assert first.summary.startswith("etcd exits: --listen-clent-urls (line ")
+
+
+def test_curl_is_not_blamed_if_etcd_has_no_address() -> None:
+    why = [each.why for each in judged(_etcd_with("--log-level")).unknown if each.code == "etcd.member_unreachable"]
+    assert why == ["its manifest has no --listen-client-urls, at which the member could be queried"]

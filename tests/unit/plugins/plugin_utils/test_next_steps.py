@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.pods import with_pods, without_sandbox
 from builders.situations import refusing
 from builders.without import without
 
@@ -83,6 +84,24 @@ def test_only_a_cluster_that_is_starting_is_told_to_wait() -> None:
     judgement = Judgement((Finding("node.not_ready", "w1", "critical", "no lease", settling=True),), (), (), ())
     booted = changed(CLUSTER, "w1", "kubelet", active_for=20)
     assert next_steps(judgement, booted)[0].text.startswith("The cluster is still starting")
+
+
+def test_waiting_is_no_advice_if_the_remedy_is_known() -> None:
+    booted = with_pods(without_sandbox('exec: "runc": executable file not found'), active_for=90)
+    assert "on w1: install that program on this node" in next_steps(judged(booted), booted)[0].text
+
+
+def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
+    lost = Finding("etcd.member_data_lost", "m2", "critical", "empty", repair="etcd_member_replace")
+    quorum = Finding("etcd.quorum_lost", "m1", "critical", "1 of 3", cause=lost.id, repair="etcd_quorum_restore")
+    refusals = (
+        Refusal(lost.repair, "m2", (lost.code,), "no quorum"),
+        Refusal(quorum.repair, "m1", (quorum.code,), "it loses data", "etcd.quorum_restore=m1"),
+    )
+    first, last = next_steps(Judgement((lost, quorum), (), refusals, ()), CLUSTER)
+    assert first.text.startswith("Solve this by hand: etcd.member_data_lost on m2: no quorum")
+    assert last.text.startswith("If that is not possible, read why the repair of etcd.quorum_lost on m1 needs")
+    assert last.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
 
 
 def test_a_repair_outside_the_limit_is_to_be_run_without_it() -> None:
