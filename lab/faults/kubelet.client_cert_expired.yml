@@ -3,5 +3,5 @@ says: |
   kubeconfig any more (kubeadm removes it), so the kubelet exits and restarts repeatedly.
 nodes: [w1]
 steps:
-  - expire: [/var/lib/kubelet/pki/kubelet-client-current.pem]
+  - expire: kubelet
   - sh: systemctl restart kubelet

@@ -7,8 +7,9 @@ steps:
     left: 20
   - power: reboot
   - sh: |
+      [ -e "$ADMIN" ] || exit 0 # an etcd host
       for i in $(seq 180); do
-          kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$2:6443" get --raw /readyz 2>/dev/null && exit 0
+          kubectl --kubeconfig "$ADMIN" --server "https://$2:6443" get --raw /readyz 2>/dev/null && exit 0
           sleep 1
       done
       exit 1

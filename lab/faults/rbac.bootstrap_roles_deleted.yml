@@ -6,6 +6,6 @@ steps:
   - sh: |
       # Of the node itself: the load balancer sends nobody to a server that refuses its question.
       conf=/etc/kubernetes/super-admin.conf # with cluster-admin gone admin.conf is nobody since 1.29
-      [ -s "$conf" ] || conf=/etc/kubernetes/admin.conf
+      [ -s "$conf" ] || conf=$ADMIN
       kubectl --kubeconfig "$conf" --server "https://$2:6443" delete clusterroles \
           -l kubernetes.io/bootstrapping=rbac-defaults >/dev/null

@@ -5,7 +5,7 @@ says: |
 nodes: [m1]
 steps:
   - sh: |
-      api="kubectl --kubeconfig /etc/kubernetes/admin.conf"
+      api="kubectl --kubeconfig $ADMIN"
       $api delete clusterrolebinding,clusterrole system:kube-controller-manager
       $api -n kube-system delete role,rolebinding system::leader-locking-kube-controller-manager
       $api -n kube-system delete role extension-apiserver-authentication-reader

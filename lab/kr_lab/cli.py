@@ -20,6 +20,7 @@ from kr_lab.encryption import PROVIDERS
 from kr_lab.health import missing_for_health, readyz, wait_healthy
 from kr_lab.host import LabError, say
 from kr_lab.inventory import USERS, inventory, ssh_argv
+from kr_lab.layouts import LAYOUTS
 from kr_lab.lifecycle import down_all, down_by_name, up
 from kr_lab.node import is_on
 from kr_lab.objects import default_objects, render
@@ -35,7 +36,7 @@ _Options = argparse.Namespace
 
 def _up(options: _Options) -> int:
     what = (options.profile, options.masters, options.workers, options.encryption, options.control_plane)
-    lab = up(options.name, *what)
+    lab = up(options.name, *what, options.layout)
     say(f"log in with 'lab ssh m1 --name {lab.name}', look with 'lab status', take it down with 'lab down'")
     return 0
 
@@ -189,6 +190,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--workers", type=int, default=1)
     one.add_argument("--encryption", choices=PROVIDERS, default="", help="encrypt secrets at rest (default: not)")
     one.add_argument("--control-plane", choices=CONTROL_PLANES, default="pods", help="static pods, or systemd units")
+    one.add_argument("--layout", choices=LAYOUTS, default="kubeadm", help="the installer that it looks like")
     one = _add(commands, "control", _control, "switch on a machine beside the cluster that jobs can run on: c1")
     one.add_argument("--reaches", nargs="+", default=[], metavar="LAB", help="other labs that it reaches as well")
     _add(commands, "list", _list, "the labs of this machine")

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-import shutil
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
@@ -12,8 +10,8 @@ from typing import Any
 
 import yaml
 
-from kr_lab.host import LAB_DIR, LabError, each, run, say
-from kr_lab.node import disk_of, halt, inside, is_on, node_sh
+from kr_lab.host import LAB_DIR, LabError, each, say
+from kr_lab.node import disk_of, halt, install, is_on, node_sh
 from kr_lab.pki import expire
 from kr_lab.power import cut, start
 from kr_lab.state import Lab, Node
@@ -21,6 +19,7 @@ from kr_lab.state import Lab, Node
 __all__ = ["Fault", "Step", "catalogue", "find", "inject", "read_fault"]
 
 _FOLDER = LAB_DIR / "faults"
+_PLACES = (LAB_DIR / "places.sh").read_text(encoding="utf-8")
 _VERBS = ("sh", "expire", "copy", "install", "power", "fault")
 _POWER = ("cut", "off", "on", "reboot")
 
@@ -93,7 +92,7 @@ def inject(lab: Lab, fault: Fault, names: Sequence[str] | None = None) -> None:
 
 def _present(lab: Lab, wanted: tuple[str, ...]) -> tuple[str, ...]:
     """A fault made for three masters also fits a smaller lab: on the nodes that are there."""
-    there = tuple(node.name for node in lab.nodes)
+    there = tuple(node.name for node in lab.cluster)
     if wanted in ((), ("all",)):
         return there
     found = tuple(name for name in wanted if name in there)
@@ -110,7 +109,8 @@ def _take(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node]) -> No
     elif step.verb == "copy":
         _copy(lab, step.what, nodes)
     elif step.verb == "install":
-        _install(lab, str(step.what), nodes)
+        for node in nodes:
+            install(disk_of(lab, node), str(step.what))
     elif step.verb == "power":
         _power(lab, str(step.what), live)
     else:
@@ -119,7 +119,7 @@ def _take(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node]) -> No
 
 def _run_sh(lab: Lab, step: Step, nodes: tuple[Node, ...]) -> None:
     """The script gets the broken node's name and address as $1 and $2, wherever it runs."""
-    script = f"set -eu\n{step.what}"
+    script = f"{_PLACES}set -eu\n{step.what}"
     if step.at == "nodes":
         each(lambda node: node_sh(lab, node, script, node.name, node.ip), nodes)
         return
@@ -142,16 +142,6 @@ def _copy(lab: Lab, paths: dict[str, str], nodes: Sequence[Node]) -> None:
     text = node_sh(lab, _peer(lab, nodes), 'cat "$1"', paths["from"])
     for node in nodes:
         node_sh(lab, node, 'cat > "$1"', paths["to"], stdin=text)
-
-
-def _install(lab: Lab, program: str, nodes: Sequence[Node]) -> None:
-    """A program of this machine, which has the same Debian as the nodes, with the libraries that they lack."""
-    paths = [program, *re.findall(r"=> (/\S+)", run(["ldd", program]).stdout)]
-    for node in nodes:
-        root = disk_of(lab, node)
-        for path in paths:
-            if not inside(root, path).exists():
-                shutil.copy(path, inside(root, path))
 
 
 def _power(lab: Lab, what: str, live: Sequence[Node]) -> None:

@@ -26,6 +26,8 @@ def readyz(address: str) -> str:
         with urllib.request.urlopen(f"https://{address}:6443/readyz", timeout=3, context=context) as answer:
             return str(answer.read().decode())
     except urllib.error.HTTPError as error:
+        if error.code == 401:  # it lets nobody ask without a name: the leases show whether it works
+            return "ok"
         failed = [line for line in error.read().decode().splitlines() if line.startswith("[-]")]
         return f"HTTP {error.code} {', '.join(failed)}".strip()
     except OSError as error:

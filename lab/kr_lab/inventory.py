@@ -7,6 +7,7 @@ from typing import Any
 import yaml
 
 from kr_lab.base import OPSPW_PASSWORD
+from kr_lab.layouts import layout_of
 from kr_lab.state import Lab, Node
 from kr_lab.store import ssh_key
 
@@ -41,7 +42,7 @@ def ssh_argv(lab: Lab, node: Node, user: str) -> list[str]:
 
 
 def inventory(lab: Lab, user: str) -> str:
-    """A YAML inventory with the groups ``masters`` and ``workers``, and ``control`` where the lab has such a machine."""
+    """A YAML inventory with the groups of its layout, and ``control`` where the lab has such a machine."""
     common: dict[str, Any] = {
         "ansible_user": user,
         "ansible_ssh_private_key_file": str(ssh_key()),
@@ -52,8 +53,8 @@ def inventory(lab: Lab, user: str) -> str:
     if user == "opspw":
         common["ansible_become_password"] = OPSPW_PASSWORD
     groups: dict[str, Any] = {}
-    for group, role in (("masters", "master"), ("workers", "worker"), ("control", "control")):
-        hosts = {node.name: {"ansible_host": node.ip} for node in lab.machines if node.role == role}
-        if hosts or role != "control":
+    for group, roles in {**layout_of(lab.layout).groups, "control": ("control",)}.items():
+        hosts = {node.name: {"ansible_host": node.ip} for node in lab.machines if node.role in roles}
+        if hosts or group != "control":
             groups[group] = {"hosts": hosts}
     return yaml.safe_dump({"all": {"vars": common, "children": groups}}, sort_keys=False, width=1000)

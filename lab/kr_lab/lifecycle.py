@@ -28,6 +28,7 @@ from kr_lab.host import (
     step,
 )
 from kr_lab.inventory import inventory, write_known_hosts
+from kr_lab.layouts import layout_of
 from kr_lab.network import free_index, remove_network
 from kr_lab.power import close_ssh, start
 from kr_lab.recipes import load_plan
@@ -39,19 +40,27 @@ __all__ = ["down", "down_all", "down_by_name", "up"]
 
 
 def up(
-    name: str, profile_name: str, masters: int, workers: int, encryption: str = "", control_plane: str = "pods"
+    name: str,
+    profile_name: str,
+    masters: int,
+    workers: int,
+    encryption: str = "",
+    control_plane: str = "pods",
+    layout: str = "kubeadm",
 ) -> Lab:
     """A healthy lab of that name: a copy of the golden cluster, which is made first when there is none."""
     check_name(name)
     check_provider(encryption)
     check_control_plane(control_plane)
+    if layout_of(layout).reshape and control_plane != "pods":
+        raise LabError(f"the layout {layout} says itself what runs the control plane: leave out --control-plane")
     if masters not in (1, 2, 3, 5) or not 0 <= workers <= 9:
         raise LabError(f"{masters} masters and {workers} workers: masters must be 1, 2, 3 or 5, workers 0 to 9")
     open_store()
     raise_inotify_limit()
     standing = next((lab for lab in all_labs() if lab.name == name), None)
     if standing and (standing.home / "ready").exists():
-        return _again(standing, (profile_name, masters, workers, encryption, control_plane))
+        return _again(standing, (profile_name, masters, workers, encryption, control_plane, layout))
     if standing:
         say(f"lab '{name}' was not finished: it is made anew")
         down(standing)
@@ -63,7 +72,7 @@ def up(
     with lock("names"):
         kubectl = str(profile.bins["kubectl"])
         what = (profile.name, profile.kubernetes, profile.runtime)
-        lab = Lab(name, *what, kubectl, 0, masters, workers, encryption, control_plane)
+        lab = Lab(name, *what, kubectl, 0, masters, workers, encryption, control_plane, layout)
         lab = replace(lab, index=free_index(golden_indexes(profile, lab)))
         lab.save()
     (lab.home / "cp").mkdir(mode=0o700, exist_ok=True)
@@ -74,32 +83,36 @@ def up(
             make_golden(profile, lab)
     with step(f"lab '{name}' started from the golden cluster"):
         copy_golden(profile, lab)
+        if reshape := layout_of(layout).reshape:
+            reshape(profile, lab)
         _switch_on(lab)
     say(f"lab '{name}' is up after {time.monotonic() - began:.0f} s")
     return lab
 
 
 def _switch_on(lab: Lab) -> None:
-    for node in lab.nodes:
+    for node in lab.cluster:
         attach(lab.disk(node), lab.root(node))
     write_known_hosts(lab)
     (lab.home / "inventory.yml").write_text(inventory(lab, "root"), encoding="utf-8")
     since = time.time()
-    start(lab, lab.nodes)
+    start(lab, lab.cluster)
     wait_healthy(lab, since)
+    if store := layout_of(lab.layout).store:
+        store(lab)
     (lab.home / "ready").touch()
 
 
-def _again(lab: Lab, wanted: tuple[str, int, int, str, str]) -> Lab:
-    if (lab.profile, lab.masters, lab.workers, lab.encryption, lab.control_plane) != wanted:
+def _again(lab: Lab, wanted: tuple[str, int, int, str, str, str]) -> Lab:
+    if (lab.profile, lab.masters, lab.workers, lab.encryption, lab.control_plane, lab.layout) != wanted:
         raise LabError(
             f"lab '{lab.name}' is up as {lab.profile} with {lab.masters} masters and {lab.workers} workers, "
-            f"its control plane as {lab.control_plane}, "
+            f"its control plane as {lab.control_plane}, the layout {lab.layout}, "
             f"secrets {'encrypted by ' + lab.encryption if lab.encryption else 'not encrypted'}: "
             f"take it down first ('lab down --name {lab.name}') or choose another --name"
         )
     say(f"lab '{lab.name}' is up already; nodes that are off are switched on")
-    start(lab, lab.nodes)
+    start(lab, lab.cluster)
     return lab
 
 

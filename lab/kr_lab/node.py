@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+import shutil
 import socket
 import subprocess
 import time
@@ -19,6 +21,7 @@ __all__ = [
     "halt",
     "identify",
     "inside",
+    "install",
     "is_on",
     "node_sh",
     "personalise",
@@ -124,9 +127,20 @@ def disk_of(lab: Lab, node: Node) -> Path:
 
 
 def inside(root: Path, path: str) -> Path:
-    """The node's path as a path of this machine, through an absolute link as the node sees it."""
-    here = root / path.lstrip("/")
-    return root / str(here.readlink()).lstrip("/") if here.is_symlink() and here.readlink().is_absolute() else here
+    """The node's path as a path of this machine. Absolute links are followed as the node sees them, never out of its disk."""
+    here = root
+    for name in filter(None, path.split("/")):
+        here /= name
+        if here.is_symlink() and here.readlink().is_absolute():
+            here = inside(root, str(here.readlink()))
+    return here
+
+
+def install(root: Path, program: str) -> None:
+    """A program of this machine, which has the same Debian as the nodes, with the libraries that they lack."""
+    for path in (program, *re.findall(r"=> (/\S+)", run(["ldd", program]).stdout)):
+        if not inside(root, path).exists():
+            shutil.copy(path, inside(root, path))
 
 
 def try_sh(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import fnmatch
 import re
 from collections.abc import Iterable, Sequence
 from datetime import datetime, timedelta, timezone
@@ -11,37 +12,30 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 
 from kr_lab.host import LabError
+from kr_lab.layouts import layout_of
 from kr_lab.node import disk_of, inside
 from kr_lab.state import Lab, Node
 
 __all__ = ["expire", "expire_text", "expired_copy"]
 
-_LIFE = timedelta(days=365)
-_CA_KEYS = {
-    "kubernetes": "/etc/kubernetes/pki/ca.key",
-    "etcd-ca": "/etc/kubernetes/pki/etcd/ca.key",
-    "front-proxy-ca": "/etc/kubernetes/pki/front-proxy-ca.key",
-}
-# What kubeadm makes on a master; super-admin.conf only since 1.29 and on the first one.
-_KUBEADM = "/etc/kubernetes/"
-_CONTROL_PLANE = (
-    *("pki/apiserver.crt", "pki/apiserver-kubelet-client.crt", "pki/apiserver-etcd-client.crt"),
-    *("pki/front-proxy-client.crt", "pki/etcd/server.crt", "pki/etcd/peer.crt", "pki/etcd/healthcheck-client.crt"),
-    *("admin.conf", "super-admin.conf", "controller-manager.conf", "scheduler.conf"),
-)
+_YEAR, _LONGEST = timedelta(days=365), timedelta(days=3650)
 _PEM = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----\n?", re.DOTALL)
 _EMBEDDED = re.compile(r"(client-certificate-data: )(\S+)")
 
 
 def expired_copy(certificate: x509.Certificate, ca_key: object, ended: datetime) -> x509.Certificate:
-    """The certificate with the same key, names, extensions and issuer, valid until that moment."""
+    """The certificate with the same key, names, extensions and issuer, valid until that moment.
+
+    One that was made for decades keeps a long life.
+    """
+    life = certificate.not_valid_after_utc - certificate.not_valid_before_utc
     builder = (
         x509.CertificateBuilder()
         .subject_name(certificate.subject)
         .issuer_name(certificate.issuer)
         .public_key(certificate.public_key())
         .serial_number(x509.random_serial_number())
-        .not_valid_before(ended - _LIFE)
+        .not_valid_before(ended - (_LONGEST if life > _LONGEST else _YEAR))
         .not_valid_after(ended)
     )
     for extension in certificate.extensions:
@@ -73,17 +67,29 @@ def expire_text(text: str, ca_keys: dict[str, bytes], ended: datetime) -> str:
 def expire(lab: Lab, nodes: Sequence[Node], files: Iterable[str] | str, left: timedelta) -> None:
     """Rewrite these files on these nodes with certificates that have so much time left; absent files stay absent.
 
-    files: paths, or "control-plane" for all that kubeadm makes on a master.
+    files: paths, "control-plane" for all that the installer makes for it and for etcd, or "kubelet" for its client certificate.
     """
-    signer = disk_of(lab, lab.nodes[0])
-    ca_keys = {name: inside(signer, path).read_bytes() for name, path in _CA_KEYS.items()}
+    layout = layout_of(lab.layout)
+    kinds = {"control-plane": layout.certificates, "kubelet": (layout.kubelet_credential,)}
+    if isinstance(files, str) and files not in kinds:
+        raise LabError(f"expire: a list of files, or {' or '.join(kinds)}, not {files!r}")
+    ca_keys = _ca_keys(lab)
     ended = datetime.now(timezone.utc).replace(tzinfo=None, microsecond=0) + left
-    if isinstance(files, str) and files != "control-plane":
-        raise LabError(f"expire: a list of files, or control-plane, not {files!r}")
-    wanted = [_KUBEADM + name for name in _CONTROL_PLANE] if isinstance(files, str) else list(files)
     for node in nodes:
         root = disk_of(lab, node)
-        for path in (inside(root, name) for name in wanted):
-            if path.exists():
+        for folder, _, name in (each.rpartition("/") for each in (kinds[files] if isinstance(files, str) else files)):
+            there = (each.name for each in inside(root, folder).glob("*"))  # also links that only the node can follow
+            for path in (inside(root, f"{folder}/{each}") for each in fnmatch.filter(there, name)):
                 # Written over in place, so that owner, mode and links stay as they are.
                 path.write_text(expire_text(path.read_text(encoding="utf-8"), ca_keys, ended), encoding="utf-8")
+
+
+def _ca_keys(lab: Lab) -> dict[str, bytes]:
+    """By the common name of each CA."""
+    found = {}
+    for root in (disk_of(lab, node) for node in (lab.nodes[0], *lab.etcd_machines[:1])):
+        for cert, key in ((inside(root, cert), inside(root, key)) for cert, key in layout_of(lab.layout).authorities):
+            if key.exists():
+                subject = x509.load_pem_x509_certificate(cert.read_bytes()).subject
+                found[str(subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME)[0].value)] = key.read_bytes()
+    return found

@@ -13,7 +13,7 @@ from kr_lab.store import STORE
 __all__ = ["Lab", "Node", "all_labs", "check_name", "load", "node_names"]
 
 _DOMAIN = "lab.internal"
-_OWN = "control-plane"
+_OWN = {"control_plane": "control-plane", "layout": "layout"}  # fields with files of their own
 _NAME = re.compile(r"[a-z][a-z0-9-]{0,19}")
 
 
@@ -45,6 +45,7 @@ class Lab:
     workers: int
     encryption: str = ""  # the provider that encrypts secrets at rest, or empty
     control_plane: str = "pods"  # or units: what runs the control plane's components
+    layout: str = "kubeadm"  # which installer it looks like: see layouts/
 
     @property
     def nodes(self) -> tuple[Node, ...]:
@@ -56,6 +57,22 @@ class Lab:
         return tuple(made)
 
     @property
+    def control_plane_nodes(self) -> tuple[Node, ...]:
+        """The masters."""
+        return self.nodes[: self.masters]
+
+    @property
+    def etcd_machines(self) -> tuple[Node, ...]:
+        """Those that run etcd and belong to no Kubernetes."""
+        numbers = (1, 2, 3) if self.layout.startswith("etcd-") else ()
+        return tuple(Node(f"e{n}", f"10.77.{self.index}.{40 + n}", "etcd") for n in numbers)
+
+    @property
+    def cluster(self) -> tuple[Node, ...]:
+        """All machines that the cluster needs."""
+        return (*self.nodes, *self.etcd_machines)
+
+    @property
     def control(self) -> Node:
         """The machine beside the cluster that jobs run on; whether there is one, its disk tells."""
         return Node("c1", f"10.77.{self.index}.30", "control")
@@ -63,7 +80,7 @@ class Lab:
     @property
     def machines(self) -> tuple[Node, ...]:
         """The nodes, and the control machine where there is one."""
-        return (*self.nodes, *((self.control,) if self.disk(self.control).exists() else ()))
+        return (*self.cluster, *((self.control,) if self.disk(self.control).exists() else ()))
 
     @property
     def balancer_ip(self) -> str:
@@ -115,7 +132,7 @@ class Lab:
     def pick(self, names: list[str] | tuple[str, ...] | None) -> tuple[Node, ...]:
         """The nodes of these names; all of them when none is named."""
         if not names:
-            return self.nodes
+            return self.cluster
         known = {node.name: node for node in self.machines}
         for name in names:
             if name not in known:
@@ -127,7 +144,8 @@ class Lab:
         self.home.mkdir(parents=True, exist_ok=True)
         reported = asdict(self)
         # Every checkout on this machine reads every lab.json, older ones too, and they take no word they do not know.
-        (self.home / _OWN).write_text(reported.pop("control_plane") + "\n", encoding="utf-8")
+        for field, file in _OWN.items():
+            (self.home / file).write_text(reported.pop(field) + "\n", encoding="utf-8")
         (self.home / "lab.json").write_text(json.dumps(reported, indent=1) + "\n", encoding="utf-8")
 
 
@@ -144,10 +162,10 @@ def all_labs() -> list[Lab]:
 
 
 def _read(path: Path) -> Lab:
-    own = path.with_name(_OWN)
     reported = json.loads(path.read_text(encoding="utf-8"))
-    if own.exists():
-        reported["control_plane"] = own.read_text(encoding="utf-8").strip()
+    for field, file in _OWN.items():
+        if path.with_name(file).exists():
+            reported[field] = path.with_name(file).read_text(encoding="utf-8").strip()
     return Lab(**reported)
 
 

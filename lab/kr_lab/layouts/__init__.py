@@ -1,0 +1,24 @@
+"""Layouts of other installers, reproduced from their templates. One more is a file here, and a line below."""
+
+from __future__ import annotations
+
+from kr_lab.host import LabError
+from kr_lab.layouts import external_etcd, kubeasz, kubespray
+from kr_lab.layouts.layout import KUBEADM, Layout
+
+__all__ = ["LAYOUTS", "Layout", "layout_of"]
+
+LAYOUTS = {
+    "kubeadm": KUBEADM,
+    "kubespray": kubespray.LAYOUT,
+    "kubeasz": kubeasz.LAYOUT,
+    "etcd-units": external_etcd.UNITS,
+    "etcd-pods": external_etcd.PODS,
+}
+
+
+def layout_of(name: str) -> Layout:
+    """Raises LabError."""
+    if name not in LAYOUTS:
+        raise LabError(f"no layout '{name}': {', '.join(LAYOUTS)}")
+    return LAYOUTS[name]

@@ -1,0 +1,36 @@
+"""Changes of what kubeadm has stored in the cluster."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Sequence
+from typing import Any
+
+import yaml
+
+from kr_lab.cluster import kubectl
+from kr_lab.state import Lab, Node
+
+__all__ = ["configure", "external_etcd", "substitute"]
+
+
+def configure(lab: Lab, **settings: Any) -> None:
+    """They replace those of the ClusterConfiguration."""
+    stored = json.loads(kubectl(lab, "-n", "kube-system", "get", "configmap", "kubeadm-config", "-o", "json"))
+    configuration = yaml.safe_load(stored["data"]["ClusterConfiguration"]) | settings
+    stored["data"]["ClusterConfiguration"] = yaml.safe_dump(configuration)
+    kubectl(lab, "replace", "-f", "-", stdin=json.dumps(stored))
+
+
+def external_etcd(members: Sequence[Node], ca: str, cert: str, key: str) -> dict[str, Any]:
+    """The setting etcd."""
+    endpoints = [f"https://{node.ip}:2379" for node in members]
+    return {"external": {"endpoints": endpoints, "caFile": ca, "certFile": cert, "keyFile": key}}
+
+
+def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: str) -> None:
+    """In all values of a ConfigMap."""
+    stored = json.loads(kubectl(lab, "-n", namespace, "get", "configmap", name, "-o", "json"))
+    stored["data"] = {key: re.sub(pattern, replacement, text) for key, text in stored["data"].items()}
+    kubectl(lab, "replace", "-f", "-", stdin=json.dumps(stored))
