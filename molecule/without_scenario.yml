@@ -47,7 +47,9 @@
     - apiserver.encryption_config_exposed
     - apiserver.encryption_records_unreadable
     - apiserver.flag_rejected
+    - etcd.hosts_unlisted
     - host.named_twice
+    - host.role_differs
     - kubelet.manifest_broken
     - kubelet.manifests_outdated
     - kubelet.network_differs

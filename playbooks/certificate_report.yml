@@ -14,7 +14,7 @@
         rolespec_validate: false
 
 - name: Report the certificates of every node
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tags: [always]
   tasks:

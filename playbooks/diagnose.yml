@@ -14,7 +14,7 @@
         rolespec_validate: false
 
 - name: Run the canaries, only with --tags canary
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tags: [never, canary]
   tasks:
@@ -25,7 +25,7 @@
         rolespec_validate: false
 
 - name: Diagnose every node
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tags: [always]
   tasks:

@@ -1,7 +1,7 @@
 ---
 # Collects logs and facts of all nodes in one archive, to explain a failure later. Changes no node. Secrets are removed.
 - name: Collect the evidence
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tasks:
     - name: Copy logs and facts

@@ -1,7 +1,7 @@
 ---
 # Copies an administrator's kubeconfig to this machine: -e kuberevive_kubeconfig=~/.kube/production
 - name: Fetch the kubeconfig
-  hosts: masters
+  hosts: "{{ query('kuberevive.cluster.hosts', 'masters') }}"
   gather_facts: false
   tasks:
     - name: Copy it from a control plane node

@@ -13,7 +13,7 @@
         rolespec_validate: false
 
 - name: Diagnose every node and plan the repairs
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tags: [always]
   tasks:

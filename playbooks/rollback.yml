@@ -13,7 +13,7 @@
         rolespec_validate: false
 
 - name: List what can be undone
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tasks:
     - name: Read the journals and backups of the run

@@ -1,7 +1,7 @@
 ---
 # Lists the runs that changed the nodes, with the size of their backups. Changes nothing.
 - name: List the runs
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tasks:
     - name: List the runs that changed the node

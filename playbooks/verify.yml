@@ -1,7 +1,7 @@
 ---
 # Last part of every repair: waits until the cluster has settled, verifies and reports its state. The exit code describes that state.
 - name: Verify and report
-  hosts: masters:workers
+  hosts: "{{ query('kuberevive.cluster.hosts') }}"
   gather_facts: false
   tags: [always]
   tasks:

@@ -97,7 +97,7 @@ class ActionModule(StepBase):
         if not masters:
             advice = "use the address of one, and log in as root or with -b"
             return {"failed": True, "msg": f"{nothing}, because no control plane node was found: {advice}"}
-        workers = [each for each in found if not each.is_master]
+        workers = [each for each in found if each.is_node and not each.is_master]
         notes = [f"Made by {mention('make-inventory')}. Check whether all nodes are listed before you use it."]
         whys = [why for node in inspected if node.controllers and (why := node.controllers.unread.get("nodes"))]
         if not has_api and whys:
@@ -109,6 +109,7 @@ class ActionModule(StepBase):
         text = inventory(found, self._login(inspected, path.absolute().parent), notes)
         silent = [each.name for each in found if each.why]
         count = f"{counted(masters, 'control plane node')} and {counted(workers, 'worker')}"
+        count += f", and {counted(own, 'etcd host')}" if (own := [each for each in found if not each.is_node]) else ""
         missing = f"; nodes may be missing: {unread}" if unread else ""
         missing += f"; {', '.join(silent)} did not answer" if silent else ""
         # The command gives its own advice.

@@ -22,6 +22,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    control_plane,
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import encryption_of, ranges
@@ -44,7 +48,9 @@ class ActionModule(StepBase):
             return _unchanged("the keys are fetched along with the records")
         if self._task.delegate_to:  # the connection of the task does not lead to its own host
             self._there.clear()
-        masters = [n for name in variables.get("groups", {}).get("masters", []) if (n := self.store.node(name))]
+        hosts = [n for name in control_plane(groups_of(variables)) if (n := self.store.node(name))]
+        cluster = Cluster(tuple(hosts), datetime.now(timezone.utc))
+        masters = cluster.masters
         encrypted = [facts for n in masters if n.reachable and (facts := encryption_of(n)) is not None]
         if not encrypted:
             return _unchanged("no API server has an encryption configuration")
@@ -55,8 +61,8 @@ class ActionModule(StepBase):
             for node in masters:
                 self._keys(client, node)
             message = ""
-            for node in (n for n in masters if n.reachable):
-                proof = _records(client, node, encrypted, masters)
+            for node in (n for n in cluster.etcd_hosts if n.reachable):
+                proof = _records(client, node, encrypted, cluster)
                 self.store.put_encryption(proof)
                 message = (
                     proof.why
@@ -87,7 +93,7 @@ class ActionModule(StepBase):
 
 
 def _records(
-    client: EncryptionClient, node: Node, encrypted: list[EncryptionFacts], masters: list[Node]
+    client: EncryptionClient, node: Node, encrypted: list[EncryptionFacts], cluster: Cluster
 ) -> EncryptionProof:
     now = datetime.now(timezone.utc)
     unread = tuple(f"{host}: {why}" for host, why in client.keyring.unread.items())
@@ -100,7 +106,7 @@ def _records(
         if not places:
             reasons = f" ({'; '.join(unread)})" if unread else ""
             raise NotRead(f"no encryption configuration could be read{reasons}")
-        why = etcd_membership.not_of_cluster(node, Cluster(tuple(masters), now))
+        why = etcd_membership.not_of_cluster(node, cluster)
         if why:
             raise NotRead(why)
         for resource, records, at in client.records(peer_args(node), places):

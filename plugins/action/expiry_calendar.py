@@ -13,6 +13,10 @@ from ansible.utils.display import Display
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar import calendar_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Calendar, calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+    hosts_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
@@ -31,10 +35,10 @@ class ActionModule(ActionBase):
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
         quiet = boolean(self._task.args.get("quiet") or False)
-        groups = variables.get("groups", {})
+        groups = groups_of(variables)
         settings = settings_of(self._templar, variables)
         store = RunStore.of_this_run()
-        names = dict.fromkeys([*groups.get("masters", []), *groups.get("workers", [])])
+        names = hosts_of(groups)
         # Never as --check predicts them: whoever reads the file looks for certificates that are there.
         cluster = cluster_of(store, groups, settings, False, variables.get("ansible_play_hosts_all") or ())
         try:

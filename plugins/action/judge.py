@@ -23,6 +23,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun, settling
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeconfig import expired_kubeconfigs
@@ -57,7 +60,7 @@ class ActionModule(ActionBase):
         variables = task_vars or {}
         args = self._task.args
         store = RunStore.of_this_run()
-        groups = variables.get("groups", {})
+        groups = groups_of(variables)
         inside = set(variables.get("ansible_play_hosts_all") or [])
         settings = settings_of(self._templar, variables)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
@@ -186,7 +189,9 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         "steps": per_host,
         "kinds": list(dict.fromkeys(step.kind for step in steps)),
         "rounds": rounds(steps),
-        "order": report.order(judgement, leaders(cluster), {n.name for n in cluster.workers}),
+        "order": report.order(
+            judgement, leaders(cluster), {n.name for n in cluster.workers if not cluster.is_etcd_host(n)}
+        ),
         **_counts(judgement),
         "refused": [to_plain(r) for r in judgement.refusals],
         "unknown": [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown],
@@ -218,6 +223,6 @@ def _counts(judgement: Judgement) -> dict[str, Any]:
 
 def _log_sources(judgement: Judgement, cluster: Cluster) -> list[str]:
     """Hosts whose logs explain the failure: the control plane, and some of the others with findings."""
-    masters = [n.name for n in cluster.masters]
+    masters = [n.name for n in cluster.control_plane]
     others = dict.fromkeys(f.host for f in judgement.findings if f.host not in masters)
     return [*masters, *list(others)[:_OTHERS]]

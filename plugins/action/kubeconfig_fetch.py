@@ -20,6 +20,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import own_url
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import another, mention, of_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
@@ -44,7 +47,7 @@ class ActionModule(StepBase):
             way = another(of_options(context.CLIARGS), "fetch-kubeconfig", kuberevive_kubeconfig="~/.kube/production")
             raise AnsibleError(f"Specify where to write the kubeconfig: {' '.join(way)}")
         path = Path(str(self._task.args["path"])).expanduser()
-        names = variables.get("groups", {}).get("masters", ())
+        names = groups_of(variables).get("masters", ())
         masters = [node for name in names if (node := self.store.node(name)) is not None and node.reachable]
         config, origin = self._read(masters)
         server, tried = _server(config, masters)
@@ -79,7 +82,7 @@ class ActionModule(StepBase):
 
     def _fetch(self, node: Node) -> dict[str, Any]:
         """The parsed admin.conf of that node. Raises KeyringError or AnsibleError."""
-        path = f"{node.pki.conf_dir if node.pki else '/etc/kubernetes'}/admin.conf"
+        path = node.layout.admin_conf
         keyring = Keyring()
         keyring.fetch(
             node.name,

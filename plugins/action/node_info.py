@@ -9,6 +9,10 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    control_plane,
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
@@ -58,7 +62,7 @@ class ActionModule(ActionBase):
 
 
 def _other_masters(host: str, variables: dict[str, Any]) -> list[str]:
-    """The control plane nodes on which the task does not run. The first host of the batch inspects them."""
+    """The control plane nodes and etcd hosts on which the task does not run. The first host of the batch inspects them."""
     batch = variables.get("ansible_play_batch") or [host]
-    masters = variables.get("groups", {}).get("masters", ())
+    masters = control_plane(groups_of(variables))
     return [str(name) for name in masters if name not in batch] if host == batch[0] else []

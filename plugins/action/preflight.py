@@ -13,6 +13,11 @@ from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+    hosts_of,
+    unknown_groups,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.interrupted import left_behind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import (
@@ -44,16 +49,16 @@ class ActionModule(ActionBase):
         check_options("preflight", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
-        groups, hosts = variables.get("groups", {}), variables.get("hostvars", {})
+        groups, hosts = groups_of(variables), variables.get("hostvars", {})
         own: dict[str, dict[str, Any]] = {}
         names = set(variables)
-        for host in dict.fromkeys([*groups.get("masters", []), *groups.get("workers", [])]):
+        for host in hosts_of(groups):
             given = hosts[host]
             own[host] = {name: given[name] for name in (*OF_THE_RUN, *_CHECKED) if name in given}
             names.update(given)
         # Those of the play are not among the variables of a host.
         of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
-        found = unreadable([of_play, *own.values()])
+        found = unreadable([of_play, *own.values()]) or unknown_groups(variables)
         allow = self._task.args.get("allow", [])
         if not found and not boolean(self._task.args.get("variables_only", False)):
             inside = variables.get("ansible_play_hosts_all") or []

@@ -12,6 +12,9 @@ from ansible.errors import AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import RUN_ID
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
@@ -62,4 +65,4 @@ class ActionModule(StepBase):
         yield from run_undo.apply(self, step, self._cluster())
 
     def _cluster(self) -> Cluster:
-        return cluster_of(self.store, self._vars.get("groups", {}), settings_of(self._templar, self._vars), False)
+        return cluster_of(self.store, groups_of(self._vars), settings_of(self._templar, self._vars), False)

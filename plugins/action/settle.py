@@ -10,6 +10,9 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Wait
@@ -37,10 +40,12 @@ class ActionModule(StepBase):
         if self._task.check_mode or node is None or not node.reachable:
             why = "nothing was changed (check mode)" if self._task.check_mode else "the node is unreachable"
             return {"changed": False, "settled": False, "waits": why, "msg": why}
-        groups = variables.get("groups", {}) if node.is_master else {}  # a worker waits for its own kubelet only
+        groups = groups_of(variables) if node.is_master else {}  # a worker waits for its own kubelet only
         names = [*groups.get("masters", []), *groups.get("workers", [])]
         args = wait_args(
-            node, [n for name in names if (n := self.store.node(name)) is not None], datetime.now(timezone.utc)
+            node,
+            [n for name in names if (n := self.store.node(name)) is not None and not n.is_etcd_only],
+            datetime.now(timezone.utc),
         )
         args["canary"] = f"kuberevive-canary-{names_of(node)[0].lower()}" if self._wants("canary", False) else ""
         args["leaders"] = self._wants("leaders", True)

@@ -15,6 +15,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _remote
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.unplanned import repair, settings_of_task
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
+    groups_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, foreseen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
@@ -48,7 +51,7 @@ class ActionModule(StepBase):
         """With --diff, also the findings before the step and after it. They never contain a secret."""
         if not self._task.diff:
             return super().do(step, task_vars)
-        settings, groups = settings_of_task(self, task_vars), task_vars.get("groups", {})
+        settings, groups = settings_of_task(self, task_vars), groups_of(task_vars)
         cluster = cluster_of(RunStore.of_this_run(), groups, settings, bool(self._task.check_mode))
         before, after = ("".join(f"{f.summary}\n" for f in findings) for findings in foreseen(cluster, step))
         result = super().do(step, task_vars)

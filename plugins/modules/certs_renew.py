@@ -18,8 +18,11 @@ description:
     API servers must be ready and all etcd voters must answer a linearizable read. Afterwards, the new certificates must be served
     within 100 seconds, and all components must be healthy again. Otherwise, the old files are restored, and no other control
     plane node is changed in this run.
-  - A certificate keeps its subject, names and usages, and gets a new key. Names and addresses that clients use and that a serving
-    certificate lacks are added. Refused if the CA has expired or is missing.
+  - For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no key is
+    copied.
+  - A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it was before
+    if that is longer, but not beyond its CA. Names and addresses that clients use and that a serving certificate lacks are added.
+    Refused if the CA has expired or is missing.
   - A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes and kubelets
     trust the CA of this node.
 options:

@@ -9,7 +9,8 @@ module: hosts_entry
 short_description: Add the API server's name to /etc/hosts
 version_added: 1.0.0
 description:
-  - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ.
+  - Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control plane
+    node uses its own API server by that name, as with sealos, so does this one.
   - If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
 options:
   allow:

@@ -9,8 +9,8 @@ module: unit_restore
 short_description: Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes
 version_added: 1.0.0
 description:
-  - Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, and needs
-    the consent C(kubelet.copy_secret_file).
+  - Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the
+    name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
   - A kubelet that was started without its flags is stopped; M(kuberevive.cluster.kubelet_start) starts it again.
 options:
   allow:

@@ -16,9 +16,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_kin import addresses, remote
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.layout import Layout
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
@@ -52,7 +54,7 @@ class Node:
     """The result of inspecting one node. A layer is None if its section was not requested, cut off or unreadable."""
 
     name: str  # inventory_hostname
-    groups: tuple[str, ...]  # of masters, workers
+    groups: tuple[str, ...]  # its roles: masters or workers, and etcd if the inventory says so
     seen_at: datetime | None = None  # controller's clock, UTC
     reachable: bool = True
     why: str = ""  # why not reachable, or why incomplete: one sentence for the operator
@@ -74,6 +76,8 @@ class Node:
         default_factory=dict
     )  # layer -> when it was read, if that was before seen_at
     history: History | None = None  # of the second look; None: the node has no problem, or that look has failed
+    runs: tuple[str, ...] = ()  # what is set up on the machine: kubelet, kubernetes, control-plane, etcd
+    listed_as: tuple[str, ...] = ()  # the roles that the inventory gives it, if the machine has others
 
     def seen(self, layer: str) -> datetime | None:
         """When that layer was read."""
@@ -84,12 +88,22 @@ class Node:
         """Whether the inventory has it in masters."""
         return "masters" in self.groups
 
+    @property
+    def is_etcd_only(self) -> bool:
+        """Whether it runs etcd, and is no node of Kubernetes."""
+        return self.groups == ("etcd",)
+
+    @property
+    def layout(self) -> Layout:
+        """The usual one, if it was not inspected."""
+        return Layout(self.pki.conf_dir, self.pki.other_admin_conf) if self.pki is not None else Layout()
+
 
 @dataclass(frozen=True)
 class Cluster:
     """All nodes of one inspection, with the moment of judging and the operator's settings as arguments."""
 
-    nodes: tuple[Node, ...]
+    nodes: tuple[Node, ...]  # of Kubernetes
     now: datetime
     allow: frozenset[str] = frozenset()  # consent, by name
     settings: dict[str, Any] = field(default_factory=dict)  # kuberevive_* variables that checks read
@@ -108,6 +122,7 @@ class Cluster:
     attempts: dict[tuple[str, str], str] = field(default_factory=dict)
     locked_by: Holder | None = None  # another run that is repairing it
     pod_canaries: dict[str, PodCanary] = field(default_factory=dict)  # by host
+    etcd_only: tuple[Node, ...] = ()  # apart from the nodes, so that none is compared with them or gets their files
 
     def node(self, name: str) -> Node:
         """The node of that inventory name (KeyError when there is none)."""
@@ -123,7 +138,7 @@ class Cluster:
 
     @cached_property
     def _by_name(self) -> dict[str, Node]:
-        return {node.name: node for node in self.nodes}
+        return {node.name: node for node in self.hosts}
 
     @cached_property
     def _known(self) -> dict[tuple[Any, ...], Any]:
@@ -139,6 +154,51 @@ class Cluster:
     def workers(self) -> tuple[Node, ...]:
         """All other nodes, in inventory order."""
         return tuple(n for n in self.nodes if not n.is_master)
+
+    @cached_property
+    def hosts(self) -> tuple[Node, ...]:
+        """All machines."""
+        return (*self.nodes, *self.etcd_only)
+
+    @cached_property
+    def control_plane(self) -> tuple[Node, ...]:
+        """The masters and the hosts of etcd."""
+        return tuple(n for n in self.hosts if n.is_master or self.is_etcd_host(n))
+
+    @cached_property
+    def etcd_hosts(self) -> tuple[Node, ...]:
+        """The machines that have a member of the cluster's etcd, or may have one.
+
+        Those of the group etcd may, unless that turns out to be of another application. Otherwise all masters may.
+        """
+        proven = {n.name for n in self.hosts if self._has_member(n)}
+        group = [n for n in (*self.hosts, *self.unseen) if "etcd" in (n.listed_as or n.groups)]
+        others = {n.name for n in group if n.name not in proven and n.etcd is not None and addresses(n.etcd)}
+        is_ours = any(n.is_master or n.name in proven for n in group)
+        listed = {n.name for n in group if is_ours or not others} - others
+        listed |= {n.name for n in self.etcd_only if "masters" in n.listed_as}
+        return tuple(n for n in self.hosts if n.name in proven or n.name in listed or (n.is_master and not is_ours))
+
+    def is_etcd_host(self, node: Node) -> bool:
+        """Whether it is among the etcd_hosts."""
+        return any(each.name == node.name for each in self.etcd_hosts)
+
+    def _has_member(self, node: Node) -> bool:
+        """Whether it has one with an address or a CA that the control plane knows."""
+        if node.etcd is None or not node.etcd.here:
+            return False
+        if node.is_master or addresses(node.etcd) & self._etcd_addresses:
+            return True
+        cas = {n.name: ca.public_sha256 for n in (node, *self.masters) if n.pki and (ca := n.pki.cert("etcd-ca"))}
+        return "etcd" in node.groups and cas.pop(node.name, "") in set(cas.values()) - {""}
+
+    @cached_property
+    def _etcd_addresses(self) -> set[str]:
+        """Of all members that the control plane nodes use or know."""
+        used = remote(url for n in self.masters if n.apiserver is not None for url in n.apiserver.etcd_servers)
+        known = used.union(*(addresses(n.etcd) for n in self.masters if n.etcd is not None))
+        others = (addresses(n.etcd) for n in self.hosts if n.etcd is not None and n.etcd.here)
+        return known.union(*(each for each in others if each & known))
 
 
 P = ParamSpec("P")

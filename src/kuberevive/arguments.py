@@ -20,7 +20,7 @@ __all__ = ["Request", "read"]
 
 _COMMON = """\
 the most useful options of ansible-playbook (all others work, too):
-  -i INVENTORY        an inventory with the groups masters and workers
+  -i INVENTORY        an inventory: your installer's, or with masters and workers
   --check             show what would be done, and change nothing
   -l HOSTS            change only these hosts
   -u USER, -b, -K     log in as this user; use sudo; ask for its password

@@ -53,6 +53,7 @@ class Lister:
         return (
             f"APISERVER_TEXT='{flags} --authorization-mode=Node,RBAC' KUBELET_TEXT=--hostname-override=m1 ETCD_TEXT=\n"
             f"KR_CONF_DIR='{self.folder}' KR_PKI='{self.folder}' KR_SILENT= CONF='{self.folder}/admin.conf'\n"
+            "KR_ADMIN_CONF=$CONF\n"
             "kr_proxy_server() { :; }; kr_kubelets() { :; }; kr_kubelet_api_errors() { :; }\n"
             f"kr_own_api\n{words}"
         )

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 from builders.authority import Signer
 from builders.breaks import etcd_emptied
 from builders.kinds import Case, kind
@@ -61,7 +63,9 @@ def external(plain: Answers) -> Case:
     """On machines of its own, whose CA's key is nowhere here."""
     broken = Signer(over=lambda *whose: whose == ("m2", "kube-apiserver-etcd-client")).signed(plain)
     found = ("pki.cert_expired@m2", "pki.ca_missing@m2")
-    return Case(cluster_of(external_etcd(plain)), cluster_of(external_etcd(broken)), found)
+    outside = (Node("e1", ("etcd",)),)  # in the inventory, and outside --limit
+    healthy, sick = (replace(cluster_of(external_etcd(answers)), unseen=outside) for answers in (plain, broken))
+    return Case(healthy, sick, found)
 
 
 @kind("a symlink in the place of etcd's data directory")

@@ -90,18 +90,18 @@ def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
     """Rows of every node that was inspected; what could not be inspected by name. inventory: all of its hosts."""
     within = renew_within(cluster)
     rows: dict[tuple[str, str, str], Row] = {}
-    for node in cluster.nodes:
+    for node in cluster.hosts:
         for row in _rows(node, cluster, within):
             rows.setdefault((row.node, row.path, row.sha256), row)  # the kubelet's CA is often the control plane's
-    unknown = [each for node in cluster.nodes for each in _unknown(node)]
-    seen = {node.name for node in cluster.nodes}
+    unknown = [each for node in cluster.hosts for each in _unknown(node)]
+    seen = {node.name for node in cluster.hosts}
     down = expected_down(cluster.settings)
     unknown += [
         Unknown(name, "all certificates", "expected down" if name in down else "excluded by --limit", False)
         for name in inventory
         if name not in seen
     ]
-    return Calendar(cluster.now, within, cluster.nodes, tuple(sorted(rows.values(), key=_when)), tuple(unknown))
+    return Calendar(cluster.now, within, cluster.hosts, tuple(sorted(rows.values(), key=_when)), tuple(unknown))
 
 
 def days_left(ends: datetime, now: datetime) -> int:
@@ -123,7 +123,7 @@ def _unknown(node: Node) -> Iterator[Unknown]:
         if state != "ok" or getattr(node, layer) is None:
             why = "the inspection took too long" if state == "timeout" else state
             yield Unknown(node.name, _WHAT[layer], why, True)
-    if node.is_master and node.pki is not None and not node.pki.openssl:
+    if (node.is_master or "etcd" in node.groups) and node.pki is not None and not node.pki.openssl:
         yield Unknown(
             node.name, "whether keys match, and which certificates are served", "there is no openssl on the node", False
         )

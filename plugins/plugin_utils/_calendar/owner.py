@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_template import template
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
     admin_copies,
+    authority_of,
     authority_problem,
     broken,
     expires_with_its_ca,
@@ -18,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     needs_renewal,
     renew_within,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import with_remote_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = [
@@ -73,11 +75,11 @@ def of_ca(first: bool) -> Owner:
 
 def of_managed(cert: Cert, node: Node, cluster: Cluster) -> Owner:
     """What kubeadm's standard set has: the components' pairs and kubeconfigs."""
-    if not node.is_master:
+    if not node.is_master and not cluster.is_etcd_host(node):
         return Owner(OPERATOR, "it is a control plane certificate, but this node is in the group workers")
     if cert.state == "withheld":
         return Owner(OPERATOR, f"it {_UNSEEN[cert.state]}")
-    facts = facts_of(node, PkiFacts)
+    facts = with_remote_keys(node, cluster)
     problem = authority_problem(facts, cert, cluster.now) or _as_long_as_its_ca(cert, facts, cluster.now)
     if problem:
         return Owner(OPERATOR, problem)
@@ -86,7 +88,8 @@ def of_managed(cert: Cert, node: Node, cluster: Cluster) -> Owner:
             OPERATOR,
             "its subject and names cannot be determined from another control plane node: restore it from a backup",
         )
-    return Owner(RENEW)
+    is_kubeadms = facts.timer and not authority_of(cert).startswith("etcd")
+    return Owner(RENEW, f"{facts.timer} renews it, too: schedule only one of the two" if is_kubeadms else "")
 
 
 def _as_long_as_its_ca(cert: Cert, facts: PkiFacts, now: datetime) -> str:

@@ -190,7 +190,7 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
 
 @once
 def _runs_empty(cluster: Cluster) -> bool:
-    members = [m for m in cluster.masters if m.etcd is not None and m.etcd.here]
+    members = [m for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.here]
     return len(members) == 1 and unmounted(members[0]) is not None
 
 
@@ -201,7 +201,7 @@ def _is_outage(finding: Finding) -> bool:
 
 def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
     """Whether a file of the finding belongs on a file system that is not mounted on its node."""
-    node = next((n for n in cluster.nodes if n.name == finding.host), None)
+    node = next((n for n in cluster.hosts if n.name == finding.host), None)
     if node is None or node.host is None:
         return False
     mounts = [m.mount.rstrip("/") + "/" for m in node.host.absent_mounts]

@@ -39,7 +39,7 @@ class _Edit(NamedTuple):
 
 def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
     """On each node with a problem, the root cause also names the lines that were changed last."""
-    if not any(node.history for node in cluster.nodes):
+    if not any(node.history for node in cluster.hosts):
         return findings
     roots: dict[str, list[Finding]] = {}
     for finding in findings:

@@ -23,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
-@check("network.blocked", layer="host", on="masters", needs=("host",))
+@check("network.blocked", layer="host", on="control_plane", needs=("host",))
 def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen, or would if the etcd member
     were not held: usually a firewall that was turned on again by a reboot.
@@ -57,7 +57,7 @@ def _tools(node: Node) -> tuple[str, ...]:
 @once
 def _untried(cluster: Cluster) -> str:
     """The first control plane node that lacks a connection to another member of etcd, and has no tool to try one."""
-    facts = ((n.name, n.etcd) for n in cluster.masters if n.etcd is not None)
+    facts = ((n.name, n.etcd) for n in cluster.etcd_hosts if n.etcd is not None)
     return next((name for name, etcd in facts if any(not to.how for to in etcd.unreached)), "")
 
 
@@ -82,7 +82,7 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.balancer_stopped", needs=("host",))
 def _balancer_stopped(node: Node, cluster: Cluster) -> Verdict:
-    """keepalived, haproxy or kube-vip (as a unit) does not run on this node, and the address of the API server in the kubelets'
+    """keepalived, haproxy, kube-lb or kube-vip (as a unit) does not run on this node, and the address of the API server in the kubelets'
     kubeconfigs does not answer.
 
     Repair: `service_start`; a masked unit is not changed.

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connecti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import (
     BALANCER_UNITS,
+    balancer_pods,
     dead_endpoints,
     serving,
 )
@@ -52,7 +53,13 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "kubelet.endpoint_unreachable",
     needs=("kubelet",),
-    explained_by=("host.address_changed", "host.balancer_stopped@any", "host.unreachable@master"),
+    explained_by=(
+        "host.address_changed",
+        "host.balancer_stopped",
+        "kubelet.manifest_broken",
+        "host.balancer_stopped@any",
+        "host.unreachable@master",
+    ),
 )
 def _unreachable(node: Node, cluster: Cluster) -> Verdict:
     """The address of the API server in the kubelet's kubeconfig, a load balancer or virtual IP, does not answer, although API
@@ -75,6 +82,9 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
 
 def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
     """What should answer there, and how one API server can take its place for a while."""
+    if to.address.startswith("127."):  # no other address may take the place of localhost
+        yield from _local_balancer(node, cluster)
+        return
     if hosts := _with_kube_vip(cluster):
         yield f"kube-vip is a static pod on {briefly(hosts)}: read its log in /var/log/pods"
     master = next((n for n in serving(cluster) if n.apiserver and n.apiserver.port == to.port), None)
@@ -92,6 +102,16 @@ def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
         )
 
 
+def _local_balancer(node: Node, cluster: Cluster) -> Iterator[str]:
+    other = next((n for n in cluster.nodes if n.is_master == node.is_master and balancer_pods(n)), None)
+    if own := balancer_pods(node):
+        yield f"its load balancer is the static pod in {own[0].path}: read its log in /var/log/pods"
+    elif other is not None:
+        yield f"the manifest of its load balancer is missing: copy {balancer_pods(other)[0].path} from {other.name}"
+    else:
+        yield "a load balancer on this node should answer there"
+
+
 @once
 def _with_kube_vip(cluster: Cluster) -> list[str]:
     return [n.name for n in cluster.masters if n.kubelet and any("kube-vip" in pod.pod for pod in n.kubelet.pods)]
@@ -101,6 +121,5 @@ def _with_kube_vip(cluster: Cluster) -> list[str]:
 def _has_balancer(cluster: Cluster) -> bool:
     """One on the nodes: it only takes its address after an election, or after an API server has become ready."""
     units = (unit for n in cluster.nodes if n.host is not None for unit in n.host.units)
-    pods = (pod.pod for n in cluster.nodes if n.kubelet is not None for pod in n.kubelet.pods)
     is_active = any(unit.name in BALANCER_UNITS and unit.active == "active" for unit in units)
-    return is_active or any(name in pod for pod in pods for name in BALANCER_UNITS)
+    return is_active or any(map(balancer_pods, cluster.nodes))

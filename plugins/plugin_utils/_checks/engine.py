@@ -88,7 +88,7 @@ class Check:
 
     code: str
     function: CheckFunction
-    on: str  # all | masters | workers
+    on: str  # see _concerned
     needs: tuple[str, ...] = field(default_factory=tuple)  # layers of the node that must have been read
     of: str = ""  # its layer, if its code does not start with one
     # Why the cluster cannot be called healthy while this is not answered; empty: the cluster serves whatever the answer is.
@@ -161,8 +161,8 @@ def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Findi
     wanted = set(layers)
     findings: list[Finding] = []
     outcomes: list[Outcome] = []
-    names = {node.name for node in cluster.nodes}
-    for node in cluster.nodes:
+    names = {node.name for node in cluster.hosts}
+    for node in cluster.hosts:
         if not node.reachable:
             findings.append(_unreachable(node, cluster))
         elif node.distribution:
@@ -192,9 +192,18 @@ def _uncovered(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
 
 @once
 def _concerned(cluster: Cluster, on: str, unseen: bool) -> tuple[Node, ...]:
-    """The nodes that such a check is for."""
-    nodes = (n for n in (*cluster.nodes, *(cluster.unseen if unseen else ())) if n.reachable and not n.distribution)
-    return tuple(node for node in nodes if on == "all" or (on == "masters") == node.is_master)
+    """The machines that such a check is for."""
+    members = tuple(n for n in cluster.etcd_only if cluster.is_etcd_host(n))
+    nodes = {
+        "all": (*cluster.nodes, *(n for n in cluster.unseen if unseen and not n.is_etcd_only)),  # nodes of Kubernetes
+        "masters": cluster.masters,
+        "workers": cluster.workers,
+        "control_plane": cluster.control_plane,
+        "kubelets": (*cluster.nodes, *(n for n in members if "kubelet" in n.runs)),
+        "machines": (*cluster.nodes, *members),
+        "hosts": cluster.hosts,  # also those that turn out to belong to something else
+    }[on]
+    return tuple(node for node in nodes if node.reachable and not node.distribution)
 
 
 def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
@@ -255,7 +264,7 @@ def _unreachable(node: Node, cluster: Cluster) -> Finding:
         host=node.name,
         severity="critical",
         summary=f"{node.name} is unreachable over SSH: its state is unknown, and it will not be changed",
-        evidence=(node.why, *(more if node.is_master else ())),
+        evidence=(node.why, *(more if cluster.is_etcd_host(node) or node.is_master else ())),
         refs=refs_of("host.unreachable", "host"),
     )
 

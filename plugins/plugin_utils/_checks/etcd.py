@@ -47,7 +47,7 @@ def _was_kubeadms(node: Node) -> bool:
     return is_local and node.pki is not None and (cert := node.pki.cert("etcd-peer")) is not None and cert.state == "ok"
 
 
-@check("etcd.manifest_broken", on="masters", needs=("etcd",), explained_by=("kubelet.node_reset",))
+@check("etcd.manifest_broken", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of etcd is missing, empty or not a Pod.
 
@@ -58,7 +58,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     if facts.unit:
         return NotApplicable(f"etcd is not a static pod on this node, but the unit {facts.unit}")
     if facts.manifest is None:
-        others = [n.name for n in cluster.masters if n.etcd is not None and n.etcd.here]
+        others = [n.name for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.here]
         if not others and not _was_kubeadms(node):
             return NotApplicable("etcd does not run on this node")
         if why := view.has_no_member(node, cluster):
@@ -86,7 +86,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "etcd.member_data_lost",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     vital="it is unknown whether the etcd data on this node is usable",
     explained_by=("kubelet.node_reset", "host.mount_missing@mount", "etcd.data_corrupt@any"),
@@ -154,7 +154,7 @@ def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
 
 @check(
     "etcd.start_unsafe",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     explained_by=("kubelet.node_reset", "etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
 )
@@ -183,7 +183,7 @@ def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "etcd.replacement_unfinished",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     explained_by=("etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
 )
@@ -204,7 +204,7 @@ def replacement_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, evidence)
 
 
-@check("etcd.data_owner_wrong", on="masters", needs=("etcd",), explained_by=("kubelet.node_reset",))
+@check("etcd.data_owner_wrong", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
 def data_owner(node: Node, cluster: Cluster) -> Verdict:
     """etcd does not start, because its data belongs to another user than the one it runs as, for example after a backup was copied back.
 
@@ -222,7 +222,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "etcd.member_unreachable",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     vital="it is unknown whether this etcd member answers; if it does not, it is missing from the quorum",
     explained_by=(
@@ -285,7 +285,7 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
         )
     evidence = tuple(line for line in (f"{facts.endpoint}: {facts.ask_error}", *seen.evidence) if line)
     voters = sum(not each.learner for each in facts.known_members)
-    if voters > len(cluster.masters):
+    if voters > len(cluster.etcd_hosts):
         evidence += (
             f"it lists {voters} voting members, more than the inventory has; a quorum needs {voters // 2 + 1}",
         )
@@ -303,12 +303,12 @@ def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
     silent = Found("critical", f"etcd on {node.name} does not answer, although it has its data")
     if (found := with_reason(silent, node, cluster, "etcd", only_own=True)) is not silent:
         return found
-    if facts.parses and "--listen-client-urls" not in (facts.manifest.content if facts.manifest else ""):
+    if facts.manifest is not None and facts.parses and "--listen-client-urls" not in facts.manifest.content:
         return CouldNotTell("its manifest has no --listen-client-urls, at which the member could be queried")
     return CouldNotTell("there is no curl on this node to query the member with")
 
 
-@check("etcd.start_overdue", on="masters", needs=("etcd",))
+@check("etcd.start_overdue", on="control_plane", needs=("etcd",))
 def start_overdue(node: Node, cluster: Cluster) -> Verdict:
     """A running kubelet has not started etcd, because a kube-apiserver that kept running without etcd does not answer the
     kubelet's requests.
@@ -336,7 +336,7 @@ def start_overdue(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("etcd.disk_slow", on="masters", needs=("etcd",))
+@check("etcd.disk_slow", on="control_plane", needs=("etcd",))
 def disk_slow(node: Node, cluster: Cluster) -> Verdict:
     """The disk of an etcd member is too slow: more than 1 % of the writes to its log (WAL) or its database took longer than half a
     second. Leaders change, requests time out, and controllers lose their leader election.
@@ -364,7 +364,7 @@ def disk_slow(node: Node, cluster: Cluster) -> Verdict:
 
 def _least_stable(cluster: Cluster) -> Node | None:
     """The master whose etcd has seen the most leader changes per hour: each member counts them since its own start."""
-    rates = {n.name: rate for n in cluster.masters if (rate := _changes_an_hour(n, cluster)) is not None}
+    rates = {n.name: rate for n in cluster.etcd_hosts if (rate := _changes_an_hour(n, cluster)) is not None}
     return cluster.node(max(rates, key=lambda name: rates[name])) if rates else None
 
 
@@ -377,7 +377,7 @@ def _changes_an_hour(node: Node, cluster: Cluster) -> float | None:
 
 @check(
     "etcd.leader_unstable",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     reported_by=_least_stable,
     explained_by=("etcd.disk_slow@any",),

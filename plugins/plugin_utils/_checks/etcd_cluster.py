@@ -56,7 +56,7 @@ def _unasked(node: Node) -> Verdict:
     return CouldNotTell(why) if why else NotApplicable("this etcd member does not answer")
 
 
-@check("etcd.no_space", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="NOSPACE"))
+@check("etcd.no_space", on="control_plane", needs=("etcd",), reported_by=partial(_witness, alarm="NOSPACE"))
 def no_space(node: Node, cluster: Cluster) -> Verdict:
     """etcd has raised the NOSPACE alarm: it rejects all writes, leases expire, and all nodes become NotReady. A warning before that, if its
     data takes more than 80% of the quota.
@@ -66,7 +66,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     """
     if facts_of(node, EtcdFacts).status is None:
         return _unasked(node)
-    members = [(n.name, n.etcd, n.etcd.status) for n in cluster.masters if n.etcd is not None]
+    members = [(n.name, n.etcd, n.etcd.status) for n in cluster.etcd_hosts if n.etcd is not None]
     full = max((status.in_use / each.quota for __, each, status in members if status is not None), default=0)
     is_alarmed = alarmed(cluster, "NOSPACE") is not None
     if cluster.would("etcd_defragment") or not (is_alarmed or full > NEARLY_FULL):
@@ -87,7 +87,7 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical" if is_alarmed else "warning", summary, evidence)
 
 
-@check("etcd.data_corrupt", on="masters", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
+@check("etcd.data_corrupt", on="control_plane", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
 def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     """The data of the etcd members differs. Once etcd notices it, it raises the CORRUPT alarm, and rejects all requests, reads too.
     Before that, it is found by comparing members of the same version: from 256 MiB of data on, only in `recover-power-loss.yml`, within a
@@ -107,7 +107,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
     if not (is_alarmed or found.other):
         why = closed(cluster) or why_not_compared(cluster)
         return CouldNotTell(why, _DIVERGED if must_be_compared(cluster) else "") if why else Ok()
-    members = [(n.name, n.etcd.status) for n in cluster.masters if n.etcd is not None and n.etcd.status is not None]
+    members = [(n.name, n.etcd.status) for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.status is not None]
     raised = {found for __, status in members for found in status.accused}
     for_whom = sorted(name for name, status in members if status.member_id in raised) or sorted(raised)
     differs = ", whose data differs from that of the others" if set(for_whom) <= set(found.other) else ""
@@ -128,12 +128,12 @@ def _most_advanced(cluster: Cluster) -> Node | None:
     if not count.good and len(count.unknown) == count.voters:
         return None
     best = next(iter(sources(cluster)), None)
-    return best.node if best else next((n for n in cluster.masters if n.reachable and n.etcd is not None), None)
+    return best.node if best else next((n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None), None)
 
 
 @check(
     "etcd.quorum_lost",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     reported_by=_most_advanced,
     vital="it is unknown whether etcd has a quorum; without one, nothing can be written",
@@ -152,7 +152,7 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
         return Ok()  # a linearizable read proves a quorum, even if some nodes were not inspected
     if not count.good and len(count.unknown) == count.voters:
         return CouldNotTell("the data of the etcd members could not be inspected")
-    answers = any(n.etcd is not None and n.etcd.status is not None for n in cluster.masters)
+    answers = any(n.etcd is not None and n.etcd.status is not None for n in cluster.etcd_hosts)
     if not count.gone or (count.hangs_on and not answers):
         return CouldNotTell(
             f"{len(count.good)} of {count.voters} etcd members are known to be usable; unknown: {', '.join(count.unknown)}"
@@ -170,7 +170,7 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", summary, evidence)
 
 
-@check("etcd.data_inconsistent", on="masters", needs=("etcd",), explained_by=("etcd.data_corrupt@any",))
+@check("etcd.data_inconsistent", on="control_plane", needs=("etcd",), explained_by=("etcd.data_corrupt@any",))
 def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
     """An etcd member exits at its start, because its data differs from that of a peer. Either of them can be the wrong one.
 
@@ -185,13 +185,13 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
 
 def _named_backup(cluster: Cluster) -> Node | None:
     """The master with the snapshot that the operator named, else the first that answers."""
-    named = (n for n in cluster.masters if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
+    named = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
     return next(named, _first_that_answers(cluster))
 
 
 @check(
     "etcd.cluster_empty",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     reported_by=_named_backup,
     explained_by=("etcd.data_not_kept@master",),
@@ -216,7 +216,7 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("etcd.restore_asked", on="masters", needs=("etcd",), reported_by=_named_backup)
+@check("etcd.restore_asked", on="control_plane", needs=("etcd",), reported_by=_named_backup)
 def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     """The playbook `restore-etcd.yml` was run: etcd is to be restored from the snapshot that `kuberevive_etcd_snapshot` names, although
     it has its data.
@@ -226,9 +226,9 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     """
     if not boolean(cluster.settings.get("kuberevive_etcd_restore") or False, strict=False):
         return NotApplicable("it was not requested")
-    known = [n.etcd for n in cluster.masters if n.etcd is not None]
+    known = [n.etcd for n in cluster.etcd_hosts if n.etcd is not None]
     is_named = cluster.settings.get("kuberevive_etcd_snapshot") or any(facts.snapshot_named for facts in known)
-    if not is_named and (view.reference(cluster) is None or any(_has_allowed(n, cluster) for n in cluster.masters)):
+    if not is_named and (view.reference(cluster) is None or any(_has_allowed(n, cluster) for n in cluster.etcd_hosts)):
         return NotApplicable("no snapshot was named: a lost quorum is restored from the best source")
     if any(facts.has_restored for facts in known) or cluster.would("etcd_quorum_restore"):
         return Ok()
@@ -254,10 +254,12 @@ def _survivor(node: Node) -> str:
 
 
 def _first_that_answers(cluster: Cluster) -> Node | None:
-    return next((n for n in cluster.masters if n.reachable and n.etcd is not None and n.etcd.status is not None), None)
+    return next(
+        (n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.status is not None), None
+    )
 
 
-@check("etcd.members_disagree", on="masters", needs=("etcd",), reported_by=_first_that_answers)
+@check("etcd.members_disagree", on="control_plane", needs=("etcd",), reported_by=_first_that_answers)
 def members_disagree(node: Node, cluster: Cluster) -> Verdict:
     """The etcd members of the control plane nodes belong to different clusters, for example because a snapshot was restored on one of them,
     or on each without `--name` and `--initial-cluster`. The evidence shows how they differ.
@@ -280,7 +282,7 @@ def members_disagree(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("etcd.data_not_kept", on="masters", needs=("etcd",))
+@check("etcd.data_not_kept", on="control_plane", needs=("etcd",))
 def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
     """A running etcd would lose its data at its next start: `--data-dir` is in none of the volumes of its pod, or the files were deleted
     while it was running.
@@ -308,7 +310,7 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "etcd.member_stale_entry",
-    on="masters",
+    on="control_plane",
     needs=("etcd",),
     reported_by=view.reference,  # whose member list is used
     explained_by=("kubelet.node_reset@master",),
@@ -335,7 +337,7 @@ def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found("warning", summary, evidence)
 
 
-@check("etcd.learner_stuck", on="masters", needs=("etcd",), explained_by=("etcd.replacement_unfinished",))
+@check("etcd.learner_stuck", on="control_plane", needs=("etcd",), explained_by=("etcd.replacement_unfinished",))
 def learner_stuck(node: Node, cluster: Cluster) -> Verdict:
     """An etcd learner was not promoted to a voting member.
 

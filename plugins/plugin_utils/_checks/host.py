@@ -52,6 +52,7 @@ def _one(verdicts: Iterable[Verdict]) -> Verdict:
 
 @check(
     "host.disk_full",
+    on="machines",
     needs=("host",),
     vital="it is unknown whether a disk is full; a full disk stops the kubelet, etcd and all repairs",
 )
@@ -79,6 +80,7 @@ def _full(host: HostFacts) -> Iterator[Verdict]:
 
 @check(
     "host.inodes_exhausted",
+    on="machines",
     needs=("host",),
     vital="it is unknown whether a disk has free inodes; without them, no file can be created",
 )
@@ -122,7 +124,7 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", other.sentence, (how,))
 
 
-@check("host.clock_wrong", needs=("host",))
+@check("host.clock_wrong", on="machines", needs=("host",))
 def _clock(node: Node, cluster: Cluster) -> Verdict:
     """The clock of the node differs from that of the Ansible controller.
 
@@ -147,7 +149,7 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("host.swap_on", needs=("host",))
+@check("host.swap_on", on="kubelets", needs=("host",))
 def _swap(node: Node, cluster: Cluster) -> Verdict:
     """Swap is on, or will be after the next boot, and the kubelet does not start with it. Not reported if the kubelet is
     healthy with swap on.
@@ -234,7 +236,7 @@ def _bridge(node: Node, cluster: Cluster) -> Verdict:
 @once
 def _uses_ipv4(cluster: Cluster) -> bool:
     """Whether control plane nodes have IPv4 addresses, or any node forwards IPv4: then pods use it, too."""
-    addresses = [url for n in cluster.masters if n.etcd is not None for url in n.etcd.peer_urls]
+    addresses = [url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls]
     addresses += [n.apiserver.address for n in cluster.masters if n.apiserver is not None]
     return any(re.search(r"\d+\.\d+\.\d+\.\d+", each) for each in addresses) or any(
         n.host is not None and n.host.ip_forward for n in cluster.nodes
@@ -243,6 +245,7 @@ def _uses_ipv4(cluster: Cluster) -> bool:
 
 @check(
     "host.readonly_root",
+    on="machines",
     needs=("host",),
     vital="it is unknown whether a disk is mounted read-only; if it is, nothing can be written to it",
 )
@@ -268,7 +271,7 @@ def _locked(host: HostFacts) -> Iterator[Verdict]:
         )
 
 
-@check("host.filesystem_corrupted", needs=("host",), explained_by=("host.readonly_root",))
+@check("host.filesystem_corrupted", on="machines", needs=("host",), explained_by=("host.readonly_root",))
 def _corrupted(node: Node, cluster: Cluster) -> Verdict:
     """A file system is corrupted, usually by a power loss on a disk that acknowledges writes too early. Critical if the kubelet, the
     container runtime or etcd exits because of it; a warning if only ext4 has recorded errors.
@@ -291,7 +294,7 @@ def _corrupted(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical" if stopped else "warning", f"{what} is corrupted: {FSCK}", evidence)
 
 
-@check("host.mount_missing", needs=("host",))
+@check("host.mount_missing", on="machines", needs=("host",))
 def _mounts(node: Node, cluster: Cluster) -> Verdict:
     """A file system in /etc/fstab is not mounted. For directories with data of Kubernetes, mount units, datasets and the last
     mount point of the file systems are checked, too.
@@ -321,6 +324,7 @@ def _unmounted(mount: MissingMount) -> str:
 
 @check(
     "host.service_disabled",
+    on="machines",
     needs=("host",),
     explained_by=(
         *("kubelet.node_reset", "host.unit_damaged", "kubelet.down@own"),

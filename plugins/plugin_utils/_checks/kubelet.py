@@ -143,7 +143,7 @@ def _with_own_checks(node: Node) -> set[str]:
     return {file.path for file in of if file is not None} if node.is_master else set()
 
 
-@check("kubelet.manifest_broken", needs=("kubelet",))
+@check("kubelet.manifest_broken", on="kubelets", needs=("kubelet",))
 def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """The kubelet cannot read a static pod manifest; or it also loads a backup or another unexpected file from that directory
     (warning).
@@ -178,7 +178,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
 
 
-@check("kubelet.checkpoint_broken", needs=("kubelet",))
+@check("kubelet.checkpoint_broken", on="kubelets", needs=("kubelet",))
 def checkpoint_broken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A state file of the kubelet is damaged, and the kubelet does not start with it.
 
@@ -225,6 +225,7 @@ def bootstrap_kubeconfig_missing(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "kubelet.down",
+    on="kubelets",
     needs=("kubelet",),
     vital="it is unknown whether the kubelet is healthy; without it, no pod is started on this node",
     covered_by="node.not_ready",

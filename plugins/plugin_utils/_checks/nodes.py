@@ -316,7 +316,9 @@ def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
 @once
 def _rewound(cluster: Cluster) -> float:
     """When the data of etcd became older than what its clients had seen, by the controller's clock; 0: never."""
-    return max((m.etcd.rewound - (m.clock_skew or 0) for m in cluster.masters if m.etcd and m.etcd.rewound), default=0)
+    return max(
+        (m.etcd.rewound - (m.clock_skew or 0) for m in cluster.etcd_hosts if m.etcd and m.etcd.rewound), default=0
+    )
 
 
 @check("node.cache_outdated", layer="controllers", needs=("kubelet",))

@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     unproven_copies,
     unusable_cas,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import with_remote_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Severity, facts_of
 
@@ -56,7 +57,7 @@ _STALE = ("copy of admin.conf is unusable or expires soon", "copies of admin.con
 
 @check(
     "pki.cert_expired",
-    on="masters",
+    on="control_plane",
     needs=("pki",),
     vital="it is unknown when the control plane certificates expire; connections with an expired one fail",
 )
@@ -164,7 +165,7 @@ def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity,
     )
 
 
-@check("pki.cert_near_expiry", on="masters", needs=("pki",))
+@check("pki.cert_near_expiry", on="control_plane", needs=("pki",))
 def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     """A control plane certificate expires soon: within `kuberevive_renew_within` days (default 60), or half its lifetime if that
     is shorter.
@@ -175,7 +176,7 @@ def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     return _ending(node, cluster, within, "warning", f"will expire within {within.days} days")
 
 
-@check("pki.renewal_asked", on="masters", needs=("pki",))
+@check("pki.renewal_asked", on="control_plane", needs=("pki",))
 def renewal_asked(node: Node, cluster: Cluster) -> Verdict:
     """`kuberevive_renew_all=true`: certificates that expire later are renewed, too.
 
@@ -187,7 +188,7 @@ def renewal_asked(node: Node, cluster: Cluster) -> Verdict:
     return _ending(node, cluster, renew_within_on(node, cluster), "info", what)
 
 
-@check("pki.cert_not_yet_valid", on="masters", needs=("pki",), explained_by=("host.clock_wrong",))
+@check("pki.cert_not_yet_valid", on="control_plane", needs=("pki",), explained_by=("host.clock_wrong",))
 def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
     """A certificate is not valid yet, because it was signed while a clock was ahead.
 
@@ -206,7 +207,7 @@ def cert_not_yet_valid(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "pki.cert_unreadable",
-    on="masters",
+    on="control_plane",
     needs=("pki",),
     vital="it is unknown whether certificates and keys match; with a wrong key, a component does not start",
     explained_by=("kubelet.node_reset",),
@@ -231,7 +232,7 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
 
 @check(
     "pki.ca_expired",
-    on="masters",
+    on="control_plane",
     needs=("pki",),
     vital="it is unknown when the CAs expire; with an expired CA, all connections in the cluster fail",
 )
@@ -268,7 +269,7 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.ca_missing", on="masters", needs=("pki",), explained_by=("kubelet.node_reset", "pki.ca_differs"))
+@check("pki.ca_missing", on="control_plane", needs=("pki",), explained_by=("kubelet.node_reset", "pki.ca_differs"))
 def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
     """A CA certificate that a component uses is missing or unusable, or certificates expired and the CA key is missing.
 
@@ -284,7 +285,9 @@ def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
         return
     needing = [c for c in managed(node) if c.expired(cluster.now)]
     lacking = [
-        p for p in (authority_problem(facts_of(node, PkiFacts), c, cluster.now) for c in needing) if "'s key" in p
+        p
+        for p in (authority_problem(with_remote_keys(node, cluster), c, cluster.now) for c in needing)
+        if "'s key" in p
     ]
     if lacking:
         yield Found(

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
-@check("pki.key_readable", on="masters", needs=("pki",))
+@check("pki.key_readable", on="control_plane", needs=("pki",))
 def key_readable(node: Node, cluster: Cluster) -> Verdict:
     """Every user of a control plane node can read a private key, or a kubeconfig with one. Some of these keys give full control of the
     cluster.

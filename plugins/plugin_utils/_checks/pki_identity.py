@@ -190,7 +190,7 @@ def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice))
 
 
-@check("pki.other_cert_damaged", on="masters", needs=("pki",))
+@check("pki.other_cert_damaged", on="control_plane", needs=("pki",))
 def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
     """A certificate or kubeconfig that a flag of the control plane names, and that kubeadm has not made, is empty or damaged, for
     example that of `--tls-sni-cert-key`. The component does not start again.

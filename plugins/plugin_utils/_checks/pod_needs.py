@@ -80,6 +80,7 @@ def _way_back(old: str, node: Node) -> str:
 
 @check(
     "runtime.image_missing",
+    on="kubelets",
     needs=("kubelet",),
     explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
 )

@@ -41,6 +41,7 @@ __all__: list[str] = []
 
 @check(
     "runtime.down",
+    on="kubelets",
     needs=("runtime",),
     vital="it is unknown whether the container runtime answers; without it, no container starts on this node",
     covered_by="node.not_ready",
@@ -93,7 +94,12 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
-@check("runtime.database_corrupted", needs=("runtime",), explained_by=("host.disk_full", "host.readonly_root"))
+@check(
+    "runtime.database_corrupted",
+    on="kubelets",
+    needs=("runtime",),
+    explained_by=("host.disk_full", "host.readonly_root"),
+)
 def _database(node: Node, cluster: Cluster) -> Verdict:
     """A database of containerd or Docker is corrupted, usually by a power loss: the daemon crashes on reading it. Or
     the unpacked layers of containerd were deleted, and its databases still list them.
@@ -115,7 +121,7 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"{found.crash.unit} {does}, because {found.what} is corrupted", evidence)
 
 
-@check("runtime.image_damaged", needs=("runtime",), explained_by=("runtime.down", "host.disk_full"))
+@check("runtime.image_damaged", on="kubelets", needs=("runtime",), explained_by=("runtime.down", "host.disk_full"))
 def _image(node: Node, cluster: Cluster) -> Verdict:
     """The pause image or that of a control plane component is damaged, usually by a power loss right after it was pulled: its
     program is empty (`exec format error`), or a layer is lost.

@@ -62,6 +62,8 @@ class PkiFacts:
     kubeadm: str = ""  # version, or empty if it is not installed
     renew_command: str = ""  # "kubeadm certs renew" | "kubeadm alpha certs renew" | ""
     conf_dir: str = "/etc/kubernetes"
+    other_admin_conf: str = ""  # see Layout
+    timer: str = ""  # the installer's own, which renews certificates
     apiserver: str = ""  # host:port of this node's own apiserver by its flags
     openssl: bool = True  # whether keys and served certificates could be inspected
     others: tuple[Cert, ...] = ()  # what else the components' flags name, by "<component> <flag>"; never renewed by us
@@ -103,6 +105,7 @@ def parse(section: Section) -> PkiFacts:
         parts = entry.split("|")
         if len(parts) == 3 and not _is_link(section, parts):
             found.append(_conf(section, parts, authorities, tuple(found)))
+    found = [_as_admin_conf(cert) if cert.path == section.value("admin_conf") else cert for cert in found]
     others = _others(section, authorities)
     files = [c for c in (*found, *others) if c.kind in ("pair", "ca")]
     kubeadm = section.value("kubeadm").strip().removeprefix("v")
@@ -113,6 +116,8 @@ def parse(section: Section) -> PkiFacts:
         kubeadm=kubeadm,
         renew_command=_renew_command(kubeadm),
         conf_dir=section.value("conf_dir", "/etc/kubernetes"),
+        other_admin_conf=section.value("admin_conf"),
+        timer=section.value("timer"),
         apiserver=section.value("apiserver"),
         openssl=section.value("openssl") != "no",
         others=others,
@@ -124,6 +129,13 @@ def parse(section: Section) -> PkiFacts:
         retired=section.all("retired"),
         open_keys=_open_keys(section, found),
         bundled=tuple(more for c in files for more in rest_of_bundle(c, section.file(c.path))),
+    )
+
+
+def _as_admin_conf(cert: Cert) -> Cert:
+    """Root's kubeconfig has the place of admin.conf only if it is of this cluster, and nobody else can write it."""
+    return (
+        replace(cert, name="admin.conf", kind="kubeconfig") if cert.from_authority and cert.keeper == "root" else cert
     )
 
 

@@ -107,6 +107,7 @@ class ProbeAnswer:
     distribution: str = ""  # set if it is not a kubeadm node
     stuck: str = ""  # seconds after which discovery of the node's files timed out, or empty
     lacks: tuple[str, ...] = ()  # tools that the probe cannot do without and that are missing
+    runs: tuple[str, ...] = ()  # see Node.runs
 
 
 def read_probe(text: str) -> ProbeAnswer:
@@ -178,6 +179,7 @@ class _Reader:
             marks.get("distribution", ""),
             marks.get("stuck", ""),
             tuple(marks.get("lacks", "").split()),
+            tuple(marks.get("runs", "").split()),
         )
 
     def _mark(self, mark: str) -> None:

@@ -51,7 +51,8 @@ kr_listens_at() {
   KR_AT=${KR_PORTS#*" $1="}
   case ${KR_AT%% *}:${2:-} in
     *any*) KR_AT=127.0.0.1 ;;
-    *:?*) KR_AT=$2 ;;
+    *other*:?* | *:127.* | *:::1) KR_AT=$2 ;;
+    *:?*) KR_AT=''; return 1 ;; # a load balancer may have that port of the loopback address
     *four*) KR_AT=127.0.0.1 ;;
     *six*) KR_AT=::1 ;;
     *) KR_AT= ;;
@@ -195,7 +196,7 @@ kr_nss() {
 # still does not verify is not trusted.
 kr_trust() {
   [ -z "${KR_TRUST:-}" ] || return 1 # once is enough
-  kr_t_conf=${KR_ARG_CONF_DIR:-}/admin.conf
+  kr_t_conf=${KR_ARG_ADMIN_CONF:-${KR_ARG_CONF_DIR:-}/admin.conf}
   kr_t_ca=$(kr_conf_word "$kr_t_conf" certificate-authority)
   if [ -n "$kr_t_ca" ]; then kr_t_ca=$(kr_beside "$kr_t_conf" "$kr_t_ca"); else kr_t_ca=conf:$kr_t_conf; fi
   kr_t_name=$KR_ARG_ADDRESS kr_t_said=@code=000

@@ -37,7 +37,7 @@ kr_apiserver_ending() {
 # kr_probe_events: what kubelet says of this API server's probes; it may go on for hours
 # without a line in its own journal.
 kr_probe_events() {
-  kr_conf=$KR_CONF_DIR/admin.conf
+  kr_conf=$KR_ADMIN_CONF
   [ -s "$kr_conf" ] || return 0
   kr_out probe_events kr_probe_lines
 }

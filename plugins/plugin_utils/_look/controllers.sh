@@ -74,7 +74,7 @@ kr_heartbeats() {
   kr_own_node
   kr_list_clock
   kr_asked_at=$KR_UP
-  for kr_c in "$KR_CONF_DIR/admin.conf" "$KR_CONF_DIR/super-admin.conf"; do
+  for kr_c in "$KR_ADMIN_CONF" "$KR_CONF_DIR/super-admin.conf"; do
     [ -s "$kr_c" ] || continue
     [ "$kr_c" = "${KR_USER_OF:-}" ] || kr_user "$kr_c"
     # shellcheck disable=SC2016 # said when asked

@@ -232,7 +232,42 @@ kr_conf_dir() {
   [ -n "$KR_CONF_DIR" ] && [ -d "$KR_CONF_DIR" ] || KR_CONF_DIR=/etc/kubernetes
 }
 
+# kr_admin_conf: into KR_ADMIN_CONF the administrator's kubeconfig. Installers without kubeadm only give root one.
+kr_admin_conf() {
+  KR_ADMIN_CONF=$KR_CONF_DIR/admin.conf
+  [ -n "$APISERVER_TEXT" ] && [ -f /root/.kube/config ] || return 0
+  for kr_f in admin super-admin scheduler; do [ ! -e "$KR_CONF_DIR/$kr_f.conf" ] || return 0; done
+  KR_ADMIN_CONF=/root/.kube/config
+}
+
+# kr_roles: into KR_RUNS what is set up here. The kubelet of an etcd host belongs to no Kubernetes.
+kr_roles() {
+  KR_RUNS=${KUBELET_TEXT:+ kubelet}
+  if [ -n "$APISERVER_MANIFEST$APISERVER_TEXT$KCM_TEXT" ] || [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$KR_PKI/ca.crt" ]
+  then KR_RUNS="$KR_RUNS kubernetes"; fi
+  KR_RUNS="$KR_RUNS${APISERVER_TEXT:+ control-plane}"
+  [ -z "$ETCD_MANIFEST$ETCD_UNIT" ] || KR_RUNS="$KR_RUNS etcd"
+}
+
+# kr_etcd_config: a unit with --config-file ignores its flags and its environment. The settings of that file, into
+# ETCD_TEXT as the flags of the same meaning; its path into ETCD_CONFIG.
+kr_etcd_config() {
+  kr_pick "$ETCD_TEXT" config-file
+  ETCD_CONFIG=${ETCD_UNIT:+$KR_PICK}
+  [ -f "$ETCD_CONFIG" ] || return 0
+  ETCD_TEXT=.$NL--config-file=$ETCD_CONFIG kr_side=
+  while IFS= read -r kr_l || [ -n "$kr_l" ]; do
+    case $kr_l in peer-transport-security:*) kr_side=peer- ;; [a-z]*) kr_side= ;; esac
+    kr_l=${kr_l%%" #"*}
+    kr_k=${kr_l%%:*} kr_k=${kr_k##*[ "$TAB"]} kr_v=${kr_l#*:}
+    while case $kr_v in [\ \"\']*) ;; *) false ;; esac; do kr_v=${kr_v#?}; done
+    kr_v=${kr_v%%[!A-Za-z0-9_.,:/=@[\]-]*}
+    case $kr_l in *'#'*"$kr_k":*) ;; *:*) [ -z "$kr_v" ] || ETCD_TEXT=$ETCD_TEXT$NL--$kr_side$kr_k=$kr_v ;; esac
+  done <"$ETCD_CONFIG"
+}
+
 kr_discover() {
+  kr_find_programs
   kr_processes
   kr_ports
   KR_ONCE=1 KR_BOOT=$(sed -n 's/^btime //p' /proc/stat)
@@ -261,12 +296,14 @@ kr_discover() {
   APISERVER_MANIFEST=$KR_MANIFEST APISERVER_UNIT=$KR_UNIT_NAME APISERVER_TEXT=$KR_TEXT
   kr_runs_as etcd
   ETCD_MANIFEST=$KR_MANIFEST ETCD_UNIT=$KR_UNIT_NAME ETCD_TEXT=$KR_TEXT
+  kr_etcd_config
   [ -z "$ETCD_UNIT" ] || kr_etcd_used || ETCD_UNIT='' ETCD_TEXT=''
   kr_runs_as kube-controller-manager
   KCM_MANIFEST=$KR_MANIFEST KCM_UNIT=$KR_UNIT_NAME KCM_TEXT=$KR_TEXT
   kr_runs_as kube-scheduler
   SCHEDULER_MANIFEST=$KR_MANIFEST SCHEDULER_UNIT=$KR_UNIT_NAME SCHEDULER_TEXT=$KR_TEXT
   kr_conf_dir
+  kr_admin_conf
   kr_pick "$APISERVER_TEXT" client-ca-file
   KR_PKI=${KR_SET_PKI:-${KR_PICK%/*}}
   [ -n "$KR_PKI" ] || KR_PKI=/etc/kubernetes/pki

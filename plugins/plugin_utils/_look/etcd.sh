@@ -227,7 +227,10 @@ kr_section_etcd() {
     kr_val unit "$ETCD_UNIT"
     kr_out etcd.unit_state kr_unit_state "$ETCD_UNIT"
     kr_unit_flags "$ETCD_UNIT" "$ETCD_TEXT"
-    kr_unit_sources "$ETCD_UNIT" | while read -r kr_f; do
+    if [ -n "${ETCD_CONFIG:-}" ]; then
+      ! grep -qs '^initial-cluster:' "$ETCD_CONFIG" || kr_val told_by "$ETCD_CONFIG"
+    fi
+    [ -n "${ETCD_CONFIG:-}" ] || kr_unit_sources "$ETCD_UNIT" | while read -r kr_f; do
       grep -qE '^[^#]*(--initial-cluster(-state)?[= ]|ETCD_INITIAL_CLUSTER(_STATE)?=)' "$kr_f" 2>/dev/null &&
         kr_val told_by "$kr_f"
     done

@@ -213,8 +213,8 @@ kr_etcd_snapshots() {
   set -- /var/lib/*/*/etcd-snapshot.db /etc/kubernetes/tmp/kubeadm-backup-etcd*/etcd/member/snap/db \
     /var/lib/etcd?*[bB]ak*/member/snap/db /var/lib/etcd?*[bB]ack*/member/snap/db \
     /var/lib/etcd?*old*/member/snap/db /var/lib/etcd?*[0-9]/member/snap/db "$kr_dir"/*/snap/db \
-    "$kr_dir"/*.db /var/lib/etcd[-_]*/*.db \
-    /var/backups/*etcd*.db /var/backups/etcd*/*.db /var/backups/etcd*/*/*.db /opt/*etcd*.db /opt/*etcd*/*.db \
+    "$kr_dir"/*.db /var/lib/etcd[-_]*/*.db /var/lib/etcd[-_]backup*/*/*/*.db \
+    /var/backups/*etcd*.db /var/backups/*etcd*/*.db /var/backups/*etcd*/*/*.db /opt/*etcd*.db /opt/*etcd*/*.db \
     /opt/*backup*/*etcd*.db /mnt/*etcd*.db /mnt/*backup*/*etcd*.db /backup*/*etcd*.db /backup*/*etcd*/*.db \
     /root/*etcd*.db /root/*snapshot*.db /root/*backup*/*etcd*.db
   if [ "${kr_db_state:-}" = missing ]; then # a restore may have lost its power just before its data was in place

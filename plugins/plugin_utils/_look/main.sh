@@ -45,7 +45,7 @@ kr_for_several() {
   case " $KR_SECTIONS" in *" kubelet:"* | *" etcd:"* | *" apiserver:"*) kr_awk_lines ;; esac
   case " $KR_SECTIONS" in
     *" rbac:"*" controllers:"*)
-      if [ -n "$APISERVER_TEXT" ] && [ -f "$KR_CONF_DIR/admin.conf" ]; then kr_user "$KR_CONF_DIR/admin.conf"; fi ;;
+      if [ -n "$APISERVER_TEXT" ] && [ -f "$KR_ADMIN_CONF" ]; then kr_user "$KR_ADMIN_CONF"; fi ;;
   esac
 }
 
@@ -60,9 +60,11 @@ kr_work() {
   kr_discover
   kr_distribution
   [ -n "$KR_DISTRO" ] || kr_for_several
+  kr_roles
   if [ -n "$KUBELET_TEXT" ] || [ -e "$KUBELET_ROOT" ]; then kr_there=yes; else kr_there=no; fi
   kill -USR2 "$kr_top"
   echo "$KR_EDGE kubelet $kr_there"
+  echo "$KR_EDGE runs$KR_RUNS"
   # Nothing of another distribution's node is inspected: every question after this one means a node as kubeadm makes it.
   [ -z "$KR_DISTRO" ] || { echo "$KR_EDGE distribution $KR_DISTRO"; KR_SECTIONS=; }
   for kr_w in $KR_SECTIONS; do kr_section "${kr_w%:*}" "${kr_w#*:}"; done

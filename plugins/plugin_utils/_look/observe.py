@@ -43,12 +43,16 @@ def observe(
         return Node(name, groups, received, True, why, True, dict.fromkeys(asked, why), distribution=probe.distribution)
     if probe.lacks:
         return _lacking(name, groups, probe.lacks, asked, received)
+    roles = _roles(groups, probe.runs)
     facts: dict[str, Any] = {}
     states: dict[str, str] = {}
     for layer in asked:
         section = probe.sections.get(layer)
         if section is None:
             states[layer] = "the answer was cut off before it" if not probe.complete else "not in the answer"
+            continue
+        if roles == ("etcd",) and not _has(layer, probe.runs):
+            states[layer] = "ok"
             continue
         states[layer] = _state(section)
         if states[layer] != "ok":
@@ -58,8 +62,21 @@ def observe(
         except Exception as error:  # a parser's mistake costs its own layer, not the run
             states[layer] = f"unparsable: {type(error).__name__}: {error}"
     cut = "" if probe.complete else "the answer of the node was cut off; run the playbook again"
-    node = Node(name, groups, received, True, cut, probe.complete, states, **facts)
-    return replace(node, clock_skew=_skew(node, sent, received))
+    node = Node(name, roles, received, True, cut, probe.complete, states, **facts)
+    listed_as = groups if roles != groups else ()
+    return replace(node, clock_skew=_skew(node, sent, received), runs=probe.runs, listed_as=listed_as)
+
+
+def _roles(listed: tuple[str, ...], runs: tuple[str, ...]) -> tuple[str, ...]:
+    """Those of the inventory, unless the machine is certainly something else."""
+    if "etcd" in runs and "kubernetes" not in runs:
+        return ("etcd",)
+    return ("workers", "etcd") if listed == ("etcd",) and {"kubelet", "kubernetes"} <= set(runs) else listed
+
+
+def _has(layer: str, runs: tuple[str, ...]) -> bool:
+    """Of a host that only runs etcd."""
+    return layer in ("host", "pki", "etcd") or (layer in ("runtime", "kubelet") and "kubelet" in runs)
 
 
 def _lacking(
@@ -102,7 +119,7 @@ def _not_usable(probe: ProbeAnswer) -> str:
             f"finding the files of this node took more than {probe.stuck} s: a file system does not answer "
             "(a hanging disk or mount), or there is a named pipe instead of a file"
         )
-    if not probe.kubelet and not probe.distribution:
+    if not probe.kubelet and not probe.distribution and "etcd" not in probe.runs:
         return "there is no kubelet on this machine: check whether ansible_host is a Kubernetes node"
     return ""
 

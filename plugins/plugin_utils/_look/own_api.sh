@@ -19,7 +19,7 @@ kr_own_api() {
   KR_ARG_KEY=${KR_PICK:-$KR_PKI/apiserver-kubelet-client.key}
   kr_pick "$APISERVER_TEXT" tls-cert-file
   KR_ARG_TLS=${KR_PICK:-$KR_PKI/apiserver.crt}
-  KR_ARG_CONF_DIR=$KR_CONF_DIR
+  KR_ARG_CONF_DIR=$KR_CONF_DIR KR_ARG_ADMIN_CONF=$KR_ADMIN_CONF
   kr_own_url
 }
 

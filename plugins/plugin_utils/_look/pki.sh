@@ -107,10 +107,12 @@ kr_pki_open() {
   kr_val open_key "$1|$2|${kr_users#,}"
 }
 
-# kr_pki_ca NAME CERT KEY
+# kr_pki_ca NAME CERT KEY: if no flag names the key, it is called as by kubeadm, or as by cfssl.
 kr_pki_ca() {
   [ -n "$2" ] || return 0
-  kr_pki_cert "$1" ca "$2" "${3:-${2%.*}.key}"
+  kr_f=${2%.*}.key
+  case $2 in *.pem) [ -e "$kr_f" ] || kr_f=${2%.*}-key.pem ;; esac
+  kr_pki_cert "$1" ca "$2" "${3:-$kr_f}"
 }
 
 # kr_pki_conf NAME KIND PATH
@@ -209,6 +211,8 @@ kr_pki_components() {
   if [ -n "$kr_etcd_crt" ] && [ -e "$kr_f.crt" ]; then
     kr_pki_cert etcd-healthcheck-client pair "$kr_f.crt" "$kr_f.key"
   fi
+  kr_f=${kr_etcd_crt%/member-*}/admin-${kr_etcd_crt##*/member-} # with which Kubespray and KubeKey make backups
+  [ ! -e "$kr_f" ] || kr_pki_cert etcd-admin pair "$kr_f" "${kr_f%.pem}-key.pem"
   kr_pick "$KCM_TEXT" cluster-signing-key-file
   kr_signing=$KR_PICK
   kr_val signing_key "$kr_signing"
@@ -350,6 +354,8 @@ kr_pki_control_plane() {
 kr_section_pki() {
   kr_val dir "$KR_PKI"
   kr_val conf_dir "$KR_CONF_DIR"
+  case $KR_ADMIN_CONF in */admin.conf) ;; *) kr_val admin_conf "$KR_ADMIN_CONF" ;; esac
+  for kr_f in /etc/systemd/system/*.wants/*certs-renew.timer; do [ ! -L "$kr_f" ] || kr_val timer "${kr_f##*/}"; done
   KR_PAIRS='' KR_KNOWN='' KR_OPENSSL=''
   if kr_have openssl; then KR_OPENSSL=1; else kr_val openssl no; fi
   if [ -n "$APISERVER_TEXT$ETCD_TEXT$KCM_TEXT$SCHEDULER_TEXT" ] || [ -e "$KR_CONF_DIR/admin.conf" ] ||

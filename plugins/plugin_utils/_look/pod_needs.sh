@@ -147,6 +147,13 @@ kr_needs_lines() {
 # kr_needs_units: the files of the kubelet's unit, and the unit of the container runtime.
 kr_needs_units() {
   kr_units=$KR_KUBELET_UNITS
+  # Unless it has all the flags, an environment file may be empty. That of kubeadm has a check of its own.
+  case $KUBELET_TEXT in
+    '' | *--kubeconfig*) ;;
+    *) for kr_f in $(kr_unit_sources kubelet); do
+        case $kr_f in /etc/kubernetes/*.env) kr_units="$kr_units $kr_f" ;; esac
+      done ;;
+  esac
   for kr_d in $KR_UNIT_DIRS; do
     kr_f=$kr_d/${KR_RUNTIME_UNIT:-}.service
     if [ -f "$kr_f" ] && [ ! -L "${kr_d%/systemd/system}" ]; then kr_units="$kr_units $kr_f"; break; fi

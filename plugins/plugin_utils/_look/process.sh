@@ -146,3 +146,13 @@ kr_home_of() {
     esac
   done
 }
+
+# kr_find_programs: an installer may keep its programs outside PATH. The others lie beside those that its units run.
+kr_find_programs() {
+  for kr_f in /etc/systemd/system/kubelet.service /etc/systemd/system/containerd.service \
+    /etc/systemd/system/etcd.service; do
+    [ ! -f "$kr_f" ] || while read -r kr_w _; do
+      case $kr_w in ExecStart=/?*/*) kr_w=${kr_w#*=}; PATH=$PATH:${kr_w%/*} ;; esac
+    done <"$kr_f"
+  done
+}

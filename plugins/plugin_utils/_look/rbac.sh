@@ -17,7 +17,7 @@ kr_rbac_api() {
   kr_val api asking
   [ -z "$KR_SILENT" ] || return 1
   [ -z "${KR_SET_CLUSTER:-}" ] || { kr_val api skipped; return 0; }
-  for kr_c in "$KR_CONF_DIR/admin.conf" "$KR_CONF_DIR/super-admin.conf"; do
+  for kr_c in "$KR_ADMIN_CONF" "$KR_CONF_DIR/super-admin.conf"; do
     [ -s "$kr_c" ] || continue
     [ "$kr_c" = "${KR_USER_OF:-}" ] || kr_user "$kr_c"
     # shellcheck disable=SC2016 # said when asked

@@ -171,7 +171,7 @@ kr_stored_in_etcd() {
 
 # kr_stored_in_api KIND PATH
 kr_stored_in_api() {
-  kr_as "$KR_CONF_DIR/admin.conf" "$KR_ARG_CA" 2 "$KR_URL/api/v1/namespaces/kube-system/$2" \
+  kr_as "$KR_ADMIN_CONF" "$KR_ARG_CA" 2 "$KR_URL/api/v1/namespaces/kube-system/$2" \
     -H 'Accept: application/vnd.kubernetes.protobuf' | kr_object "$1" "api $2"
 }
 
@@ -180,7 +180,7 @@ kr_section_stored() {
   kr_stored_in_etcd
   kr_own_api
   [ -n "$APISERVER_TEXT" ] && kr_have curl && kr_own_listens || return 0
-  kr_user "$KR_CONF_DIR/admin.conf"
+  kr_user "$KR_ADMIN_CONF"
   kr_stored_in_api ConfigMap configmaps/kubelet-config
   for kr_c in etcd kube-apiserver kube-controller-manager kube-scheduler; do
     kr_stored_in_api Pod "pods/$kr_c-$KR_SET_NODE"

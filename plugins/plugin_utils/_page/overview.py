@@ -75,9 +75,9 @@ def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overvi
     shared = [states[node.name, "rbac"] for node in cluster.masters if (node.name, "rbac") in states]
     for own in shared:
         own.update(*shared)
-    every = sorted((*cluster.nodes, *cluster.unseen), key=lambda node: not node.is_master)
+    every = sorted((*cluster.hosts, *cluster.unseen), key=lambda node: not node.is_master)
     is_crowd = sum(not node.is_master for node in every) > _EACH
-    inspected = {node.name for node in cluster.nodes if node.reachable and not node.distribution}
+    inspected = {node.name for node in cluster.hosts if node.reachable and not node.distribution}
     same: dict[NodeRow, list[str]] = {}
     for node in every:
         unasked = {"none"} if node.name in inspected else {"unknown"}
@@ -86,8 +86,8 @@ def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overvi
             for layer in LAYERS
         )
         row = NodeRow(
-            "" if is_crowd and not node.is_master else node.name,
-            "control plane" if node.is_master else "worker",
+            "" if is_crowd and node.groups == ("workers",) else node.name,
+            "control plane" if node.is_master else "etcd" if node.is_etcd_only else "worker",
             cells,
         )
         same.setdefault(row, []).append(node.name)
@@ -105,6 +105,8 @@ def _versions(nodes: list[Node], cluster: Cluster, names: NodeNames) -> list[Ver
 
 
 def _has(node: Node, layer: str) -> bool:
+    if node.is_etcd_only:
+        return layer in ("host", "pki", "etcd")
     return node.is_master or layer not in _OF_MASTERS
 
 
@@ -120,7 +122,7 @@ def _members(cluster: Cluster) -> Iterator[EtcdRow]:
     """Those of the control plane nodes, then those that only a member list has."""
     listed: dict[str, Member] = {}
     claimed: set[str] = set()
-    for node in cluster.masters:
+    for node in cluster.etcd_hosts:
         facts = node.etcd
         if facts is None:
             yield EtcdRow("", node.name, "not inspected", "unknown")

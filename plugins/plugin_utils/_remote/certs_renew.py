@@ -1,4 +1,4 @@
-"""Renews the certificates of one control plane node."""
+"""Renews the certificates of one control plane node or etcd host."""
 
 from __future__ import annotations
 
@@ -14,13 +14,23 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["SCRIPTS", "apply", "renew"]
 
 SCRIPTS = "api.sh x509.sh certs_health.sh certs_renew.sh"
+_SIGN = "x509.sh request_sign.sh"
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """In a working cluster, an etcd snapshot is saved first."""
     if step.args.get("peer"):
         yield snapshot(work, step.args)
-    yield renew(work, step.args, step.title)
+    requests, signed = step.args.get("requests") or {}, []
+    if requests:
+        asked = work.pipe(SCRIPTS, {**step.args, "requested": list(requests), "now": int(time.time())})
+        yield work.outcome(asked, step.title)
+        for name, of in ((name, of) for name, of in requests.items() if f"request.{name}" in asked.values):
+            args = {**of, "csr": asked.values[f"request.{name}"], "now": int(time.time())}
+            answer = work.pipe(_SIGN, args, at=of["host"])
+            yield work.outcome(answer, step.title)
+            signed.append(f"{name}|{answer.values['cert']}")
+    yield renew(work, {**step.args, "signed": signed}, step.title)
 
 
 def renew(work: StepBase, args: dict[str, Any], title: str) -> Part:

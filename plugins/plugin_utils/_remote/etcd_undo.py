@@ -28,7 +28,7 @@ _OWN = 2  # changes: the value that proves the new member, and its removal
 
 def restored_by(run: str, cluster: Cluster) -> Node | None:
     """The control plane node whose etcd data was made by that run, and is still that."""
-    made = (n for n in cluster.masters if n.etcd is not None and n.etcd.restored.partition(" ")[0] == run)
+    made = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.restored.partition(" ")[0] == run)
     return next(made, None)
 
 
@@ -51,11 +51,11 @@ def find(work: StepBase, run: str, cluster: Cluster) -> dict[str, str]:
     Raises StepRefused unless the earlier data of all of them is there. Changes nothing.
     """
     first = restored_by(run, cluster)
-    if away := [n.name for n in cluster.masters if not n.reachable or n.etcd is None]:
+    if away := [n.name for n in cluster.control_plane if not n.reachable or n.etcd is None]:
         raise StepRefused(
             "unreachable", f"the earlier etcd data must return on all nodes: {', '.join(away)} is missing"
         )
-    nodes = [n for n in cluster.masters if n.etcd is not None and n.etcd.here]
+    nodes = [n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.here]
     found: dict[str, str] = {}
     for node in sorted(nodes, key=lambda n: n is first):
         if reason := exclusion(node):

@@ -12,7 +12,7 @@ __all__ = ["PARTS", "apply"]
 
 PARTS = {
     "request": "kubelet_lib.sh kubelet_credential_request.sh",
-    "sign": "x509.sh kubelet_credential_sign.sh",
+    "sign": "x509.sh request_sign.sh",
     "install": "kubelet_lib.sh x509.sh kubelet_credential_install.sh",
 }
 

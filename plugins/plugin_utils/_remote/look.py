@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_scr
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.channel import ask
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import control_plane, groups_of, roles_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import changed_by, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
@@ -31,6 +32,10 @@ T = TypeVar("T")
 _PATIENCE = 300  # seconds; the probe stops itself after half of that, if the node responds
 # It puts words of its own before the prompt that Ansible waits for.
 _SUDO_RS = "If sudo is sudo-rs there, as from Ubuntu 25.10 on, set ansible_become_exe: sudo.ws for this host"
+# Kubespray's roles set that variable; its inventories do not.
+_BASTION = (
+    " If it is behind the host bastion, set ansible_ssh_common_args: -o ProxyJump=USER@ADDRESS for the cluster's hosts"
+)
 _OVERRIDES = {
     "KUBELET_CONFIG": "kuberevive_kubelet_config",
     "KUBELET_KUBECONFIG": "kuberevive_kubelet_kubeconfig",
@@ -78,7 +83,7 @@ def in_parallel(hosts: Sequence[str], inspect: Callable[[str], T]) -> T:
 
 
 def _masters(task_vars: Mapping[str, Any]) -> list[str]:
-    return [str(name) for name in task_vars.get("groups", {}).get("masters", ())]
+    return groups_of(task_vars).get("masters", [])
 
 
 def _speaks_for(first: Node, other: Node | None) -> bool:
@@ -119,7 +124,8 @@ def _inspect(
         check_mode = bool(action._task.check_mode)
         # Each attempt waits for the timeout of SSH. A repair keeps trying a host that may still be booting.
         is_off = known is not None and not known.reachable and (check_mode or _is_gone(action, host, task_vars))
-        due = () if max_age and is_off else _due(known, sections, max_age, _masters(task_vars), check_mode)
+        central = control_plane(groups_of(task_vars))
+        due = () if max_age and is_off else _due(known, sections, max_age, central, check_mode)
         if known is not None and not due:
             node, newest, size = known, known, 0
         else:
@@ -152,11 +158,11 @@ def _due(
 def _ask(
     action: Any, host: str, asked: tuple[str, ...], task_vars: Mapping[str, Any], known: Node | None
 ) -> tuple[Node, int]:
-    groups = tuple(g for g in ("masters", "workers") if host in task_vars.get("groups", {}).get(g, []))
+    groups = roles_of(host, groups_of(task_vars))
     own = task_vars.get("hostvars", {}).get(host, task_vars)
     given = overrides_of(action, host, task_vars)
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
-    if "etcd" in asked and "masters" in groups:
+    if "etcd" in asked and {"masters", "etcd"} & set(groups):
         given |= _of_etcd(action, known, task_vars)
     given["CLUSTER"] = "known" if "rbac" in asked and _leaves_cluster_to_first(host, known, task_vars) else ""
     adopt_factor(action, task_vars)
@@ -164,7 +170,8 @@ def _ask(
     sent = datetime.now(timezone.utc)
     answer = run_probe(action, host, task_vars, script, known, is_connected=host == task_vars.get("inventory_hostname"))
     if isinstance(answer, str):
-        return unreachable(host, groups, answer, datetime.now(timezone.utc)), 0
+        has_bastion = "bastion" in task_vars.get("groups", {}).get("all", ()) and "ansible_ssh_common_args" not in own
+        return unreachable(host, groups, answer + _BASTION * has_bastion, datetime.now(timezone.utc)), 0
     received = datetime.now(timezone.utc)
     text = str(answer.get("stdout", ""))
     if answer.get("rc") and "@kuberevive" not in text:
@@ -197,11 +204,12 @@ def run_probe(
 
 def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> dict[str, str]:
     """What the probe need not ask etcd again, and whether it is to compare the members at any size."""
-    masters = map(RunStore.of_this_run().node, _masters(task_vars))
+    groups = groups_of(task_vars)
+    masters = map(RunStore.of_this_run().node, control_plane(groups))
     given = known_already(known.etcd if known else None, (node.etcd for node in masters if node and node.etcd))
     names = ("kuberevive_etcd_compare", "kuberevive_allow")
     settings = {name: setting(action._templar, task_vars, name) for name in names}
-    given["PEERS"] = "yes" if len(_masters(task_vars)) > 1 else ""
+    given["PEERS"] = "yes" if len(groups.get("etcd") or groups.get("masters", [])) > 1 else ""
     return {**given, "COMPARE": "yes" if is_asked_for(settings) else ""}
 
 

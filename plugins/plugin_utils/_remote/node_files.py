@@ -135,13 +135,15 @@ def _decrypted(data: bytes, password: str) -> bytes:
     return padded[: -padded[-1]] if padded else b""
 
 
-def written(work: StepBase, text: str, path: str, peer: str, title: str) -> Part:
+def written(
+    work: StepBase, text: str, path: str, peer: str, title: str, mode: str = "644", owner: str = "root:root"
+) -> Part:
     """As copied, for a small file that was made from that of the peer."""
     data, staged = text.encode(), f"{path}.kuberevive"
     piece = {"do": "take", "path": path, "number": 0, "staged": staged, "size": len(data), "upto": len(data)}
     completed(work, work.pipe(_SCRIPT, piece, 60, feed=[data]))
     return _placed(
-        work, Source(peer, path, hashlib.sha256(data).hexdigest(), len(data), "644", "root:root"), staged, path, title
+        work, Source(peer, path, hashlib.sha256(data).hexdigest(), len(data), mode, owner), staged, path, title
     )
 
 

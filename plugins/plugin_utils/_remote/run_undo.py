@@ -88,7 +88,7 @@ def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> 
 
 def _has_member(node: Node) -> bool:
     """Of etcd; also if that is unknown."""
-    return node.is_master and (node.etcd is None or node.etcd.here)
+    return (node.is_master or "etcd" in node.groups) and (node.etcd is None or node.etcd.here)
 
 
 def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
@@ -176,7 +176,7 @@ def _certificates(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part
         planned = registry.KINDS[CERTIFICATES].plan(cluster.node(step.host), everything, ())
     except registry.Refuse as no:
         raise StepRefused("certificates", f"the earlier certificates cannot be restored: {no.reason}") from None
-    args = {**planned.args, "earlier": step.args["run"]}
+    args = {**planned.args, "earlier": step.args["run"], "requests": {}}
     own, work.KIND = work.KIND, CERTIFICATES  # the journal names who changed them, for a later undo
     try:
         yield from certs_renew.apply(work, replace(step, args=args))

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.meter import Meter
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event, layer_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport, StepState
@@ -218,7 +219,7 @@ class StepBase(ActionBase):
 
     def _masters(self) -> list[str]:
         """Those that can be reached."""
-        nodes = {str(name): self.store.node(str(name)) for name in self._vars.get("groups", {}).get("masters", ())}
+        nodes = {name: self.store.node(name) for name in groups_of(self._vars).get("masters", ())}
         return [name for name, node in nodes.items() if node is not None and node.reachable]
 
     def _ask_lock(self, host: str, args: dict[str, str]) -> str:
@@ -320,7 +321,9 @@ class StepBase(ActionBase):
 def joined(script: str, assignments: list[str]) -> str:
     """The text for the node: the shared functions, and the scripts as one function that guard.sh runs with a time limit."""
     shared, body = ([_read(name) for name in names] for names in (_SHARED, script.split()))
-    return "\n".join([*assignments, *shared, "kr_step() {", *body, "echo @done", "}", _read("guard.sh")])
+    return "\n".join(
+        [*assignments, *shared, "kr_step() {", "kr_find_programs", *body, "echo @done", "}", _read("guard.sh")]
+    )
 
 
 def _flat(value: Any) -> str:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied, read, written
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swapped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
@@ -14,8 +15,24 @@ __all__ = ["apply"]
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """They are encrypted on the way, because a drop-in may have the password of a proxy."""
-    sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
+    texts = {path: own for path in step.args.get("local", ()) if (own := _adapted(work, path, step.args["swaps"]))}
+    sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"] if path not in texts]
     if step.args["useless"]:  # first: with whole files, the next run would not know that it runs without its flags
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_stop.sh", {}), step.title)
     for source in sources:
         yield copied(work, source, source.path, step.title, secret=True, cut=source.path in step.args["cut"])
+    for path, (peer, text) in texts.items():
+        like = agreed(work, path, [peer])
+        yield written(work, text, path, peer, step.title, like.mode, like.owner)
+
+
+def _adapted(work: StepBase, path: str, swaps: Mapping[str, Mapping[str, str]]) -> tuple[str, str] | None:
+    """A peer, and its text with the name and addresses of this node. None: no peer has its own in that file."""
+    theirs = {peer: text for peer in swaps if (text := read(work, path, peer, secret=True))}
+    ours = {swapped(text, swaps[peer]): peer for peer, text in theirs.items()}
+    if set(ours) == set(theirs.values()):
+        return None
+    if len(ours) > 1:
+        why = f"{path} differs between {', '.join(ours.values())} in more than their names and addresses"
+        raise StepRefused("no_source", f"{why}: copy the right one manually")
+    return next((peer, text) for text, peer in ours.items())

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, StepKind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import control_plane, groups_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
@@ -27,14 +28,14 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     kind = KINDS[work.KIND]
     settings = settings_of_task(work, task_vars)
     host = str(task_vars["inventory_hostname"])
-    groups = task_vars.get("groups", {})
+    groups = groups_of(task_vars)
     core = str(task_vars["ansible_version"]["full"])
     if wrong := problems(groups, settings.get("kuberevive_allow") or [], core, {host: settings}):
         raise AnsibleError(f"{kind.kind}: {'; '.join(wrong)}")
     store = RunStore.of_this_run()
     # Steps that are applied to one node at a time are planned after the previous node is finished.
     with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
-        look(work, list(dict.fromkeys([host, *groups["masters"]])), task_vars, max_age=_AGE)
+        look(work, list(dict.fromkeys([host, *control_plane(groups)])), task_vars, max_age=_AGE)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
         if second_look(work, task_vars, cluster, [f for f in judgement.findings if f.host == host]):
             judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))

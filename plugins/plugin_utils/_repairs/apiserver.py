@@ -31,7 +31,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__ = ["asking_args", "keep_keys", "loopback", "own_url", "peer_url", "restart_args", "same_host", "urging_args"]
+__all__ = [
+    "asking_args",
+    "common_server",
+    "keep_keys",
+    "loopback",
+    "own_url",
+    "peer_url",
+    "restart_args",
+    "same_host",
+    "urging_args",
+]
 
 _APISERVER = "kube-apiserver"
 _KEYS = "apiserver.encryption_keys_lost"  # a consent
@@ -40,9 +50,9 @@ _KEYS = "apiserver.encryption_keys_lost"  # a consent
 def asking_args(node: Node) -> dict[str, Any]:
     """How this node's own kube-apiserver is queried (see api.sh): its name and address, the CA, the client certificate."""
     api = node.apiserver
-    conf_dir = node.pki.conf_dir if node.pki else "/etc/kubernetes"
+    places = {"conf_dir": node.layout.conf_dir, "admin_conf": node.layout.admin_conf}
     if api is None or not api.present:
-        return {**dict.fromkeys(("address", "port", "ca", "cert", "key", "at", "tls"), ""), "conf_dir": conf_dir}
+        return {**dict.fromkeys(("address", "port", "ca", "cert", "key", "at", "tls"), ""), **places}
     own = f"{api.client_ca.rpartition('/')[0]}/apiserver-kubelet-client"
     flags = flag_values(api.flags)
     return {
@@ -53,13 +63,22 @@ def asking_args(node: Node) -> dict[str, Any]:
         "key": flags.get("kubelet-client-key", f"{own}.key"),
         "at": api.at,
         "tls": api.tls_file,
-        "conf_dir": conf_dir,
+        **places,
     }
 
 
 def own_url(api: ApiserverFacts) -> str:
     """https://ADDRESS:PORT of that kube-apiserver."""
     return f"https://{api.endpoint}"
+
+
+def common_server(node: Node, cluster: Cluster) -> str:
+    """What takes the place of the server in admin.conf, if that only works on this node: the first API server. Else empty."""
+    admin = node.pki.cert("admin.conf") if node.pki is not None else None
+    if admin is None or not loopback(admin.server):
+        return ""
+    apis = (m.apiserver for m in cluster.masters if m.apiserver is not None and m.apiserver.present)
+    return next((url for url in map(own_url, apis) if not loopback(url)), "")
 
 
 def same_host(one: str, other: str) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from ipaddress import ip_address
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
@@ -27,9 +27,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import (
+    life_of,
+    signer_elsewhere,
+    with_remote_keys,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["new_names", "own_name_problem", "rows_of", "rows_with_address"]
+__all__ = ["days_of", "new_names", "own_name_problem", "request_of", "rows_of", "rows_with_address"]
 
 
 class _Row(NamedTuple):
@@ -49,9 +54,9 @@ class _Row(NamedTuple):
     server: str = ""
     cluster: str = ""
 
-    def line(self, within: int) -> str:
-        """within: it is renewed if it expires within that many days."""
-        return "|".join((*self, str(within)))
+    def line(self, within: int, days: int) -> str:
+        """within: it is renewed if it expires within that many days. days: how long its successor is valid."""
+        return "|".join((*self, str(within), str(days)))
 
 
 def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Refuse]]:
@@ -60,8 +65,8 @@ def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Ref
     refused: dict[str, Refuse] = {}
     for cert in managed(node):
         try:
-            row = _row(cert, node, cluster, facts_of(node, PkiFacts))
-            rows[cert.name] = row.line(soon(cert, renew_within_on(node, cluster)).days)
+            row = _row(cert, node, cluster, with_remote_keys(node, cluster))
+            rows[cert.name] = row.line(soon(cert, renew_within_on(node, cluster)).days, days_of(cert, node, cluster))
         except Refuse as no:
             refused[cert.name] = no
     return rows, refused
@@ -76,7 +81,8 @@ def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple
         raise Refuse(unproven)
     if any(len(ca_keys(node, authority_of(cert))) > 1 for cert in certs):
         raise Refuse("a CA is being replaced, so other nodes may not trust new certificates: finish its rotation first")
-    return certs, [_row(cert, node, cluster, facts_of(node, PkiFacts), f"IP:{new}").line(0) for cert in certs]
+    rows = [_row(cert, node, cluster, facts_of(node, PkiFacts), f"IP:{new}") for cert in certs]
+    return certs, [row.line(0, days_of(cert, node, cluster)) for cert, row in zip(certs, rows, strict=True)]
 
 
 def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
@@ -107,6 +113,34 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
     common, organizations, sans, *others = values
     sans = ",".join(_openssl_name(san) for san in sans.split(","))
     return _Row(*fields, common, organizations, sans, *others)
+
+
+def days_of(cert: Cert, node: Node, cluster: Cluster) -> int:
+    """For how long its successor is valid: no longer than its CA."""
+    ca, life = facts_of(node, PkiFacts).cert(authority_of(cert)), life_of(cert, node, cluster)
+    left = ca.not_after - cluster.now if ca is not None and ca.not_after is not None and ca.state == "ok" else life
+    return max(1, min(life, left).days)
+
+
+def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, Any] | None:
+    """The arguments of request_sign.sh, if another host signs it. They say what it may contain: the node only brings a new key."""
+    ca = facts_of(node, PkiFacts).cert(authority_of(cert))
+    if ca is None or (found := signer_elsewhere(node, ca, cluster)) is None:
+        return None
+    own, (host, theirs) = _Row(*row.split("|")[: len(_Row._fields)]), found
+    subject = [f"CN={own.common_name}", *(f"O={each}" for each in reversed(own.organizations.split(",")) if each)]
+    names = ",".join(dict.fromkeys(filter(None, (*cert.sans, *own.sans.split(",")))))
+    usages = own.usages or ",".join(cert.usages)
+    extensions = (("keyUsage", "critical,digitalSignature,keyEncipherment"), ("extendedKeyUsage", usages))
+    return {
+        "host": host.name,
+        "node_name": node.name,
+        "subject": cert.subject or ",".join(subject),
+        "extensions": [f"{key}={value}" for key, value in (*extensions, ("subjectAltName", names)) if value],
+        "signer_ca": theirs.path,
+        "signer_key": theirs.key_path,
+        "days": days_of(cert, node, cluster),
+    }
 
 
 def own_name_problem(node: Node, cluster: Cluster) -> str:

@@ -179,11 +179,10 @@ def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> dict[s
     if not node.reachable or facts is None or facts.file is None or node.apiserver is None:
         raise Refuse("the encryption configuration of its kube-apiserver could not be read")
     source = next((c for c in proof.candidates if c.current and c.rules), None)
-    where = node.pki.conf_dir if node.pki else "/etc/kubernetes"
     return {
         **_put_args(node, facts, facts.file.path, source, cluster),
         "host": node.name,
-        "confs": [f"{where}/admin.conf", f"{where}/super-admin.conf"],
+        "confs": node.layout.admin_confs,
     }
 
 

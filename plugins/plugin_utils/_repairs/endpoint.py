@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
     Planned,
@@ -10,6 +12,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import balancer_pods
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -21,7 +25,11 @@ _OWN = ("127.", "::1")  # a control plane node may use its own API server by tha
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     endpoint = facts_of(node, KubeletFacts).endpoint
     name = endpoint.name if endpoint else ""
-    known = [n.kubelet.endpoint for n in cluster.nodes if n.kubelet is not None and n.kubelet.endpoint is not None]
+    if address := _own_address(node, name, cluster):
+        args: dict[str, Any] = {"name": name, "address": address, "others": [], "single": []}
+        return Planned(f"add {name} to /etc/hosts, with the address of its own API server", args)
+    alike = cluster.workers if not node.is_master and _uses_ipvs(cluster) else cluster.nodes
+    known = [n.kubelet.endpoint for n in alike if n.kubelet is not None and n.kubelet.endpoint is not None]
     lines = {e.address for e in known if e.name == name and e.source == "hosts" and not e.address.startswith(_OWN)}
     if any(e.name == name and e.source == "dns" and e.address for e in known):
         raise Refuse(f"other nodes resolve {name} by DNS: check the servers in /etc/resolv.conf")
@@ -35,9 +43,22 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(
             f"several nodes cannot resolve {name}, and {address} is a single control plane node: check the DNS servers"
         )
-    others = [n.name for n in (*cluster.masters, *cluster.nodes) if n.reachable and n.name != node.name]
+    others = [n.name for n in (*(n for n in alike if n.is_master), *alike) if n.reachable and n.name != node.name]
     args = {"name": name, "address": address, "others": list(dict.fromkeys(others))[:_ASKED], "single": single}
     return Planned(f"add {name} to /etc/hosts, as the other nodes have it", args)
+
+
+def _uses_ipvs(cluster: Cluster) -> bool:
+    """Then the name has an address on the workers that only their own kernels know."""
+    return any("lvscare" in pod.path for node in cluster.workers for pod in balancer_pods(node))
+
+
+def _own_address(node: Node, name: str, cluster: Cluster) -> str:
+    """Of a control plane node, if each has its own in /etc/hosts; else empty."""
+    others = [(n, n.kubelet.endpoint) for n in cluster.masters if n.kubelet is not None and n.kubelet.endpoint]
+    own = [holds(n, each.address) for n, each in others if each and (each.name, each.source) == (name, "hosts")]
+    is_custom = _uses_ipvs(cluster) or (len(own) > 1 and all(own))
+    return node.apiserver.address if is_custom and node.is_master and node.apiserver is not None else ""
 
 
 register(
@@ -50,7 +71,8 @@ register(
         undo=Undoing("if_named", "the kubelet would not find the API server"),
         doc="""Add the API server's name to /etc/hosts.
 
-Uses the address that the other nodes have there. Refused if none of them has one, or if they differ.
+Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control plane node
+uses its own API server by that name, as with sealos, so does this one.
 
 If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
 """,

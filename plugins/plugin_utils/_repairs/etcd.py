@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import broken, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more, inconsistent_consent
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import disk_with
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import lost
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_short_of_room
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
@@ -53,7 +54,7 @@ def _peer(node: Node, cluster: Cluster) -> Node | None:
     """The member that the step uses: one that reaches a quorum, else the usable one with the most data."""
     if known := view.equals(cluster, without=node.name):
         return next((n for n in known if not is_short_of_room(n, _SNAPSHOTS)), known[0])
-    good = [n for n in cluster.masters if n.name != node.name and view.condition(n, cluster).state == "good"]
+    good = [n for n in cluster.etcd_hosts if n.name != node.name and view.condition(n, cluster).state == "good"]
     return max(good, key=lambda n: (member_of(n).status is not None, member_of(n).db_used), default=None)
 
 
@@ -108,7 +109,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         )
     peer = quorum_peer(node, cluster)
     others_lost = [
-        n.name for n in cluster.masters if n.name != node.name and view.condition(n, cluster).state in view.LOST
+        n.name for n in cluster.etcd_hosts if n.name != node.name and view.condition(n, cluster).state in view.LOST
     ]
     title = f"replace the etcd member of {node.name} through the member on {peer.name}"
     if facts.db_revision and (status := member_of(peer).status):
@@ -191,10 +192,9 @@ def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
 
 def _full(node: Node, directory: str) -> str:
     """The mount on which not even a directory can be created, or empty."""
-    for disk in node.host.disks if node.host is not None else ():
-        if directory.rpartition("/")[0] in disk.holds and (disk.free < _ROOM or (disk.inodes and not disk.inodes_free)):
-            return disk.mount
-    return ""
+    above, disks = directory.rpartition("/")[0], node.host.disks if node.host is not None else ()
+    disk = next((each for each in disks if above in each.holds), None) or disk_with(node, above)  # it may not exist yet
+    return disk.mount if disk is not None and (disk.free < _ROOM or (disk.inodes and not disk.inodes_free)) else ""
 
 
 def _held(node: Node, args: Mapping[str, Any]) -> Node:
@@ -240,12 +240,12 @@ def with_new_data(node: Node, args: Mapping[str, Any]) -> Node:
 
 def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     """Refused beside a cluster of one, which a restore that was cut short may have left: the held ones would be a second quorum."""
-    if busy := next((n.name for n in cluster.masters if n.host is not None and n.host.is_being_repaired), ""):
+    if busy := next((n.name for n in cluster.etcd_hosts if n.host is not None and n.host.is_being_repaired), ""):
         raise Refuse(
             f"a repair of an earlier run is still running on {busy}, and may be restoring etcd: run again when it has ended"
         )
     alone = [
-        n for n in cluster.masters if n is not node and n.etcd and n.etcd.linearizable and len(n.etcd.members) == 1
+        n for n in cluster.etcd_hosts if n is not node and n.etcd and n.etcd.linearizable and len(n.etcd.members) == 1
     ]
     if name := next((n.name for n in alone if view.condition(n, cluster).state != "rogue"), ""):
         raise Refuse(

@@ -49,7 +49,9 @@ def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         raise Refuse(f"the etcd member of {other} has to be stopped first", later=True)
     urls = {url for name in found.same for url in facts_of(cluster.node(name), EtcdFacts).peer_urls}
     rest = [member for member in found.voters if not urls & set(member.peer_urls)]
-    out = {url for n in cluster.masters if n.etcd is not None and _is_stopped(n, cluster) for url in n.etcd.peer_urls}
+    out = {
+        url for n in cluster.etcd_hosts if n.etcd is not None and _is_stopped(n, cluster) for url in n.etcd.peer_urls
+    }
     gone = gone_hosts(found.voters, cluster)
     if unknown := [m.name or m.id for m in rest if not out & set(m.peer_urls) and m.id not in gone]:
         raise Refuse(

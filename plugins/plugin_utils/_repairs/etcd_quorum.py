@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import (
     plan_hold,
     unusable_certificate,
@@ -19,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_rolled_back
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of, users_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import (
     CONSENT,
     Source,
@@ -73,14 +76,14 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         )
     if strangers := _strangers(facts, cluster):
         raise Refuse(
-            f"etcd also has a member at {', '.join(strangers)}, which is no control plane node of the inventory and may have newer data: "
-            "add its host to the group 'masters'"
+            f"etcd also has a member at {', '.join(strangers)}, which is no host of the inventory and may have newer data: "
+            "add its host to the group 'masters' or 'etcd'"
         )
     silent = [n for n in count.good if not revision_known(facts_of(cluster.node(n), EtcdFacts))]
     if silent and len(count.good) > 1:
         raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data", later=True)
     consent = _consent(best, cluster, findings)
-    others = [n for n in cluster.masters if n.name != node.name and n.etcd is not None and n.etcd.here]
+    others = [n for n in cluster.etcd_hosts if n.name != node.name and n.etcd is not None and n.etcd.here]
     held = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
     elsewhere = [n.name for n in cluster.masters if n.etcd is not None and not n.etcd.here and n.apiserver is not None]
     own = {*facts.client_urls, *facts.peer_urls}  # the others may have the same URL of a load balancer
@@ -104,7 +107,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
         "foreign": is_foreign,
         "bump": _bump(best, cluster),
-        "unfenced": not all(each.reachable for each in cluster.masters),
+        "unfenced": not all(each.reachable for each in cluster.control_plane),
     }
     args["peers"] = image_donors(node, cluster)
     # Not refused here, because an earlier phase usually repairs them.
@@ -144,7 +147,7 @@ def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
 def _bump(best: Source, cluster: Cluster) -> int:
     """Beyond every revision that clients may have seen, also after an earlier restore, even one that was undone."""
     seen = max(best.newest, *(each.revision for each in (best, *sources(cluster))))
-    was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.masters)
+    was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.etcd_hosts)
     return seen - best.revision + _BUMP * (2 if was_rewound else 1)
 
 
@@ -173,7 +176,7 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
 
 def _rolled_back(cluster: Cluster) -> str:
     """What an operator must know first: it is no ordinary loss."""
-    names = [n.name for n in cluster.masters if is_rolled_back(view.condition(n, cluster).evidence)]
+    names = [n.name for n in cluster.etcd_hosts if is_rolled_back(view.condition(n, cluster).evidence)]
     newest = max(sources(cluster), key=lambda each: each.revision, default=None)
     if not names or newest is None:
         return ""
@@ -205,8 +208,10 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
 
 def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
     """Peer URLs in the member list that no inspected control plane node has."""
-    known = {url for n in cluster.masters if n.etcd is not None for url in n.etcd.peer_urls}
-    listed = facts.known_members
+    known = {url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls}
+    # Without a list: those that it was started with, and that an API server still uses.
+    initial = (Member(url, name, (url,)) for name, url in initial_members(facts.initial_cluster) if url)
+    listed = facts.known_members or tuple(m for m in initial if users_of(hosts_of(m.peer_urls), cluster))
     gone = gone_hosts(listed, cluster)
     return [", ".join(m.peer_urls) for m in listed if not known & set(m.peer_urls) and m.id not in gone]
 

@@ -71,7 +71,7 @@ def _loose(cluster: Cluster) -> list[str]:
     """Masters whose lost member can start at any time and cannot be held."""
     return [
         n.name
-        for n in cluster.masters
+        for n in cluster.etcd_hosts
         if view.may_start_empty(cluster, n.name) and (exclusion(n, holds=True) or _not_held(n, cluster))
     ]
 

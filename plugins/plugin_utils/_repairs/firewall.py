@@ -23,7 +23,7 @@ _CONSENT = "network.open_ports"
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     ports = sorted(_ports(node))
-    found = {a for other in cluster.nodes if other is not node for a in (*_addresses(other), *_endpoint(other))}
+    found = {a for other in cluster.hosts if other is not node for a in (*_addresses(other), *_endpoint(other))}
     sources = sorted(found - set(_addresses(node)))  # a bridge may have the same address on each node
     if not sources:
         raise Refuse("the nodes have no IPv4 addresses: open the ports by hand")

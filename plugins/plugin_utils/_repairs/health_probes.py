@@ -62,14 +62,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("the version of kube-apiserver is unknown, and the possible configurations depend on it")
     try:
         anonymous = str(cluster.settings.get("kuberevive_anonymous_auth", "")).lower() in ("true", "yes", "1")
-        change = _change(api, manifest, minor, anonymous, _conf_dir(node))
+        change = _change(api, manifest, minor, anonymous, node.layout.conf_dir)
     except edit.ManifestError as error:
         raise Refuse(f"{manifest.path}: {error}") from None
     return Planned("; ".join(change.says), _args(node, cluster, api, manifest, change))
-
-
-def _conf_dir(node: Node) -> str:
-    return node.pki.conf_dir if node.pki else "/etc/kubernetes"
 
 
 def _named(kinds: tuple[str, ...]) -> str:
@@ -136,10 +132,10 @@ def _args(node: Node, cluster: Cluster, api: ApiserverFacts, manifest: FileFact,
         "authn_file": change.authn_file,
         "authn": encoded(change.authn),
         "authn_sha256": sha256(old) if old else "",
-        "patch_file": f"{_conf_dir(node)}/patches/kube-apiserver+strategic.yaml" if patch else "",
+        "patch_file": f"{node.layout.conf_dir}/patches/kube-apiserver+strategic.yaml" if patch else "",
         "patch": encoded(patch),
         "started": api.started,
-        "conf_dir": _conf_dir(node),
+        "conf_dir": node.layout.conf_dir,
         "kubeadm": {"remove": list(change.remove), "add": change.add, "mount": change.mount},
     }
 

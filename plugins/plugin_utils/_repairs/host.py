@@ -73,6 +73,8 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     if not wants:
         raise Refuse("; ".join(left) or "no disk is low on space any more")
     args = {"wants": wants, "estimates": estimates, "audit": host.audit_log}
+    if node.etcd is not None and node.etcd.unit and etcd_membership.may_start_empty(cluster, node.name):
+        args["stop"] = node.etcd.unit  # only the full disk keeps systemd from starting it without its data
     return Planned(f"free {', '.join(says)}", args)
 
 
@@ -89,7 +91,7 @@ def _target(disk: Disk) -> int:
 
 def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
     """Bytes that the replacement of a lost etcd member needs there: its database and log; on a peer a snapshot, and twice that to spare."""
-    masters = cluster.masters if node.is_master else ()
+    masters = cluster.etcd_hosts if cluster.is_etcd_host(node) else ()
     lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
     if not lost or node.etcd is None:
         return 0
@@ -285,7 +287,7 @@ def _to_begin(node: Node, cluster: Cluster) -> list[str]:
     ]
     if etcd_membership.condition(node, cluster).state in etcd_membership.LOST:
         return []
-    if any(etcd_membership.may_start_empty(cluster, n.name) for n in cluster.masters):
+    if any(etcd_membership.may_start_empty(cluster, n.name) for n in cluster.etcd_hosts):
         return [name for name in wanted if node.etcd is None or name != node.etcd.unit]
     return wanted
 

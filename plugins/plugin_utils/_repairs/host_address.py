@@ -74,7 +74,7 @@ def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
     if node.etcd is None:
         return []
     urls = [url for __, url in initial_members(node.etcd.initial_cluster)]
-    urls += [url for m in cluster.masters if m.etcd is not None for each in m.etcd.members for url in each.peer_urls]
+    urls += [url for m in cluster.etcd_hosts if m.etcd is not None for each in m.etcd.members for url in each.peer_urls]
     found = set()
     for host in hosts_of(urls):
         try:

@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     name_to_sign,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swapped, swaps_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of, once
 
 __all__ = [
@@ -149,7 +150,7 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
             reasons.setdefault(why, []).append(peer.name)
             continue
         config = facts_of(peer, KubeletFacts).config
-        content = config.content if config else ""
+        content = swapped(config.content if config else "", _addresses(peer, node))
         # Where the file can be read but is cut off, the step looks for the last setting that belongs there.
         last = last_setting(content) if lost_settings(node, cluster) else ""
         own = kubelet.config
@@ -169,6 +170,12 @@ def _settings(cluster: Cluster, peer: str) -> dict[str, Any]:
     return settings
 
 
+def _addresses(peer: Node, node: Node) -> dict[str, str]:
+    """Kubespray writes each node's own into its configuration."""
+    own = {address for __, address in facts_of(peer, KubeletFacts).addresses}
+    return {theirs: ours for theirs, ours in swaps_of(peer, node).items() if theirs in own}
+
+
 def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
     own, theirs = kubelet_version(node, cluster), kubelet_version(peer, cluster)
     if own and not theirs:
@@ -179,7 +186,7 @@ def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
     if other.config and "blanked" in other.config.content:
         return "it contains headers or credentials, which are not copied to other nodes"
     for key in _PER_HOST:
-        if settings.get(key) and settings[key] not in ("0.0.0.0", "::"):
+        if settings.get(key) and settings[key] not in ("0.0.0.0", "::", *_addresses(peer, node)):
             return f"its {key} is specific to that host"
     if node.is_master and not settings.get("staticPodPath"):
         return "it has no staticPodPath, which a control plane node needs"

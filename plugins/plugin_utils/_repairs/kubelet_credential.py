@@ -38,6 +38,8 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
         "admin_paths": [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")],
         "named": list(named_below(node, kubelet.cert_dir)),
         "signer": node.name,
+        # Only a kubelet that rotates it needs its certificate in a file of its own.
+        "embed": kubelet.kubeconfig_cert == "embedded" and not kubelet.rotates and not leaked(node),
     }
     if not kubelet.ca_public:
         where = kubelet.ca.path if kubelet.ca else "the certificate of the cluster CA"
@@ -52,7 +54,7 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     where = "the same node" if master.name == node.name else master.name
     title = f"issue a new client certificate for {whose}, signed by the cluster CA on {where}"
     signing = {"signer": master.name, "signer_ca": authority.path, "signer_key": authority.key_path}
-    days = _days(authority, cluster)
+    days = _days(authority, kubelet, cluster)
     return Planned(title, {**args, **signing, "days": days, "outlasts": _outlasts(kubelet, findings, days, cluster)})
 
 
@@ -117,10 +119,11 @@ def _authority(master: Node, node: Node, cluster: Cluster) -> Cert:
     return ca
 
 
-def _days(authority: Cert, cluster: Cluster) -> int:
-    if authority.not_after is None:
-        return _DAYS
-    return max(1, min(_DAYS, (authority.not_after - cluster.now).days))
+def _days(authority: Cert, kubelet: KubeletFacts, cluster: Cluster) -> int:
+    """If nothing rotates it, not fewer than the old one had."""
+    old = None if kubelet.rotates else kubelet.client
+    days = max(_DAYS, (old.not_after - old.not_before).days if old and old.not_after and old.not_before else 0)
+    return days if authority.not_after is None else max(1, min(days, (authority.not_after - cluster.now).days))
 
 
 def effect_credential(node: Node, args: Mapping[str, Any]) -> Node:

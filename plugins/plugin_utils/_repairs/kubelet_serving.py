@@ -74,7 +74,6 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     if not kubelet.healthy:
         raise Refuse("the kubelet is not healthy, so it does not request a certificate", later=True)
     _check_start(node, cluster, "the kubelet may have to be restarted to create a new CSR, but could not start again")
-    pki = master.pki
     newest = newest_right(waiting_of(expects.node, cluster), expects, None, cluster.now, ())
     args = {
         "node_name": expects.node,
@@ -87,7 +86,7 @@ def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         "current": f"{kubelet.cert_dir}/kubelet-server-current.pem",
         "ca_file": kubelet.ca.path if kubelet.ca else "",
         "asker": master.name,
-        "api": {**asking_args(master), "conf_dir": pki.conf_dir if pki else "/etc/kubernetes", "ca_key": ""},
+        "api": {**asking_args(master), "ca_key": ""},
     }
     return Planned(f"approve the kubelet's CSR for a serving certificate through {master.name}", args)
 

@@ -114,13 +114,14 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         f"{own[name].image}|{own[name].image.rpartition(f':{new}')[0]}:{old}|{own[name].path}"
         for name, (old, new) in found.items()
     ]
-    conf_dir = node.pki.conf_dir if node.pki is not None else "/etc/kubernetes"
     title = f"restore the manifest of {' and '.join(found)} {min(found.values())[0]} from the backup of kubeadm"
     if "kubelet.upgrade_undo" not in cluster.allow:
         raise Refuse(
             f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
         )
-    return Planned(title, {"rows": rows, "conf_dir": conf_dir, **urging_args(node, cluster)}, "kubelet.upgrade_undo")
+    return Planned(
+        title, {"rows": rows, "conf_dir": node.layout.conf_dir, **urging_args(node, cluster)}, "kubelet.upgrade_undo"
+    )
 
 
 def _undone(node: Node, args: Mapping[str, Any]) -> Node:

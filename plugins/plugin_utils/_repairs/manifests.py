@@ -200,10 +200,10 @@ def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
             f"the etcd cluster of {known.name} has no member at {url}, so the data of {node.name} is not part of it: add the member again"
             " with kubeadm join phase control-plane-join etcd"
         )
-    loose = [n.name for n in cluster.masters if n is not node and etcd_membership.may_start_empty(cluster, n.name)]
+    loose = [n.name for n in cluster.etcd_hosts if n is not node and etcd_membership.may_start_empty(cluster, n.name)]
     if loose:
         raise Refuse(f"etcd would fill the lost member of {briefly(loose)} and form a quorum with it", later=True)
-    peers = [n.etcd for n in cluster.masters if n.etcd is not None and n.etcd.parses and n.name != node.name]
+    peers = [n.etcd for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.parses and n.name != node.name]
     members = {cert.common_name: url} | {each.name: each.peer_urls[0] for each in peers if each.peer_urls}
     return {"name": cert.common_name, "members": [f"{name}={at}" for name, at in members.items()]}
 

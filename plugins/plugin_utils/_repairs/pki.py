@@ -13,7 +13,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.certificate_rows import (
+    days_of,
     new_names,
+    request_of,
     rows_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
@@ -28,6 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import (
+    copied_from,
     is_foreign,
     missing_names,
 )
@@ -48,10 +51,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_acc
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, max_skew
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import YEAR, life_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-_LIFE = timedelta(days=365)
 _USERS = "pki.user_kubeconfig"
 _ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
 _FEW = 3  # up to this number, only these certificates are renewed; otherwise all
@@ -88,22 +91,28 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         if whole
         else [c.name for c in doable if c.name not in added and (c.state == "ok" or c.kind == "kubeconfig")]
     )
-    command = _kubeadm(facts) if names else ""  # kubeadm adds no names
+    requests = {c.name: each for c in chosen if (each := request_of(c, rows[c.name], node, cluster))}
+    # kubeadm adds no names, signs only here, and may sign for a year only.
+    is_usual = node.is_master and not requests and all(life_of(c, node, cluster) == YEAR for c in chosen)
+    command = _kubeadm(facts) if names and is_usual else ""
     how = f"{command} all" if command and whole else command or "openssl with the CA key"
+    how += "".join(f", for {len(requests)} on {host}" for host in {each["host"] for each in requests.values()})
     title = f"renew {counted(chosen, 'certificate')} ({how})"
     if added:
         title += f", with new names: {'; '.join(f'{name}: {_bare(new)}' for name, new in added.items())}"
     if problems:
         title += f", except {', '.join(problems)}: {'; '.join(dict.fromkeys(problems.values()))}"
+    unusable = (c.name for c in chosen if broken(c) or future(c, now) or is_foreign(c, node))
     args = {
         "rows": [rows[c.name] for c in chosen],
         "command": command,
         "names": names,
         "offline": all(m.apiserver is not None and not m.apiserver.listening for m in cluster.masters),
         "added": added,
+        "requests": requests,
         **signing_args(node, cluster, chosen),
         "all": [c.name for c in chosen],
-        "unusable": next((c.name for c in chosen if broken(c) or future(c, now) or is_foreign(c, node)), ""),
+        "unusable": next(iter((*unusable, *copied_from(node, cluster)[1])), ""),
         "ended": any(c.not_after is None or c.not_after < now + timedelta(days=1) for c in chosen),
         # With a new certificate, a lost member could rejoin, or be filled by this one.
         "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
@@ -118,9 +127,9 @@ def _with_admin_conf(node: Node) -> Node:
 
 
 def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> dict[str, Any]:
-    """How long the successors of these certificates are valid, and by how many seconds the node's clock may be wrong."""
-    ends = min([cluster.now + _LIFE, *_authority_ends(facts_of(node, PkiFacts), certs)])
-    return {"skew": int(max_skew(cluster)), "days": max(1, (ends - cluster.now).days), "not_after": ends.isoformat()}
+    """How long the successors of these certificates are valid at least, and by how many seconds the node's clock may be wrong."""
+    days = min((days_of(cert, node, cluster) for cert in certs), default=YEAR.days)
+    return {"skew": int(max_skew(cluster)), "days": days, "not_after": (cluster.now + timedelta(days)).isoformat()}
 
 
 def _bare(names: Iterable[str]) -> str:
@@ -139,17 +148,18 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
         raise Refuse(
             f"{unasked}; certificates of a running control plane are only renewed if its health can be verified"
         )
-    if api is None or not api.serves:
+    if not (api.serves if api is not None and node.is_master else node.etcd is not None and node.etcd.linearizable):
         return {"working": ""}
     others = [m for m in cluster.masters if m is not node and m.reachable]
     if wrong := next((why for m in others if (why := clock_problem(m, cluster))), ""):
         raise Refuse(f"{wrong}: new certificates would not be valid there; correct that clock first")
-    peers = {m.name: peer_url(m, cluster) for m in others if m.apiserver is not None and m.apiserver.present}
+    asked = others if node.is_master else []  # an etcd host does not have the CA of the API servers
+    peers = {m.name: peer_url(m, cluster) for m in asked if m.apiserver is not None and m.apiserver.present}
     if lost := [name for name, url in peers.items() if not url]:
         raise Refuse(
             f"several control plane nodes advertise the same address as {', '.join(lost)}, and no other address of it is known"
         )
-    members = [m.etcd for m in cluster.masters if m.reachable and m.etcd is not None and m.etcd.present]
+    members = [m.etcd for m in cluster.etcd_hosts if m.reachable and m.etcd is not None and m.etcd.present]
     peer = reference(cluster)
     if peer is None and (why := closed(cluster)):
         raise Refuse(f"{why}, so the required snapshot cannot be taken")
@@ -202,16 +212,11 @@ def _kubeadm(facts: PkiFacts) -> str:
     if facts.directory != "/etc/kubernetes/pki" or facts.conf_dir != "/etc/kubernetes":
         return ""
     for cert in facts.certs:
-        if cert.kind == "pair" and cert.path != f"/etc/kubernetes/pki/{_STANDARD[cert.name]}":
+        if cert.kind == "pair" and cert.path != f"/etc/kubernetes/pki/{_STANDARD.get(cert.name)}":
             return ""
         if cert.kind == "kubeconfig" and cert.path != f"/etc/kubernetes/{cert.name}":
             return ""
     return facts.renew_command
-
-
-def _authority_ends(facts: PkiFacts, wanted: list[Cert]) -> list[datetime]:
-    cas = [facts.cert(authority_of(c)) for c in wanted]
-    return [ca.not_after for ca in cas if ca and ca.not_after and ca.state == "ok"]
 
 
 def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
@@ -226,7 +231,7 @@ def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
             cert,
             state="ok",
             key_state="ok",
-            not_before=ends - _LIFE - timedelta(days=1),
+            not_before=ends - YEAR - timedelta(days=1),
             not_after=ends,
             sha256="",
             sans=(*cert.sans, *args["added"].get(cert.name, ())),
@@ -350,8 +355,11 @@ reachable API servers must be ready and all etcd voters must answer a linearizab
 certificates must be served within 100 seconds, and all components must be healthy again. Otherwise, the old files are
 restored, and no other control plane node is changed in this run.
 
-A certificate keeps its subject, names and usages, and gets a new key. Names and addresses that clients use and that a
-serving certificate lacks are added. Refused if the CA has expired or is missing.
+For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no key is copied.
+
+A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it was before if that is
+longer, but not beyond its CA. Names and addresses that clients use and that a serving certificate
+lacks are added. Refused if the CA has expired or is missing.
 
 A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes and
 kubelets trust the CA of this node.

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swaps_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
     damaged_units,
@@ -261,10 +262,13 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         raise Refuse(
             f"{briefly(local)} of another node may have a password, or settings for that node only", _COPY_SECRET
         )
+    peers = donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master))
     args = {
         "paths": paths,
+        "local": local,
+        "swaps": {name: swaps_of(cluster.node(name), node) for name in peers if local},
         "cut": [file.path for file in files if file.state == "torn"],
-        "peers": donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master)),
+        "peers": peers,
         "useless": facts_of(node, KubeletFacts).standalone == "now",
     }
     # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
@@ -294,8 +298,8 @@ register(
         undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
         doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 
-Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, and needs the consent
-C(kubelet.copy_secret_file).
+Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the name and
+addresses of this node, and needs the consent C(kubelet.copy_secret_file).
 
 A kubelet that was started without its flags is stopped;
 M(kuberevive.cluster.kubelet_start) starts it again.

@@ -19,12 +19,13 @@ __all__ = ["predict", "would_be_repaired"]
 def predict(cluster: Cluster, steps: Iterable[Step]) -> Cluster:
     """The cluster after these steps, which it names in predicted."""
     registry.load()
-    nodes, predicted = {node.name: node for node in cluster.nodes}, set(cluster.predicted)
+    nodes, predicted = {node.name: node for node in cluster.hosts}, set(cluster.predicted)
     for step in steps:
         predicted.add((step.kind, step.host))
         if step.host in nodes and nodes[step.host].reachable:
             nodes[step.host] = registry.KINDS[step.kind].after(nodes[step.host], step.args)
-    return replace(cluster, nodes=tuple(nodes.values()), predicted=frozenset(predicted))
+    after, etcd_only = (tuple(nodes[node.name] for node in each) for each in (cluster.nodes, cluster.etcd_only))
+    return replace(cluster, nodes=after, etcd_only=etcd_only, predicted=frozenset(predicted))
 
 
 def would_be_repaired(finding: Finding, cluster: Cluster) -> bool:

@@ -9,6 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import Meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
     asking_args,
+    common_server,
     keep_keys,
     restart_args,
 )
@@ -72,7 +73,6 @@ def admin_args(node: Node) -> dict[str, Any]:
     ca = pki.cert("ca") if pki else None
     return {
         **asking_args(node),
-        "conf_dir": pki.conf_dir if pki else "/etc/kubernetes",
         "ca_key": ca.key_path if ca and ca.key_state == "ok" else "",
     }
 
@@ -116,6 +116,7 @@ def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         paths=[_path(key).rpartition("/")[0] for key in keys],
         bodies=[_body(key, seen.defaults.kubeadm[key]) for key in keys],
         info="yes" if _INFO in maps else "",
+        server=common_server(node, cluster),
         kubelet_map=kubelet_map,
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
     )
@@ -144,6 +145,7 @@ def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, 
     if api is None or api.manifest is None or api.manifest.path != f"{_KUBEADM_MANIFESTS}/kube-apiserver.yaml":
         raise Refuse(f"the control plane manifests are not in {_KUBEADM_MANIFESTS}, so kubeadm cannot generate them")
     args.update(
+        server=common_server(node, cluster),
         manifests=_KUBEADM_MANIFESTS,
         names=[name.partition(":")[2] for name in served.sans] if served else [],
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",

@@ -100,7 +100,7 @@ _ADVICE = {
 def advice_for(finding: Finding, cluster: Cluster) -> Advice:
     """The line to correct if a component names one, else what is usual for its kind of finding."""
     usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
-    node = next((each for each in cluster.nodes if each.name == finding.host), None)
+    node = next((each for each in cluster.hosts if each.name == finding.host), None)
     if finding.code == "kubelet.pods_stuck" and node is not None:
         remedy = next((each.advice for each in obstacles(node, cluster)), "") if node.kubelet is not None else ""
         return Advice(remedy or _LOG, _log(node, "kubelet"), bool(remedy))

@@ -40,7 +40,7 @@ class Wording:
     """Compares texts about the nodes of one cluster, each of which has names and addresses of its own."""
 
     def __init__(self, cluster: Cluster) -> None:
-        self._names = {node.name for node in cluster.nodes}
+        self._names = {node.name for node in cluster.hosts}
 
     def grouped(self, reported: Iterable[NodeMessage[T]]) -> list[Alike[T]]:
         """One entry for each text. Of many that differ only in names and numbers, those of one node stand for all."""

@@ -69,7 +69,7 @@ class Writer:
 
     def __init__(self, cluster: Cluster, is_brief: bool = False) -> None:
         """is_brief: for a terminal, which cannot fold details away."""
-        self.names = NodeNames(node.name for node in (*cluster.nodes, *cluster.unseen))
+        self.names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
         self.wording = Wording(cluster)
         self.allowed = cluster.allow
         self.is_brief = is_brief

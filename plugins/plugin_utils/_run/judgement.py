@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controll
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict, would_be_repaired
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import hosts_of, roles_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.run_lock import locked_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
@@ -31,8 +32,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 )
 
 __all__ = ["cluster_of", "findings_of", "foreseen", "judge_and_plan", "judged", "settings_of"]
-
-_GROUPS = ("masters", "workers")
 
 
 def judge_and_plan(
@@ -89,7 +88,7 @@ def cluster_of(
     inside: Collection[str] = (),
 ) -> Cluster:
     """The latest inspection of every inspected node. A node that should have one but does not is unreachable."""
-    names = dict.fromkeys(name for group in _GROUPS for name in groups.get(group, ()))
+    names = hosts_of(groups)
     due = set(inside) - (expected_down(settings) - set(groups.get("masters", ())))
     nodes = {name: store.node(name) or (_failed(name, groups) if name in due else None) for name in names}
     seen: dict[str, Node] = {name: node for name, node in nodes.items() if node is not None}
@@ -101,8 +100,9 @@ def cluster_of(
     allow = frozenset(str(name) for name in settings.get("kuberevive_allow") or [])
     wanted = boolean(settings.get("kuberevive_renew_all") or False, strict=False)
     observed = Cluster(
-        nodes=tuple(seen.values()),
-        unseen=tuple(Node(n, tuple(g for g in _GROUPS if n in groups.get(g, ()))) for n in names if n not in seen),
+        nodes=tuple(node for node in seen.values() if not node.is_etcd_only),
+        etcd_only=tuple(node for node in seen.values() if node.is_etcd_only),
+        unseen=tuple(Node(n, roles_of(n, groups)) for n in names if n not in seen),
         now=datetime.now(timezone.utc),
         allow=allow,
         settings=settings,
@@ -119,7 +119,7 @@ def cluster_of(
 def _failed(name: str, groups: Mapping[str, list[str]]) -> Node:
     """Its variables could not be evaluated, so that Ansible never connected to it."""
     why = "its inspection failed before a connection was made: see the error of its task"
-    return Node(name, tuple(g for g in _GROUPS if name in groups.get(g, ())), reachable=False, why=why)
+    return Node(name, roles_of(name, groups), reachable=False, why=why)
 
 
 def _renewed(store: RunStore) -> frozenset[str]:

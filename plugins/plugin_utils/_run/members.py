@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import uses_others
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
@@ -29,6 +30,8 @@ class Machine:
     is_master: bool
     is_inspected: bool = False
     why: str = ""  # why it did not answer, or empty
+    has_etcd: bool = False
+    is_node: bool = True  # of Kubernetes
 
 
 def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Machine, ...]:
@@ -46,8 +49,12 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
         if others.get(node.name, node.name) != node.name:  # etcd may use another network than the kubelet
             continue
         name = names_of(node)[0] if node.reachable else node.name
-        master = bool(node.apiserver and node.apiserver.present) or bool(node.etcd and node.etcd.present)
-        found[node.name] = Machine(name, node.name, master, True, node.why)
+        name = node.host.hostname or name if node.is_etcd_only and node.host else name
+        has_etcd = bool(node.etcd and node.etcd.present)
+        master = bool(node.apiserver and node.apiserver.present) or (has_etcd and node.name not in _external(inspected))
+        found[node.name] = Machine(
+            name, node.name, master and not node.is_etcd_only, True, node.why, has_etcd, not node.is_etcd_only
+        )
     for name, address, master in _named(inspected, stored):
         place = others.get(address, address)
         known = found.get(place)
@@ -55,7 +62,25 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
             found[place] = Machine(name, place, master)
         elif known.why:  # other nodes know the name of an unreachable one
             found[place] = replace(known, name=name or known.name, is_master=known.is_master or master)
+    nodes = {
+        address
+        for node in inspected
+        if node.controllers
+        for each in node.controllers.nodes
+        for address in each.addresses
+    }
+    for address in sorted(_external(inspected)):
+        place = others.get(address, address)
+        known = found.get(place) or Machine(address, place, False)
+        if known.why or not known.is_inspected:
+            found[place] = replace(known, is_master=False, has_etcd=True, is_node=address in nodes)
     return tuple(sorted(found.values(), key=lambda each: (not each.is_master, _natural(each.name))))
+
+
+def _external(inspected: Collection[Node]) -> set[str]:
+    """The hosts in --etcd-servers of API servers that have no member of their own."""
+    apis = (node.apiserver for node in inspected if uses_others(node))
+    return {host for api in apis if api is not None for host in map(_host, api.etcd_servers) if host}
 
 
 def _named(inspected: Collection[Node], stored: Collection[str]) -> list[tuple[str, str, bool]]:
@@ -91,9 +116,12 @@ def inventory(found: Collection[Machine], variables: Mapping[str, Any], notes: C
     if variables:
         lines += ["  vars:", *(f"    {line}" for line in _yaml(variables))]
     lines.append("  children:")
-    for group, masters in (("masters", True), ("workers", False)):
+    groups = {"masters": [each for each in found if each.is_master]}
+    groups["workers"] = [each for each in found if each.is_node and not each.is_master]
+    if any(each.has_etcd and not each.is_master for each in found):
+        groups["etcd"] = [each for each in found if each.has_etcd]
+    for group, own in groups.items():
         lines += [f"    {group}:", "      hosts:"]
-        own = [each for each in found if each.is_master is masters]
         for each in own:
             (line,) = _yaml({each.name: {"ansible_host": each.address}}, flow=True)
             why = f" # it did not answer: {' '.join(each.why.split())}" if each.why else ""

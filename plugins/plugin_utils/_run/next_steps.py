@@ -41,7 +41,7 @@ def next_steps(
     again: Collection[str] = rerun.DEFAULT,
 ) -> list[NextStep]:
     """One for each kind of root cause that the planned repairs leave. The arguments: see report_text.as_text."""
-    names = NodeNames(node.name for node in (*cluster.nodes, *cluster.unseen))
+    names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
     planned = not_attempted(judgement, done)
     found = []
     if any(not inside or step.host in inside for step in planned) or any(each.state == "would" for each in done):

@@ -11,6 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consen
     removal_consent,
     removals,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import ROLES, hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import nearest, typed, wrong
@@ -75,8 +76,7 @@ def unreadable(own: Iterable[Mapping[str, object]]) -> list[str]:
 
 def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limit: str) -> list[str]:
     """Whether --limit leaves no host that would be inspected. inside: hosts of the play."""
-    wanted = {*groups.get("masters", ()), *groups.get("workers", ())}
-    if not limit or wanted & set(inside):
+    if not limit or set(hosts_of(groups)) & set(inside):
         return []
     return [f"--limit {limit} leaves no host of the groups 'masters' and 'workers': name at least one of them"]
 
@@ -89,25 +89,19 @@ def unordered(strategy: str) -> list[str]:
 
 
 def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
-    found: list[str] = []
-    masters, workers = list(groups.get("masters", [])), list(groups.get("workers", []))
     if "masters" not in groups:
-        found.append(
-            "the inventory has no group 'masters': add the control plane nodes to it, "
-            f"or let {mention('make-inventory')} write one"
-        )
-    elif not masters:
-        found.append("the group 'masters' of the inventory is empty: add at least one control plane node to it")
-    for host in masters:
-        if host in workers:
-            found.append(f"host {host} is in both groups, masters and workers: keep it in masters only")
-    return found
+        return [
+            "the inventory has no group 'masters', nor one such as kube_control_plane: name the group of the control plane "
+            f"with -e {ROLES['masters'][0]}=GROUP, or let {mention('make-inventory')} write an inventory"
+        ]
+    empty = "the group 'masters' of the inventory is empty: add at least one control plane node to it"
+    return [] if groups["masters"] else [empty]
 
 
 def _down(names: Collection[str], groups: Mapping[str, Collection[str]], allow: Collection[str]) -> list[str]:
     if gone := [name for name in names if gone_consent(name) in allow]:
         return [f"{briefly(gone)} is in {EXPECTED_DOWN}, so host.gone would be ignored: remove it from one of the two"]
-    others = [name for name in names if name not in groups.get("workers", ())]
+    others = [name for name in names if name not in groups.get("workers", ()) or name in groups.get("etcd", ())]
     return [f"{EXPECTED_DOWN} contains {briefly(others)}: name only hosts of the group 'workers'"] if others else []
 
 
@@ -124,7 +118,8 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
                 )
             continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
-        among = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
+        among: tuple[str, ...] = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
+        among += ("etcd",) if groups.get("etcd") and word.startswith(("etcd.", "host.")) else ()
         if word in forms and (named is None or not any(named[1] in groups.get(group, ()) for group in among)):
             which = " or ".join(map(repr, among))
             found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a host of the group {which}")

@@ -208,7 +208,7 @@ def save(
         "verdict": verdict(judgement, cluster),
         "state": state,
         "ending": ending,
-        "nodes": nodes(cluster.nodes),
+        "nodes": nodes(cluster.hosts),
         "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "changes": to_plain(what_changed(judgement, cluster)),

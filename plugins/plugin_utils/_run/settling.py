@@ -52,7 +52,7 @@ def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ..
             return False
         return has_changed or is_starting(cluster, node)
 
-    nodes = {node.name: node for node in cluster.nodes}
+    nodes = {node.name: node for node in cluster.hosts}
     return tuple(replace(each, settling=False) if each.settling and not may_pass(each) else each for each in findings)
 
 
@@ -98,7 +98,7 @@ def awaits_restore(judgement: Judgement) -> bool:
 
 def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, str]]:
     """Host and code of findings that a step has repaired since their node was inspected: not every phase looks at all nodes."""
-    seen = {n.name: n.seen_at for n in cluster.nodes}
+    seen = {n.name: n.seen_at for n in cluster.hosts}
     return {
         (step.host, code)
         for step in steps
@@ -118,7 +118,6 @@ def _root(finding: Finding, known: dict[str, Finding]) -> Finding:
 def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
     """The arguments of settle.sh on that node. nodes: those that it waits for."""
     api = node.apiserver if node.is_master and node.apiserver is not None and node.apiserver.present else None
-    where = node.pki.conf_dir if node.pki else "/etc/kubernetes"
     encryption = api.encryption if api is not None else None
     rules = encryption.rules if encryption is not None else ()
     cluster = Cluster(tuple(nodes), now)
@@ -134,7 +133,7 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
         "unelected": sorted(unelected(cluster)),
         "healthz": node.kubelet.healthz_at if node.kubelet else "",
         **asking_args(replace(node, apiserver=api)),
-        "confs": [f"{where}/admin.conf", f"{where}/super-admin.conf"],
+        "confs": node.layout.admin_confs,
         "nodes": _object_names(nodes),
     }
 

@@ -20,7 +20,7 @@ _PREFIX = "kuberevive_"
 VARIABLES = {
     _PREFIX + name: kind
     for kind, names in {
-        "list": "allow expected_down undo",
+        "list": "allow control_plane_groups etcd_groups expected_down undo worker_groups",
         "bool": "anonymous_auth canary_pods etcd_compare etcd_restore evidence renew_all",
         "days": "renew_within",
         "seconds": "max_clock_skew settle_seconds",

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # For the renewal in a working cluster: what must be healthy before a master's certificates are changed, and what must
 # serve the new ones afterwards.
-# KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _AT: this node's kube-apiserver, see api.sh. KR_ARG_PEERS:
+# KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _AT: this node's kube-apiserver, if any. KR_ARG_PEERS:
 # https://ADDRESS:PORT of the other masters', behind a bar where else it is asked: what they advertise may be one
 # virtual IP for all. KR_ARG_VOTERS: client URLs of etcd's members, KR_ARG_VOTER_CA, _CERT, _KEY. KR_ARG_SHOWN: rows
 # ADDRESS:PORT|PATH. Needs api.sh.
@@ -29,7 +29,7 @@ kr_all_healthy() {
   kr_secs_each=$1
   shift
   KR_UNHEALTHY="kube-apiserver at $KR_URL on this node is not ready"
-  kr_wait "$kr_secs_each" "kube-apiserver on this node to be ready" kr_own_ready ||
+  [ -z "$KR_ARG_ADDRESS" ] || kr_wait "$kr_secs_each" "kube-apiserver on this node to be ready" kr_own_ready ||
     { KR_UNHEALTHY=$KR_UNHEALTHY$(kr_why_not); return 1; }
   for kr_u in "$@"; do
     KR_UNHEALTHY="kube-apiserver at ${kr_u%%|*} is not ready"

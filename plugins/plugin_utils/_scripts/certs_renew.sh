@@ -3,8 +3,10 @@
 # KR_ARG_WORKING: not empty if the cluster works and must keep working, see certs_health.sh.
 # KR_ARG_EARLIER: a run whose copies of the files come back instead of new ones, see run_undo.
 # KR_ARG_UNUSABLE: the name of a certificate that is missing, damaged or not accepted, so that no undo must restore it.
-# Rows: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster|days (see _repairs/pki.py). SANs: those that it
-# has to have beside its own.
+# Rows: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster|soon|days (see certificate_rows.py).
+# SANs: those that it has to have beside its own.
+# If another host has the key of a CA, this runs twice. KR_ARG_REQUESTED: names for which it only makes a key and a
+# request. KR_ARG_SIGNED: their certificates, as NAME|DER in base64.
 # Writes only: the same identity again, in the place that the flag names.
 
 # Not in files: a full disk must not make them look empty.
@@ -14,11 +16,12 @@ KR_BAD='' KR_FILES='' KR_WRONGS='' KR_FAILED=''
 kr_rows() {
   kr_call=$1
   while IFS='|' read -r KR_NAME KR_KIND KR_PATH KR_KEY KR_CA KR_CAKEY \
-    KR_CN KR_ORGS KR_SANS KR_USAGES KR_SERVER KR_CLUSTER KR_SOON; do
+    KR_CN KR_ORGS KR_SANS KR_USAGES KR_SERVER KR_CLUSTER KR_SOON KR_DAYS; do
+    KR_DAYS=${KR_DAYS:-$KR_ARG_DAYS}
     kr_seconds=$((${KR_SOON:-0} * 86400))
     # Minimum validity of a new one: enough not to be renewed again at once, if the CA lasts that long. How long the
     # certificates are valid beyond that (certificateValidityPeriod of kubeadm) is the cluster's choice.
-    kr_enough=$(((KR_ARG_DAYS - 1 < ${KR_SOON:-0} ? KR_ARG_DAYS - 1 : ${KR_SOON:-0}) * 86400))
+    kr_enough=$(((KR_DAYS - 1 < ${KR_SOON:-0} ? KR_DAYS - 1 : ${KR_SOON:-0}) * 86400))
     [ -z "$KR_NAME" ] || "$kr_call" </dev/null || return 1
   done <"$KR_WORK/rows"
 }
@@ -111,8 +114,8 @@ kr_signed_by() {
   esac
 }
 
-# kr_sign: new key and certificate of the row into $KR_WORK/new.key and new.crt.
-kr_sign() {
+# kr_certs_request: new key and signing request of the row into $KR_WORK/new.key and new.csr.
+kr_certs_request() {
   rm -f "$KR_WORK/new.key" "$KR_WORK/new.csr" "$KR_WORK/new.crt"
   kr_old=$(kr_cert "$KR_KIND" "$KR_PATH" | kr_x509 -noout -text 2>/dev/null)
   if [ -z "$kr_old$KR_CN" ]; then # kubeadm has cut it off: its subject and its usages are gone
@@ -120,10 +123,6 @@ kr_sign() {
     return 1
   fi
   kr_new_key "$kr_old" >"$KR_WORK/new.key"
-  if ! kr_ca_of_key "$KR_CA" "$KR_CAKEY" >"$KR_WORK/signer.crt"; then
-    echo "$KR_CAKEY does not match $KR_CA" >"$KR_WORK/error"
-    return 1
-  fi
   kr_extensions "$kr_old" >"$KR_WORK/ext"
   if [ -n "$kr_old" ]; then
     # Before 3.0 the request names the public key of the certificate, whatever key signs it: so that is changed first.
@@ -135,7 +134,29 @@ kr_sign() {
     openssl req -new -config "$KR_WORK/ext" -key "$KR_WORK/new.key" -subj "$kr_subject/CN=$KR_CN" \
       -out "$KR_WORK/new.csr" 2>/dev/null
   fi
-  kr_issue "$KR_WORK/new.csr" "$KR_WORK/signer.crt" "$KR_CAKEY" "$KR_WORK/ext" "$KR_ARG_DAYS" "$KR_WORK/new.crt"
+}
+
+# kr_sign: new key and certificate of the row into $KR_WORK/new.key and new.crt.
+kr_sign() {
+  kr_signed=$(printf '%s\n' "${KR_ARG_SIGNED:-}" | sed -n "s/^$KR_NAME|//p")
+  if [ -n "$kr_signed" ]; then
+    mv "${KR_WORK%/*}/requested.$KR_NAME.key" "$KR_WORK/new.key" 2>"$KR_WORK/error" &&
+      printf %s "$kr_signed" | base64 -d | kr_x509 -inform DER -out "$KR_WORK/new.crt" 2>"$KR_WORK/error"
+  elif ! kr_ca_of_key "$KR_CA" "$KR_CAKEY" >"$KR_WORK/signer.crt"; then
+    echo "$KR_CAKEY does not match $KR_CA" >"$KR_WORK/error"
+    return 1
+  else
+    kr_certs_request &&
+      kr_issue "$KR_WORK/new.csr" "$KR_WORK/signer.crt" "$KR_CAKEY" "$KR_WORK/ext" "$KR_DAYS" "$KR_WORK/new.crt"
+  fi
+}
+
+# kr_ask_for: the key waits in the directory of this run, which only root can enter.
+kr_ask_for() {
+  case $NL$KR_ARG_REQUESTED$NL in *"$NL$KR_NAME$NL"*) ;; *) return 0 ;; esac
+  kr_certs_request && mv "$KR_WORK/new.key" "${KR_WORK%/*}/requested.$KR_NAME.key" ||
+    kr_fail "no request could be made for $KR_NAME: $(tail -n 1 "$KR_WORK/error" 2>/dev/null)"
+  kr_value "request.$KR_NAME" "$(openssl req -in "$KR_WORK/new.csr" -outform DER | base64 | tr -d '\n')"
 }
 
 kr_mode() { stat -L -c %a "$1" 2>/dev/null | grep . || echo "$2"; }
@@ -273,6 +294,7 @@ kr_renew() {
   printf '%s\n' "$KR_ARG_ROWS" >"$KR_WORK/rows" || kr_refuse no_room "no space in $KR_WORK"
   kr_rows kr_certs_look
   [ -n "$KR_BAD" ] || return 0
+  if [ -n "${KR_ARG_REQUESTED:-}" ]; then kr_rows kr_ask_for; return; fi
   if [ -n "$KR_ARG_WORKING" ]; then
     kr_rows kr_one_issuer
     kr_gate
@@ -288,6 +310,7 @@ kr_renew() {
     KR_FAILED= # what kubeadm repaired
   fi
   kr_rows kr_certs_prove
+  rm -f "${KR_WORK%/*}"/requested.*.key # of a file that has several names, only one was needed
   if [ -n "$KR_WRONGS" ]; then
     kr_certs_back
     kr_why="$KR_WRONGS$KR_FAILED"

@@ -234,6 +234,10 @@ kr_move_backups() {
 }
 
 kr_disk_space() {
+  if [ -n "${KR_ARG_STOP:-}" ]; then
+    kr_limit 90 systemctl stop "$KR_ARG_STOP.service" || kr_fail "$KR_ARG_STOP.service could not be stopped"
+    kr_did "stopped $KR_ARG_STOP.service, which would start without its data as soon as there is space"
+  fi
   KR_OPEN=$(kr_open_files)
   case $KR_OPEN in
     *late*) kr_fail "finding out which files are in use took more than 60 s, so none was removed" ;;

@@ -51,7 +51,7 @@ kr_rejoin() {
 kr_rejoinable() {
   if [ -n "$KR_UNIT" ]; then
     kr_rejoin "$1" |
-      grep -qE -e '--initial-cluster-state=existing' -e 'ETCD_INITIAL_CLUSTER_STATE="?existing' && return 0
+      grep -qE -e 'initial-cluster-state(=|: )existing' -e 'ETCD_INITIAL_CLUSTER_STATE="?existing' && return 0
     kr_refuse unit \
       "--initial-cluster in $1 cannot be changed safely: write the flag without separate quotes"
   fi

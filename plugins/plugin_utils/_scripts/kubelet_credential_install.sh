@@ -54,7 +54,19 @@ kr_names_current() {
   [ "$kr_lies" = "$KR_CURRENT" ] && [ "$(kr_conf_word "$KR_ARG_KUBECONFIG" client-key)" = "$KR_CURRENT" ]
 }
 
+# kr_embed: the kubeconfig keeps its form, with a copy of the certificate and the key in it.
+kr_embed() {
+  [ "$(kr_login "$KR_ARG_KUBECONFIG" client-certificate)" != "$(kr_x509 -in "$KR_CURRENT" </dev/null)" ] || return 0
+  kr_backup "$KR_ARG_KUBECONFIG"
+  {
+    printf 'client-certificate-data: %s\n' "$(kr_x509 -in "$KR_CURRENT" </dev/null | base64 | tr -d '\n')"
+    printf 'client-key-data: %s\n' "$(sed -n '/-BEGIN.*KEY-/,/-END.*KEY-/p' "$KR_CURRENT" | base64 | tr -d '\n')"
+  } | kr_relogin "$KR_ARG_KUBECONFIG" | kr_put_stopped "$KR_ARG_KUBECONFIG" 600 || exit 4
+  kr_did "$KR_ARG_KUBECONFIG now contains the certificate of $KR_CURRENT"
+}
+
 kr_repair_kubeconfig() {
+  if [ -n "${KR_ARG_EMBED:-}" ]; then kr_embed; return; fi
   ! kr_names_current || return 0
   kr_backup "$KR_ARG_KUBECONFIG"
   kr_renamed | kr_put_stopped "$KR_ARG_KUBECONFIG" 600 || exit 4

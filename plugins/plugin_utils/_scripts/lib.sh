@@ -378,6 +378,9 @@ kr_unstage() {
     rm -f "$KR_STAGED"
     kr_fail "could not replace $KR_STAGED_FOR"
   fi
+  # A renamed file keeps the SELinux label that it got under its temporary name.
+  ! kr_have restorecon || restorecon "$KR_STAGED_FOR" >/dev/null 2>&1 </dev/null ||
+    kr_note "the SELinux label of $KR_STAGED_FOR could not be restored: run restorecon"
   kr_wrote "$KR_STAGED_FOR"
 }
 

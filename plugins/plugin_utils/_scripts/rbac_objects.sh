@@ -26,7 +26,7 @@ kr_map() {
 
 # kr_cluster_info: what a joining node reads first: where the cluster is and its CA; nothing secret.
 kr_cluster_info() {
-  kr_server=$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)
+  kr_server=${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)}
   [ -n "$kr_server" ] || kr_refuse no_server \
     "$KR_ARG_CONF_DIR/admin.conf has no server address, so cluster-info cannot be recreated"
   kr_text=$(base64 <"$KR_ARG_CA" | tr -d '\n')
@@ -36,9 +36,11 @@ kr_cluster_info() {
   kr_make /api/v1/namespaces/kube-public/configmaps "$(kr_map cluster-info kubeconfig "$kr_text")"
 }
 
-# kr_kubelet_map: the kubelet configuration for joining nodes; this master's own was taken from it.
+# kr_kubelet_map: the kubelet configuration for joining nodes; this master's own was taken from it, and may
+# have got its own address.
 kr_kubelet_map() {
-  kr_state=$(sed -e 's/\\/\\\\/g' -e 's/"/\\"/g' "$KR_ARG_KUBELET_CONFIG" 2>/dev/null | awk '{ printf "%s\\n", $0 }')
+  kr_state=$(sed -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e '/^address:/d' -e '/^providerID:/d' "$KR_ARG_KUBELET_CONFIG" \
+    2>/dev/null | awk '{ printf "%s\\n", $0 }')
   case $kr_state in
     *"kind: KubeletConfiguration"*) ;;
     *) kr_refuse no_config \

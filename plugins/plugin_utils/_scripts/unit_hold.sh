@@ -44,6 +44,9 @@ kr_unit_release() {
 kr_unit_rejoin() {
   awk -v list="$2" -v flag="$(grep -c '^[^#]*--initial-cluster-state[= ]' "$1")" \
     -v env="$(grep -c '^[^#]*ETCD_INITIAL_CLUSTER_STATE=' "$1")" '
+    # etcd --config-file
+    /^initial-cluster-state:/ { next }
+    /^initial-cluster:/ { print "initial-cluster: \"" list "\""; print "initial-cluster-state: existing"; next }
     # A word in quotes of its own has no room for a second one.
     /^[ \t]*[#;]/ || /[ \t]["\047]--initial-cluster/ { print; next }
     {

@@ -18,7 +18,7 @@ _RBAC_ADMINS = 29  # minor version from which admin.conf is no longer of system:
 
 def template(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
     """CN, O (by comma), SANs (by comma), usages (by comma), server, cluster name; None: unknown."""
-    peers = [p for p in cluster.masters if p.name != node.name and p.pki]
+    peers = [p for p in cluster.control_plane if p.name != node.name and p.pki]
     alike = [
         (p, c) for p in peers for c in (facts_of(p, PkiFacts).cert(cert.name),) if c and c.state == "ok" and c.subject
     ]
@@ -37,9 +37,13 @@ def _pair(theirs: Cert, node: Node, peer: Node) -> list[str] | None:
     # Behind NAT or a virtual IP etcd has another address than kube-apiserver advertises.
     if _etcd_host(peer) in [san.partition(":")[2] for san in theirs.sans]:
         swaps.setdefault(_etcd_host(peer), _etcd_host(node))
+    if node.is_etcd_only:  # it has neither an API server nor a name in Kubernetes
+        swaps = {_etcd_host(peer): _etcd_host(node), _host_name(peer): _host_name(node)}
     if theirs.sans and not all(a and b for a, b in swaps.items()):
         return None
     swaps = {a: b for a, b in swaps.items() if a and b}
+    if set(swaps.values()) <= {san.partition(":")[2] for san in theirs.sans} and theirs.sans:
+        swaps = {}  # it names all of them
     sans = [f"{kind}:{swaps.get(value, value)}" for kind, __, value in (s.partition(":") for s in theirs.sans)]
     common = swaps.get(theirs.common_name, theirs.common_name)
     return [common, ",".join(theirs.organizations), ",".join(dict.fromkeys(sans)), ",".join(theirs.usages), "", ""]
@@ -109,3 +113,7 @@ def _etcd_host(node: Node) -> str:
 
 def _node_name(node: Node) -> str:
     return node.kubelet.node_name if node.kubelet else ""
+
+
+def _host_name(node: Node) -> str:
+    return node.host.hostname if node.host else ""

@@ -40,7 +40,7 @@ __all__ = [
 _ROTATED = 0.92  # of its lifetime: kubelet renews between 70 and 90 %
 
 MANAGED = ("pair", "kubeconfig")
-_OF_ETCD = ("etcd-server", "etcd-peer", "etcd-healthcheck-client")
+_OF_ETCD = ("etcd-server", "etcd-peer", "etcd-healthcheck-client", "etcd-admin")
 RENEW_WITHIN = 60  # days; the default of kuberevive_renew_within
 _FUTURE = timedelta(seconds=120)  # two clocks that are right may differ by less
 _ALWAYS = timedelta(days=20000)  # in seconds it fits 32 bits, which is all that an old openssl takes

@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]
 
 Source = Literal["mirror_pod", "container", "backup", "configmap", "peer"]
-_OF_EACH_NODE = ("containerRuntimeEndpoint", "resolvConf")  # kubeadm adds them to what the ConfigMap says
+_OF_EACH_NODE = ("address", "containerRuntimeEndpoint", "resolvConf")  # installers add them to what the ConfigMap says
 _STEP = 5  # seconds between our backup of a file and the writing of the new one
 _HELD = "/kuberevive-held/"  # a manifest there was moved by a repair, which is no edit
 _LONG = 30  # seconds for which a container must have run to count as working

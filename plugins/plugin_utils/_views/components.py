@@ -85,7 +85,7 @@ def server_has_run_since(cluster: Cluster, node: Node, component: str, moment: i
         etcd = node.runtime.container("etcd") if node.runtime is not None else None
         fsyncs = node.etcd.fsyncs if node.etcd is not None else None
         started = etcd.created if etcd is not None and etcd.running else fsyncs.started if fsyncs else 0
-        members = [m.etcd for m in cluster.masters if m.etcd is not None and m.etcd.here]
+        members = [m.etcd for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.here]
         return 0 < started < moment - _LATELY and all(each.linearizable for each in members)
     api = node.apiserver
     return api is not None and 0 < api.started < moment - _LATELY and _all_serve(cluster)

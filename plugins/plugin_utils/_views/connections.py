@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import KUBELET_PORT, Unreached
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds, plain
@@ -14,6 +16,7 @@ __all__ = [
     "BALANCER_UNITS",
     "FIREWALL_UNITS",
     "Failed",
+    "balancer_pods",
     "blocked",
     "dead_endpoints",
     "kubelets_tried",
@@ -21,7 +24,8 @@ __all__ = [
     "stopped_balancers",
 ]
 
-BALANCER_UNITS = ("keepalived", "haproxy", "kube-vip")
+BALANCER_UNITS = ("keepalived", "haproxy", "kube-vip", "kube-lb")
+_BALANCER_PODS = (*BALANCER_UNITS, "nginx-proxy", "lvscare")
 FIREWALL_UNITS = ("firewalld", "ufw", "nftables", "iptables", "netfilter-persistent")
 _STARTED = 60  # seconds; a server that started later may not have been listening yet
 
@@ -80,7 +84,7 @@ def dead_endpoints(cluster: Cluster) -> dict[str, Failed]:
         if pulse is not None and pulse.fresh:
             continue
         for to in node.kubelet.unreached if node.kubelet is not None and node.reachable else ():
-            own = node.is_master and to.address.startswith("127.")
+            own = node.is_master and to.address.startswith("127.") and not _binds_elsewhere(node)
             if to.how and not own and _host_of(to.address, cluster) not in masters:
                 found[node.name] = Failed(node.name, to)
     return found
@@ -93,10 +97,13 @@ def serving(cluster: Cluster) -> tuple[Node, ...]:
 
 
 def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:
-    """Units of load balancers and virtual IPs that do not run on this node, while the endpoint that they may be for is dead to all. One
+    """Units of load balancers and virtual IPs that do not run on this node, while the endpoint that they may be for is dead to all,
+    or is this node's own. One
     that is disabled may be left from before the cluster got another load balancer.
     """
-    units = node.host.units if node.host is not None and _dead_to_all(cluster) else ()
+    failed = dead_endpoints(cluster).get(node.name)
+    is_needed = failed.to.address.startswith("127.") if failed else False
+    units = node.host.units if node.host is not None and (is_needed or _dead_to_all(cluster)) else ()
     return tuple(
         u
         for u in units
@@ -106,6 +113,18 @@ def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:
         and u.enabled != "disabled"
         and not u.masked
     )
+
+
+def balancer_pods(node: Node) -> list[StaticPod]:
+    """Its static pods that stand before the API servers."""
+    pods = node.kubelet.pods if node.kubelet is not None else ()
+    return [pod for pod in pods if any(name in pod.pod or name in pod.path for name in _BALANCER_PODS)]
+
+
+def _binds_elsewhere(node: Node) -> bool:
+    """Whether its API server leaves the loopback address to a load balancer."""
+    bound = flag_values(node.apiserver.flags).get("bind-address", "") if node.apiserver is not None else ""
+    return bound not in ("", "0.0.0.0", "::", "127.0.0.1")
 
 
 @once
@@ -120,13 +139,13 @@ def _dead_to_all(cluster: Cluster) -> bool:
 
 def _failed(cluster: Cluster) -> list[tuple[Node, Unreached]]:
     """Each node's failed attempts."""
-    facts = [(n, f) for n in cluster.nodes if n.reachable for f in (n.kubelet, n.etcd) if f is not None]
+    facts = [(n, f) for n in cluster.hosts if n.reachable for f in (n.kubelet, n.etcd) if f is not None]
     return [(node, to) for node, each in facts for to in each.unreached]
 
 
 def _host_of(address: str, cluster: Cluster) -> Node | None:
     """The node that has the address; not one that only holds it as a virtual IP."""
-    return next((n for n in cluster.nodes if n.login == plain(address) or holds(n, address)), None)
+    return next((n for n in cluster.hosts if n.login == plain(address) or holds(n, address)), None)
 
 
 def _kubelet_listens(node: Node, to: Unreached) -> bool:

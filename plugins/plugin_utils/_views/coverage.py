@@ -35,18 +35,18 @@ class Coverage:
 def coverage(cluster: Cluster) -> Coverage:
     """A Node object belongs to a host by its name, or by an address: the host may have been renamed."""
     beats = heartbeats(cluster)
-    hosts = (*cluster.nodes, *cluster.unseen)
+    hosts = (*cluster.hosts, *cluster.unseen)
     by_address = {address: host.name for host in hosts for address in _addresses(host)}
     owners: dict[str, set[str]] = {}
     for there in beats.nodes.values() if beats is not None else ():
         named = {n.name for n in called(there.name, cluster) if _may_be(n, there.name, cluster)}
         owners[there.name] = named or {by_address[at] for at in map(plain, there.addresses) if at in by_address}
-    skipped = (*(n.name for n in cluster.nodes if not n.reachable), *(n.name for n in cluster.unseen))
+    skipped = (*(n.name for n in cluster.hosts if not n.reachable), *(n.name for n in cluster.unseen))
     return Coverage(
         inspected=len(hosts) - len(skipped),
         skipped=skipped,
         unlisted=tuple(sorted(name for name, found in owners.items() if not found)),
-        nameless=len(set(skipped).difference(*owners.values())),
+        nameless=len(set(skipped).difference(*owners.values(), (n.name for n in hosts if n.is_etcd_only))),
     )
 
 

@@ -9,7 +9,7 @@ __all__ = ["closed", "no_reference"]
 
 def closed(cluster: Cluster) -> str:
     """Why members that answer cannot be queried, or empty."""
-    return next((node.etcd.closed for node in cluster.masters if node.etcd is not None and node.etcd.closed), "")
+    return next((node.etcd.closed for node in cluster.etcd_hosts if node.etcd is not None and node.etcd.closed), "")
 
 
 def no_reference(cluster: Cluster) -> str:

@@ -55,7 +55,7 @@ def agreement(cluster: Cluster) -> Agreement:
     voters: tuple[Member, ...] = ()
     accused: set[str] = set()
     clusters = by_cluster(cluster)
-    for node in cluster.masters:
+    for node in cluster.etcd_hosts:
         if node.etcd is None or node.etcd.status is None:
             continue
         accused |= node.etcd.status.accused
@@ -68,7 +68,7 @@ def agreement(cluster: Cluster) -> Agreement:
         same = []  # an operator must decide which is the real cluster
     other = [name for group in groups.values() if group is not same for name in group]
     wrong = {url for member in voters if member.id in accused for url in member.peer_urls}
-    for node in cluster.masters:
+    for node in cluster.etcd_hosts:
         if node.etcd is not None and not node.etcd.data_hash and wrong & set(node.etcd.peer_urls):
             other.append(node.name)
     hashes = tuple((name, data) for data, names in groups.items() for name in names)
@@ -77,7 +77,7 @@ def agreement(cluster: Cluster) -> Agreement:
 
 def alarmed(cluster: Cluster, alarm: str) -> Node | None:
     """The first master whose member reports the alarm: CORRUPT or NOSPACE."""
-    for node in cluster.masters:
+    for node in cluster.etcd_hosts:
         status = node.etcd.status if node.etcd is not None else None
         if status is not None and status.has_alarm(alarm):
             return node
@@ -87,7 +87,7 @@ def alarmed(cluster: Cluster, alarm: str) -> Node | None:
 def by_cluster(cluster: Cluster) -> dict[str, list[str]]:
     """Names of the control plane nodes whose members answer, by the ID of their cluster."""
     found: dict[str, list[str]] = {}
-    for node in cluster.masters:
+    for node in cluster.etcd_hosts:
         if node.etcd is not None and node.etcd.status is not None:
             found.setdefault(node.etcd.status.cluster_id, []).append(node.name)
     return found
@@ -96,7 +96,7 @@ def by_cluster(cluster: Cluster) -> dict[str, list[str]]:
 def _goes_on(names: list[str], cluster: Cluster) -> bool:
     """Whether these members have a quorum, and nobody else has one at a higher revision."""
     with_quorum = {
-        n.name: n.etcd.status.revision for n in cluster.masters if n.etcd and n.etcd.status and n.etcd.linearizable
+        n.name: n.etcd.status.revision for n in cluster.etcd_hosts if n.etcd and n.etcd.status and n.etcd.linearizable
     }
     others = max((revision for name, revision in with_quorum.items() if name not in names), default=0)
     return all(with_quorum.get(name, -1) >= others for name in names)
@@ -106,7 +106,7 @@ def _compared(cluster: Cluster) -> dict[str, str]:
     """Hashes by member ID, as collected by the leader. Those of different versions, or of data that was not compacted up to the same
     revision, are not comparable, with each other or with current ones under the alarm.
     """
-    known = [node.etcd for node in cluster.masters if node.etcd is not None and node.etcd.status is not None]
+    known = [node.etcd for node in cluster.etcd_hosts if node.etcd is not None and node.etcd.status is not None]
     versions = {facts.status.version for facts in known if facts.status is not None}
     ids = {facts.status.member_id for facts in known if facts.status is not None}
     reported = max(map(comparable, known), key=lambda each: len(ids & each.keys()), default={})
@@ -120,18 +120,18 @@ def is_asked_for(settings: Mapping[str, Any]) -> bool:
 
 
 def _serving(cluster: Cluster) -> dict[str, Status]:
-    return {n.name: n.etcd.status for n in cluster.masters if n.etcd and n.etcd.status and n.etcd.linearizable}
+    return {n.name: n.etcd.status for n in cluster.etcd_hosts if n.etcd and n.etcd.status and n.etcd.linearizable}
 
 
 def _errors(cluster: Cluster) -> dict[str, str]:
     """Why members that serve reads told no hash, by name."""
-    told = dict(each for node in cluster.masters if node.etcd for each in node.etcd.hash_errors)
+    told = dict(each for node in cluster.etcd_hosts if node.etcd for each in node.etcd.hash_errors)
     return {name: told[status.member_id] for name, status in _serving(cluster).items() if status.member_id in told}
 
 
 def _was_restarted(cluster: Cluster) -> bool:
     """Whether a member was started lately, as after a power loss."""
-    starts = (n.etcd.fsyncs.started - (n.clock_skew or 0) for n in cluster.masters if n.etcd and n.etcd.fsyncs)
+    starts = (n.etcd.fsyncs.started - (n.clock_skew or 0) for n in cluster.etcd_hosts if n.etcd and n.etcd.fsyncs)
     return any(cluster.now.timestamp() - start < LATELY for start in starts)
 
 

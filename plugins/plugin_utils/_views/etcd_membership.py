@@ -129,7 +129,7 @@ def _would_be_new(node: Node, cluster: Cluster) -> bool:
 
 
 def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
-    if any(n.etcd is not None and n.etcd.here for n in cluster.masters) and not has_no_member(node, cluster):
+    if any(n.etcd is not None and n.etcd.here for n in cluster.etcd_hosts) and not has_no_member(node, cluster):
         return Condition(
             node, "unknown", ("there is no etcd manifest or unit on this node, but other control plane nodes have one",)
         )
@@ -157,9 +157,9 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     if (facts.status is not None or facts.listening) and facts.wal_files == 0:
         line = f"etcd answers, but {facts.wal_dir} is empty: its data is elsewhere, or was deleted while etcd was running; do not stop it"
         return Condition(node, "unknown", (line,))
-    if any(_is_left_behind(facts, n.etcd) for n in cluster.masters if n.name != node.name):
+    if any(_is_left_behind(facts, n.etcd) for n in cluster.etcd_hosts if n.name != node.name):
         return Condition(node, "removed", ("etcd was restored from the data of another node",))
-    silent = [n.name for n in cluster.masters if n.etcd is None and not is_gone(n, cluster)]
+    silent = [n.name for n in cluster.etcd_hosts if n.etcd is None and not is_gone(n, cluster)]
     if facts.held_state == _RESTORING and silent:
         return Condition(
             node, "unknown", (f"a run began to restore etcd, and {', '.join(silent)} could not be inspected",)
@@ -184,7 +184,22 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
         return Condition(node, "empty" if nothing else "unusable", evidence, disposable=nothing and not away)
     if facts.linearizable:
         return _answering(node, facts, cluster)
+    if _has_begun_anew(node, facts, cluster):
+        away = elsewhere(node, facts)
+        line = f"it was started on an empty directory: its database is blank, and its log ends at {facts.wal_end}"
+        return Condition(node, "empty", (line, *away), disposable=not away)
     return _by_words(node, facts, cluster)
+
+
+def _has_begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> bool:
+    """With the state "new" and a list of all members, it only has their entries in its log. If the others were once restored from a
+    snapshot, they would send it just the changes since then.
+    """
+    listed = len(initial_members(facts.initial_cluster))
+    if facts.wal_end is None or facts.initial_state == "existing" or not is_blank(facts):
+        return False
+    is_new = listed > 1 and 0 < max(facts.wal_end.commit, facts.wal_end.last) <= listed
+    return is_new and any(_holds_data(n, False) for n in cluster.etcd_hosts if n.name != node.name)
 
 
 def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
@@ -251,7 +266,7 @@ def runs_alone(node: Node, cluster: Cluster) -> bool:
         return False
     is_young = facts.status is None or facts.status.revision < _ROGUE_REVISION
     new = is_first(facts) and is_young and not facts.restored
-    others = [n for n in cluster.masters if n.name != node.name and not _is_left_behind(n.etcd, facts)]
+    others = [n for n in cluster.etcd_hosts if n.name != node.name and not _is_left_behind(n.etcd, facts)]
     return any(_holds_data(n, new) for n in others if not _would_be_new(n, cluster))
 
 
@@ -323,7 +338,7 @@ def fillable(node: Node, cluster: Cluster) -> list[str]:
     """Other masters whose lost member may start at any moment, and would then form a quorum only because this node's etcd runs."""
     if quorum(cluster).possible:
         return []
-    return [n.name for n in cluster.masters if n.name != node.name and may_start_empty(cluster, n.name)]
+    return [n.name for n in cluster.etcd_hosts if n.name != node.name and may_start_empty(cluster, n.name)]
 
 
 def kubelet_is_running(node: Node) -> bool:
@@ -334,9 +349,9 @@ def kubelet_is_running(node: Node) -> bool:
 def equals(cluster: Cluster, without: str = "") -> list[Node]:
     """The masters that read linearizably in the authoritative cluster: the biggest, at the highest revision."""
     if cluster.would("etcd_quorum_restore"):
-        return [n for n in cluster.masters if n.name != without and cluster.would("etcd_quorum_restore", n.name)]
+        return [n for n in cluster.etcd_hosts if n.name != without and cluster.would("etcd_quorum_restore", n.name)]
     clusters: dict[str, list[tuple[int, int, Node]]] = {}  # cluster ID -> members, revision and node of each that reads
-    for node in cluster.masters:
+    for node in cluster.etcd_hosts:
         facts = node.etcd
         if node.name == without or not node.reachable or not (facts and facts.status and facts.linearizable):
             continue
@@ -378,7 +393,7 @@ def namesake(name: str, client_urls: Iterable[str], members: Iterable[Member]) -
 
 def quorum(cluster: Cluster) -> Quorum:
     """Good members against all voters: by a trusted member list, else by the masters of the inventory."""
-    states = [s for n in cluster.masters if (s := condition(n, cluster)).state != "none"]
+    states = [s for n in cluster.etcd_hosts if (s := condition(n, cluster)).state != "none"]
     good = tuple(s.node.name for s in states if s.state == "good")
     listed = reference(cluster)
     voters = len(good) if cluster.would("etcd_quorum_restore") else len(states)

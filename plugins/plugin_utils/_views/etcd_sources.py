@@ -75,9 +75,12 @@ def revision_known(facts: EtcdFacts) -> bool:
 def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]:
     """All of them, the best first. snapshot_only: what the members have is a new, empty cluster."""
     found = [
-        each for node in cluster.masters if node.reachable and node.etcd for each in _of(node, cluster, snapshot_only)
+        each
+        for node in cluster.etcd_hosts
+        if node.reachable and node.etcd
+        for each in _of(node, cluster, snapshot_only)
     ]
-    named = any(node.etcd.snapshot_named and node.etcd.snapshots for node in cluster.masters if node.etcd)
+    named = any(node.etcd.snapshot_named and node.etcd.snapshots for node in cluster.etcd_hosts if node.etcd)
     if named:  # the operator has chosen among the files
         found = [each for each in found if each.kind != "database"]
     trusted = [each for each in found if each.kind != "snapshot" and each.revision and not _is_behind(each, cluster)]
@@ -109,7 +112,7 @@ def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> 
 
 def _later(source: Source, cluster: Cluster) -> str:
     """A node with later data than this snapshot, at an unknown revision."""
-    known = ((n.name, n.etcd) for n in cluster.masters if n.etcd is not None and source.kind == "snapshot")
+    known = ((n.name, n.etcd) for n in cluster.etcd_hosts if n.etcd is not None and source.kind == "snapshot")
     unread = ((name, facts) for name, facts in known if facts.db_size and not facts.db_revision and not facts.status)
     return next((name for name, facts in unread if facts.data_mtime > source.written + _SOON), "")
 
@@ -118,7 +121,7 @@ def _ahead(source: Source, cluster: Cluster) -> str:
     """The log of a member with a damaged database is no source, but shows what the cluster had committed."""
     facts = facts_of(source.node, EtcdFacts)
     own = max(facts.status.raft_index if facts.status else 0, facts.wal_end.commit if facts.wal_end else 0)
-    others = (n for n in cluster.masters if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
+    others = (n for n in cluster.etcd_hosts if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
     commit, name = max(((n.etcd.wal_end.commit, n.name) for n in others if n.etcd and n.etcd.wal_end), default=(0, ""))
     if source.kind != "member":
         has_log = source.kind == "database" and (facts.wal_files or commit)
@@ -136,7 +139,7 @@ def _ahead(source: Source, cluster: Cluster) -> str:
 
 def _known(cluster: Cluster) -> Iterator[int]:
     """The revisions of the members, also of those whose data cannot be used."""
-    for facts in (node.etcd for node in cluster.masters if node.etcd is not None):
+    for facts in (node.etcd for node in cluster.etcd_hosts if node.etcd is not None):
         yield max(facts.status.revision if facts.status else 0, facts.db_revision)
 
 
@@ -158,7 +161,7 @@ def _is_of_earlier_cluster(source: Source, trusted: list[Source]) -> bool:
 
 def _is_abandoned(node: Node, state: str, cluster: Cluster) -> bool:
     """Whether etcd was restored from other data, and goes on without this."""
-    restored = [n.etcd.restored for n in cluster.masters if n is not node and n.etcd is not None and n.etcd.restored]
+    restored = [n.etcd.restored for n in cluster.etcd_hosts if n is not node and n.etcd is not None and n.etcd.restored]
     if state == "removed":
         return bool(restored)
     written = datetime.fromtimestamp(facts_of(node, EtcdFacts).data_mtime, timezone.utc)

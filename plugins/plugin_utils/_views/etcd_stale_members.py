@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import (
     condition,
     reference,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of, users_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import move_begun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_gone
@@ -22,8 +23,8 @@ __all__ = ["gone_hosts", "nodes_at", "stale_entries"]
 
 def gone_hosts(members: Collection[Member], cluster: Cluster) -> dict[str, str]:
     """By member ID: its control plane node, if the operator says that this will not come back."""
-    gone = [node for node in cluster.masters if is_gone(node, cluster)]
-    known = {url for node in cluster.masters if node.etcd is not None for url in node.etcd.peer_urls}
+    gone = [node for node in cluster.etcd_hosts if is_gone(node, cluster)]
+    known = {url for node in cluster.etcd_hosts if node.etcd is not None for url in node.etcd.peer_urls}
     left = [member for member in members if not known & set(member.peer_urls)]
     found: dict[str, str] = {}
     for node in gone:
@@ -51,8 +52,12 @@ def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
     if peer is None or peer.etcd is None:
         return ()
     own: set[str] = set()
-    for node in cluster.nodes:  # kubespray puts a member on a worker if there are two masters
-        here = condition(node, cluster).state != "none" if node.is_master else node.etcd is None or node.etcd.here
+    for node in cluster.hosts:
+        here = (
+            condition(node, cluster).state != "none"
+            if cluster.is_etcd_host(node)
+            else node.etcd is None or node.etcd.here
+        )
         if not here or is_gone(node, cluster):
             continue
         if not node.reachable or node.etcd is None or not node.etcd.peer_urls:
@@ -64,5 +69,14 @@ def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
         if there is None or not there.addresses:
             return ()
         own |= set(there.addresses)
-    unexpected = (m for m in peer.etcd.members if not hosts_of(m.peer_urls) & own)
+    unexpected = (m for m in peer.etcd.members if not hosts_of(m.peer_urls) & own and not _works(m, peer.etcd, cluster))
     return tuple(m for m in unexpected if not any(each.ready == "True" for each in nodes_at(m, cluster)))
+
+
+def _works(member: Member, peer: EtcdFacts, cluster: Cluster) -> bool:
+    """On a machine that the inventory lacks: it has answered the leader, or an API server uses it and the peer can reach it."""
+    if any(member.id in dict(node.etcd.hashes) for node in cluster.etcd_hosts if node.etcd is not None):
+        return True
+    is_reached = not hosts_of(member.peer_urls) & {to.address for to in peer.unreached}
+    is_gone_host = member.id in gone_hosts(peer.members, cluster)
+    return is_reached and not is_gone_host and bool(users_of(hosts_of(member.client_urls), cluster))

@@ -256,7 +256,7 @@
     "command failed" err="failed to run Kubelet: quantities must match the regular expression
     '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
 - name: type_wrong
-  pattern: 'cannot (?:unmarshal|decode TOML) (?P<what>\w+).* into (?:Go )?struct field \S*\.(?P<subject>[\w-]+) of type (?P<kind>[^\s)]+)'
+  pattern: 'cannot (?:unmarshal|decode TOML) (?P<what>\w+).* into (?:Go )?struct field \S*\.(?P<subject>[\w-]+) of type (?P<kind>[^\s)"]+)'
   check: setting
   cause: "{place} must be of type {kind}, not {what}"
   advice: correct the value; mind its quotes and its indentation

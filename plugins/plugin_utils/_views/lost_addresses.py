@@ -103,7 +103,7 @@ def move_begun(node: Node, cluster: Cluster) -> str:
     old = {each.address for each in lost(node)}
     if node.etcd is None or not old:
         return ""
-    listed = (m for n in cluster.masters if n.etcd is not None for m in n.etcd.members if m.name == node.etcd.name)
+    listed = (m for n in cluster.etcd_hosts if n.etcd is not None for m in n.etcd.members if m.name == node.etcd.name)
     others = hosts_of(url for m in listed for url in m.peer_urls) - hosts_of(node.etcd.peer_urls) - old
     return min((address for address in others if address.replace(".", "").isdigit()), default="")
 
@@ -137,7 +137,7 @@ def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
         yield f"kubeconfigs that connect to it: {', '.join(paths)}"
     if paths := [cert.path for cert in certs if f"IP:{address}" in cert.sans]:
         yield f"certificates that are valid for it: {', '.join(paths)}"
-    lists = (m.etcd.members for m in cluster.masters if m.etcd is not None and m.etcd.members)
+    lists = (m.etcd.members for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.members)
     if entry := next((m for m in next(lists, ()) if _at(address, m.peer_urls)), None):
         yield f"etcd's member list: {entry.name or entry.id}"
     if names := clients_of(address, node, cluster):

@@ -82,7 +82,7 @@ def lacks_inodes(disk: Disk) -> bool:
 @once
 def usual_skew(cluster: Cluster) -> tuple[float, bool]:
     """The median of all nodes, and whether they agree with each other."""
-    skews = [n.clock_skew for n in cluster.nodes if n.clock_skew is not None]
+    skews = [n.clock_skew for n in cluster.hosts if n.clock_skew is not None]
     return median(skews), len(skews) > 1 and max(skews) - min(skews) <= max_skew(cluster)
 
 

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["as_own", "is_own_value"]
+__all__ = ["as_own", "is_own_value", "swapped", "swaps_of"]
 
 # Their values cannot be derived from those of a peer. With a variable's or a setting's name for each flag.
 _OWN = (
@@ -39,17 +40,22 @@ def as_own(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
     """The peer's text for this node's file. A line that both have stays: it may name the peer for good reason."""
     if file.form == "kubeconfig" and not (node.is_master and peer.is_master):
         return _with_server(text, file, peer, node)
-    swaps, shared = _swaps(peer, node), {line.text for line in said_in(file.text, file.form)}
+    swaps, shared = swaps_of(peer, node), {line.text for line in said_in(file.text, file.form)}
+    lines = (x if x in shared else _with_own_flags(swapped(x, swaps), file.text) for x in text.split("\n"))
+    return "\n".join(lines)
+
+
+def swapped(text: str, swaps: Mapping[str, str]) -> str:
+    """With the names and addresses of swaps_of. A line that has those of both nodes stays: it lists all members."""
     words = "|".join(map(re.escape, sorted({*swaps, *swaps.values()}, key=len, reverse=True))) or "(?!)"
     # Only where a value or the host of a URL begins: a node may be called "master" or "etcd".
-    pattern = re.compile(rf"(?:(?<=[=,\[])|(?<=//)|(?<=: )|(?<==[\"']))({words})(?![\w.-])")
+    pattern = re.compile(rf"(?:(?<=[=,\[])|(?<=//)|(?<=: )|(?<=[= ][\"']))({words})(?![\w.-])")
 
     def adapted(line: str) -> str:
-        names_both = any(word in swaps.values() for word in pattern.findall(line))  # a list of all members
-        line = line if names_both else pattern.sub(lambda found: swaps.get(found[1], found[1]), line)
-        return _with_own_flags(line, file.text)
+        names_both = any(word in swaps.values() for word in pattern.findall(line))
+        return line if names_both else pattern.sub(lambda found: swaps.get(found[1], found[1]), line)
 
-    return "\n".join(line if line in shared else adapted(line) for line in text.split("\n"))
+    return "\n".join(map(adapted, text.split("\n")))
 
 
 def _with_server(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
@@ -67,7 +73,7 @@ def _with_server(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
     return text.replace(theirs[1], server)
 
 
-def _swaps(peer: Node, node: Node) -> dict[str, str]:
+def swaps_of(peer: Node, node: Node) -> dict[str, str]:
     """The peer's names and addresses, each with the one that has the same place on this node."""
     if peer.kubelet is None or node.kubelet is None:
         return {}

@@ -19,12 +19,18 @@ def troubled(cluster: Cluster, findings: Collection[Finding]) -> list[str]:
     """Hosts with a broken component, or with a critical finding whose cause is not on another host; masters first."""
     hosts = {f.host for f in findings}
     critical = {f.host for f in findings if f.severity == "critical" and f.cause.rpartition("@")[2] in ("", f.host)}
-    nodes = (n for n in (*cluster.masters, *cluster.workers) if n.name in hosts and n.reachable and not n.distribution)
+    nodes = (
+        n
+        for n in (*cluster.masters, *cluster.etcd_only, *cluster.workers)
+        if n.name in hosts and n.reachable and not n.distribution
+    )
     return [node.name for node in nodes if node.name in critical or broken(cluster, node)]
 
 
 @once
-def _working(cluster: Cluster, component: str) -> tuple[Node, ...]:
+def _working(cluster: Cluster, component: str, is_etcd_only: bool) -> tuple[Node, ...]:
+    if is_etcd_only:
+        return tuple(n for n in cluster.etcd_only if n.reachable and component not in broken(cluster, n))
     nodes = cluster.masters if component in CONTROL_PLANE else cluster.nodes
     return tuple(n for n in nodes if n.kubelet and n.runtime and component not in broken(cluster, n))
 
@@ -37,7 +43,7 @@ def candidates(cluster: Cluster, node: Node, history: History, problems: Collect
 
     def others(component: str) -> list[Node]:
         kind = _platform(node)[0]  # the kubelet, too, is set up for its runtime
-        nodes = (n for n in _working(cluster, component) if n.name != node.name)
+        nodes = (n for n in _working(cluster, component, node.is_etcd_only) if n.name != node.name)
         return [n for n in nodes if component in CONTROL_PLANE or kind in ("unknown", "none", _platform(n)[0])]
 
     down = broken(cluster, node)

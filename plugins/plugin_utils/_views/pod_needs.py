@@ -116,7 +116,7 @@ def damaged_units(node: Node, cluster: Cluster) -> tuple[FileFact, ...]:
 
 
 def _is_turned_off(path: str, cluster: Cluster) -> bool:
-    return is_local_unit(path) and path not in _whole_files(cluster)
+    return is_local_unit(path) and not path.endswith(".env") and path not in _whole_files(cluster)
 
 
 def is_local_unit(path: str) -> bool:

@@ -212,7 +212,7 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
     oldest = min((each for each in authorities if each is not None), default=None)
     if oldest is None or not any(m is not None and _BY_KUBEADM in m.content for m in manifests):
         return None
-    saved = (each.mtime for m in cluster.masters if m.etcd is not None for each in m.etcd.snapshots)
+    saved = (each.mtime for m in cluster.etcd_hosts if m.etcd is not None for each in m.etcd.snapshots)
     had_data = any(oldest.timestamp() < at < seen.facts.oldest.timestamp() for at in saved)
     had_data = had_data or bool(seen.facts.refused) or any(map(_had_objects, cluster.masters))
     return (seen.facts.oldest, oldest) if had_data or seen.facts.oldest - oldest > _SET_UP else None

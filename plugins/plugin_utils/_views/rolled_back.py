@@ -17,7 +17,7 @@ _IMAGE = re.compile(r"""^[\s-]*image: *["']?\S+:v?(\d+)\.(\d+)\.(\d+)""", re.MUL
 
 def older_than_others(node: Node, cluster: Cluster) -> tuple[str, ...]:
     """What on this node is older than on each other control plane node that could be inspected."""
-    others = [n for n in cluster.masters if n is not node and n.reachable]
+    others = [n for n in cluster.etcd_hosts if n is not node and n.reachable]
     return tuple(_older(node, others)) if others else ()
 
 

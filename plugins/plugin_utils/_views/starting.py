@@ -38,7 +38,7 @@ def is_starting(cluster: Cluster, node: Node) -> bool:
 
 @once
 def _control_plane_has_started(cluster: Cluster) -> bool:
-    return any(_has_started(cluster, each) for each in cluster.masters)
+    return any(_has_started(cluster, each) for each in cluster.control_plane)
 
 
 def _has_started(cluster: Cluster, node: Node) -> bool:

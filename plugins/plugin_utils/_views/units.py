@@ -54,10 +54,15 @@ def failed_time_units(host: HostFacts) -> tuple[Unit, ...]:
 
 
 def plane_units(node: Node) -> tuple[Unit, ...]:
-    """Of a master; without those that an unfinished repair keeps from starting."""
+    """What only systemd starts here; without those that an unfinished repair keeps from starting."""
     host = facts_of(node, HostFacts)
-    found = (host.unit(name) for name in host.plane_units if node.is_master)
-    return tuple(unit for unit in found if unit is not None and not held_by(unit))
+    names = [
+        n for n in host.plane_units if node.is_master or ("etcd" in node.groups and node.etcd and n == node.etcd.unit)
+    ]
+    # A disabled one may be left from before a network plugin took its place. The registry is that of sealos.
+    helpers = ("kube-proxy", *(("registry", "image-cri-shim") if host.unit("image-cri-shim") else ()))
+    names += [name for name in helpers if (unit := host.unit(name)) is not None and unit.enabled == "enabled"]
+    return tuple(unit for unit in map(host.unit, names) if unit is not None and not held_by(unit))
 
 
 def _problem(unit: Unit) -> UnitProblem | None:

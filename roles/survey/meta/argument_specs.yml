@@ -37,6 +37,18 @@ argument_specs:
         description: Whether the data of the etcd members is compared at any size, although none was started within the last day.
         type: bool
         default: false
+      kuberevive_control_plane_groups:
+        description: Groups of the inventory with the control plane nodes, if their names are not usual ones.
+        type: list
+        elements: str
+      kuberevive_worker_groups:
+        description: Groups of the inventory with the workers, if their names are not usual ones.
+        type: list
+        elements: str
+      kuberevive_etcd_groups:
+        description: Groups of the inventory with the members of etcd, if their names are not usual ones.
+        type: list
+        elements: str
       kuberevive_expected_down:
         description: Workers that are off or not Ready on purpose. They are not inspected, repaired or reported.
         type: list

@@ -49,7 +49,7 @@ def test_a_kubelets_certificate_is_signed_where_the_ca_is(relink: str) -> None:
     def node(script: str, args: dict[str, Any], host: str) -> str:
         if script == "kubelet_credential_request":
             return "@value csr REQUEST\n@value now 7\n@done\n"
-        if script == "kubelet_credential_sign":
+        if script == "request_sign":
             assert (args["csr"], args["now"]) == ("REQUEST", "7")
             return "@value cert CERTIFICATE\n@done\n"
         assert args["cert"] == ("" if relink else "CERTIFICATE")
@@ -57,7 +57,7 @@ def test_a_kubelets_certificate_is_signed_where_the_ca_is(relink: str) -> None:
 
     work = Work(node, "w1")
     parts = list(kubelet_credential.apply(work, planned("kubelet_credential", {"relink": relink, "signer": "m2"})))
-    own = [("kubelet_credential_request", "w1"), ("kubelet_credential_sign", "m2")]
+    own = [("kubelet_credential_request", "w1"), ("request_sign", "m2")]
     assert work.asked == [*([] if relink else own), ("kubelet_credential_install", "w1")]
     assert parts[-1].lines == ("installed",)
 

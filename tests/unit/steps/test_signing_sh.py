@@ -38,7 +38,7 @@ def signed_for_kubelet(host: Host, **args: Any) -> str:
     """In PEM what the signing master hands out."""
     asked = {"node_name": "w1", "csr": args.get("csr") or kubelet_request(host), "now": int(time.time()), "days": 365}
     signer = {"signer_ca": host.ca, "signer_key": host.pki / "ca.key"}
-    done = host.run("kubelet_credential_sign", **{**asked, **signer, **args})
+    done = host.run("request_sign", **{**asked, **signer, **args})
     assert done.stdout.splitlines()[-1] == "@done", done
     value = next(line for line in done.stdout.splitlines() if line.startswith("@value cert ")).split()[2]
     return ssl.DER_cert_to_PEM_cert(base64.b64decode(value))
@@ -177,3 +177,32 @@ def test_of_two_cas_an_administrator_is_signed_by_the_keys_own(host: Host, signe
     seen = str(host.root / "seen.crt")
     assert ": OK" in openssl("verify", "-CAfile", str(cas[signer]), seen)
     assert "@did waited 1 s for: what never comes" in done.stdout  # whatever limit each question has
+
+
+def test_another_host_signs_the_request_of_one_without_the_key(host: Host) -> None:
+    crt, key = host.sign("peer", "/CN=e2", sans=SANS)
+    old = key.read_text()
+    row = host.row("etcd-peer", crt, key).replace("ca.key", "elsewhere.key")
+    asked = host.renew(row, requested=["etcd-peer"]).stdout
+    assert key.read_text() == old
+    csr = next(line for line in asked.splitlines() if line.startswith("@value request.etcd-peer ")).split()[2]
+    pem = signed_for_kubelet(host, csr=csr, subject="CN=e2", extensions=[f"subjectAltName={SANS}"])
+    done = host.renew(row, signed=[f"etcd-peer|{base64.b64encode(ssl.PEM_cert_to_DER_cert(pem)).decode()}"])
+    assert done.stdout.splitlines()[-1] == "@done", done
+    assert crt.read_text() == pem
+    assert openssl("pkey", "-pubout", "-in", str(key)) == openssl("x509", "-noout", "-pubkey", "-in", str(crt))
+    assert list(host.root.rglob("requested.*")) == []
+
+
+def test_each_certificate_has_its_own_lifetime(host: Host) -> None:
+    short, long = (host.sign(name, f"/CN={name}") for name in ("short", "long"))
+    host.renew(f"{host.row('short', *short)}|365", f"{host.row('long', *long)}|2000")
+    certs = (x509.load_pem_x509_certificate(crt.read_bytes()) for crt, _ in (short, long))
+    assert [(each.not_valid_after_utc - each.not_valid_before_utc).days for each in certs] == [365, 2000]
+
+
+def test_a_written_file_gets_its_selinux_label(host: Host) -> None:
+    crt, key = host.sign("server", "/CN=server")
+    host.command("restorecon", f'echo "$1" >>{host.root}/labelled')
+    host.renew(host.row("server", crt, key))
+    assert (host.root / "labelled").read_text().split() == [str(key), str(crt)]

@@ -296,7 +296,6 @@ def test_a_login_or_machine_of_no_use_is_named(head: str, why: str) -> None:
     [
         ({"workers": ["w1"]}, [], "2.19.1", "no group 'masters'"),
         ({"masters": []}, [], "2.19.1", "'masters' of the inventory is empty"),
-        ({"masters": ["a"], "workers": ["a"]}, [], "2.19.1", "host a is in both groups"),
         ({"masters": ["a"]}, ["etcd.typo"], "2.19.1", "unknown name 'etcd.typo'"),
         ({"masters": ["a"]}, {"etcd.member_data_lost": True}, "2.19.1", "must be a list"),
         ({"masters": ["a"]}, [], "2.15.3", "install 2.16 or newer"),

@@ -75,8 +75,8 @@ def test_external_etcd_leaves_nothing_open_and_its_old_files_are_nobodys() -> No
         *(without(i, ("https://etcd.example:2379",), parsed_pki("/pki", certs=(old, api))) for i in (1, 2, 3))
     )
     findings, outcomes = judge(subject, ("etcd",))
-    assert findings == ()
-    assert {o.state for o in outcomes} == {"ok", "not_applicable"}
+    assert [f.id for f in findings] == ["etcd.hosts_unlisted@m1"]
+    assert {o.state for o in outcomes} == {"ok", "not_applicable", "found"}
     assert [c.name for c in managed(subject.node("m1"))] == ["apiserver"]
     stacked = replace(subject.node("m1"), etcd=facts(1))
     assert [c.name for c in managed(stacked)] == ["etcd-server", "apiserver"]

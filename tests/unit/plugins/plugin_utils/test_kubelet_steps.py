@@ -93,7 +93,7 @@ class Machine:
         return self.run("kubelet_lib.sh kubelet_credential_request.sh")
 
     def sign(self, **args: str) -> dict[str, str]:
-        return self.run("x509.sh kubelet_credential_sign.sh", **args)
+        return self.run("x509.sh request_sign.sh", **args)
 
     def install(self, **args: str) -> dict[str, str]:
         return self.run("kubelet_lib.sh x509.sh kubelet_credential_install.sh", **args)

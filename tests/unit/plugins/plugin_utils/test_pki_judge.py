@@ -58,7 +58,7 @@ def test_everything_expired_is_one_renewal_of_all_and_a_refresh(master: Master) 
     assert (steps[0].args["command"], steps[0].args["names"]) == ("kubeadm certs renew", ["all"])
     assert (
         steps[0].args["rows"][0]
-        == f"apiserver|pair|{PKI}/apiserver.crt|{PKI}/apiserver.key|{PKI}/ca.crt|{PKI}/ca.key|||||||29"
+        == f"apiserver|pair|{PKI}/apiserver.crt|{PKI}/apiserver.key|{PKI}/ca.crt|{PKI}/ca.key|||||||29|365"
     )
     assert [row.split("|")[::2] for row in steps[1].args["copies"]] == [["root", USER]]
     assert decide(after(node, steps)) == ({}, (), ())

@@ -28,7 +28,7 @@ def master() -> Master:
 
 def _days(step: Step) -> set[str]:
     """From how many days before its end each certificate is renewed."""
-    return {row.rpartition("|")[2] for row in step.args["rows"]}
+    return {row.split("|")[-2] for row in step.args["rows"]}
 
 
 def test_a_short_lived_certificate_decides_for_no_other(master: Master) -> None:
@@ -36,7 +36,7 @@ def test_a_short_lived_certificate_decides_for_no_other(master: Master) -> None:
     names = ["scheduler.conf", *(name for name in PAIRS if name != "apiserver")]  # so many that all are renewed
     master.age, master.days = {"apiserver": 2}, {**dict.fromkeys(names, 6), "apiserver": 5}
     _, (step,), _ = decide(master.node())
-    days = {row.partition("|")[0]: row.rpartition("|")[2] for row in step.args["rows"]}
+    days = {row.partition("|")[0]: row.split("|")[-2] for row in step.args["rows"]}
     assert days["apiserver"] == "3"
     assert [name for name in names if int(days[name]) <= 6] == []
 

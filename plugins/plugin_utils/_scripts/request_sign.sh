@@ -1,5 +1,7 @@
 # shellcheck shell=sh
-# On a master that has the CA's key: sign a node's request, if it is only for that node's identity.
+# On a host that has the CA's key: sign a node's request, if it is for KR_ARG_SUBJECT, with KR_ARG_EXTENSIONS and none
+# of its own. By default, these are the ones of its kubelet's client certificate.
+KR_WANTED=${KR_ARG_SUBJECT:-CN=system:node:$KR_ARG_NODE_NAME,O=system:nodes}
 kr_have openssl || kr_refuse no_openssl "openssl is not installed on the signing control plane node"
 KR_APART=$(($(date +%s) - KR_ARG_NOW))
 # The question was asked some seconds ago, so the signer may be that much later.
@@ -12,7 +14,7 @@ case $KR_SAID in
   *) kr_refuse request "the signature of the request is not valid" ;;
 esac
 KR_SUBJECT=$(printf '%s\n' "$KR_SAID" | sed -n 's/^subject= *//p')
-[ "$KR_SUBJECT" = "CN=system:node:$KR_ARG_NODE_NAME,O=system:nodes" ] ||
+[ "$KR_SUBJECT" = "$KR_WANTED" ] ||
   kr_refuse request "the request is for $KR_SUBJECT, not for node $KR_ARG_NODE_NAME"
 kr_workplace
 kr_ca_of_key "$KR_ARG_SIGNER_CA" "$KR_ARG_SIGNER_KEY" >"$KR_WORK/signer.crt" ||
@@ -20,13 +22,13 @@ kr_ca_of_key "$KR_ARG_SIGNER_CA" "$KR_ARG_SIGNER_KEY" >"$KR_WORK/signer.crt" ||
 kr_x509 -in "$KR_WORK/signer.crt" -noout -checkend 0 </dev/null >/dev/null 2>&1 ||
   kr_refuse ca "the CA has expired or cannot be read"
 {
-  printf '%s\n' '[ext]' basicConstraints=critical,CA:FALSE keyUsage=critical,digitalSignature \
-    extendedKeyUsage=clientAuth
+  printf '%s\n' '[ext]' basicConstraints=critical,CA:FALSE \
+    "${KR_ARG_EXTENSIONS:-keyUsage=critical,digitalSignature${NL}extendedKeyUsage=clientAuth}"
   kr_akid "$KR_WORK/signer.crt"
 } >"$KR_WORK/ext"
 printf %s "$KR_ARG_CSR" | base64 -d | openssl req -inform DER -outform PEM -out "$KR_WORK/node.csr" 2>/dev/null
 kr_issue "$KR_WORK/node.csr" "$KR_WORK/signer.crt" "$KR_ARG_SIGNER_KEY" "$KR_WORK/ext" "$KR_ARG_DAYS" \
   "$KR_WORK/node.crt" ||
   kr_fail "openssl did not sign the certificate: $(tail -n 1 "$KR_WORK/error" 2>/dev/null)"
-kr_journal "signed CN=system:node:$KR_ARG_NODE_NAME,O=system:nodes for $KR_ARG_DAYS days"
+kr_journal "signed $KR_WANTED for $KR_ARG_DAYS days"
 kr_value cert "$(kr_x509 -in "$KR_WORK/node.crt" -outform DER </dev/null 2>/dev/null | base64 | tr -d '\n')"

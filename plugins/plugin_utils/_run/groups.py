@@ -1,0 +1,82 @@
+"""Which hosts of the inventory have which role, whatever its groups are called. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
+
+__all__ = ["ROLES", "Groups", "control_plane", "groups_of", "hosts_of", "roles_of", "unknown_groups"]
+
+Groups = Mapping[str, Collection[str]]
+
+# Our own name of each group, the variable that names others, and the words that installers use for it.
+ROLES = {
+    "masters": ("kuberevive_control_plane_groups", "masters?|control_?planes?"),
+    "workers": ("kuberevive_worker_groups", "workers?|nodes?|minions?"),
+    "etcd": ("kuberevive_etcd_groups", "etcd"),
+}
+_OF_KUBERNETES = "(?:kube|k8s|kubernetes)_?"
+_SUFFIX = "(?:_?(?:nodes?|hosts?|servers?|members?|cluster))?"
+
+
+def groups_of(variables: Mapping[str, Any]) -> dict[str, list[str]]:
+    """The hosts of each role for which the inventory has a group. A control plane node is never among the workers."""
+    groups = variables.get("groups") or {}
+    names = {role: _named(variables, variable) or _found(role, groups) for role, (variable, __) in ROLES.items()}
+    found = {
+        role: list(dict.fromkeys(str(host) for name in own for host in groups.get(name, ())))
+        for role, own in names.items()
+        if own
+    }
+    if "workers" in found:
+        masters = set(found.get("masters", ()))
+        found["workers"] = [host for host in found["workers"] if host not in masters]
+    return found
+
+
+def unknown_groups(variables: Mapping[str, Any]) -> list[str]:
+    """One sentence for each group that a variable names, and that the inventory lacks."""
+    groups = variables.get("groups") or {}
+    return [
+        f"{variable} names the group {name!r}, but the inventory only has: {', '.join(sorted(groups))}"
+        for variable, __ in ROLES.values()
+        for name in _named(variables, variable)
+        if name not in groups
+    ]
+
+
+def hosts_of(groups: Groups) -> list[str]:
+    """All hosts of the cluster, the control plane first. groups: of groups_of."""
+    return list(dict.fromkeys(host for role in ROLES for host in groups.get(role, ())))
+
+
+def control_plane(groups: Groups) -> list[str]:
+    """The hosts of the API servers and of etcd."""
+    return list(dict.fromkeys((*groups.get("masters", ()), *groups.get("etcd", ()))))
+
+
+def roles_of(host: str, groups: Groups) -> tuple[str, ...]:
+    """As Node.groups has them."""
+    return tuple(role for role in ROLES if host in groups.get(role, ()))
+
+
+def _found(role: str, groups: Groups) -> list[str]:
+    """Only the most specific names count: beside kube_master, a group master may be that of a database."""
+    plain = {name: re.sub("[-.]", "_", name.lower()) for name in groups}
+    words = f"(?:{ROLES[role][1]}){_SUFFIX}"
+    ranks = ([name for name in groups if re.fullmatch(each, plain[name])] for each in (_OF_KUBERNETES + words, words))
+    return [role] if role in groups else next(filter(None, ranks), [])
+
+
+def _named(variables: Mapping[str, Any], variable: str) -> list[str]:
+    """The hosts of a play are chosen before it has the variables of any host: then those of the first one count."""
+    value, hostvars = variables.get(variable), variables.get("hostvars")
+    is_unknown = "inventory_hostname" not in variables if value is None else "{{" in str(value)
+    first = next(iter((variables.get("groups") or {}).get("all", ())), None)
+    if is_unknown and hostvars is not None and first is not None:
+        value = hostvars[variables.get("inventory_hostname", first)].get(variable)
+    names = typed(variable, value)
+    return names if isinstance(names, list) else []
