@@ -26,7 +26,7 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from scenarios.nodes import ask
+from scenarios.nodes import ask, node_address
 from scenarios.runs import lab
 from scenarios.story import Story
 
@@ -35,8 +35,7 @@ __all__ = ["CLIENT", "RequestCount", "keep", "served"]
 CLIENT = "client.txt"  # what it came to, in the scenario's output
 _PATH = "/api/v1/namespaces/shop/configmaps/storefront"
 _NODES = "/api/v1/nodes"
-_STATUS = """cd /etc/kubernetes/pki/etcd
-curl -sf -m 10 --cacert ca.crt --cert server.crt --key server.key -d '{}' https://127.0.0.1:2379/v3/maintenance/status"""
+_STATUS = """curl -sf -m 10 --cacert $ETCD_CA --cert $ETCD_CERT --key $ETCD_KEY -d '{{}}' https://{at}:2379/v3/maintenance/status"""
 _PROCESSES = "for p in $(pgrep -x etcd); do cut -d' ' -f1,22 /proc/$p/stat; done"  # id and the tick it began at
 _PAUSE = 0.2  # seconds between two requests
 _CUT_OFF = (ConnectionResetError, BrokenPipeError, ssl.SSLEOFError)
@@ -119,12 +118,13 @@ def _not_ready(body: bytes) -> str:
 
 def _term(story: Story) -> int:
     """Of etcd: one more for each election."""
-    return int(json.loads(ask(story, story.masters[0], _STATUS))["raftTerm"])
+    first = story.members[0]
+    return int(json.loads(ask(story, first, _STATUS.format(at=node_address(story, first))))["raftTerm"])
 
 
 def _members(story: Story) -> dict[str, str]:
-    """Of each master: which process its member of etcd is."""
-    return {name: ask(story, name, _PROCESSES) for name in story.masters}
+    """Of each member of etcd: which process it is."""
+    return {name: ask(story, name, _PROCESSES) for name in story.members}
 
 
 def _same_members(before: dict[str, str], after: dict[str, str], elections: int) -> RequestCount:

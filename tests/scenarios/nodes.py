@@ -12,7 +12,7 @@ import testinfra  # type: ignore[import-untyped]  # the package has no types
 import yaml
 from cryptography.hazmat.primitives import serialization
 
-from scenarios.story import Story
+from scenarios.story import ROOT, Story
 
 __all__ = [
     "ask",
@@ -27,12 +27,13 @@ __all__ = [
     "succeeds",
 ]
 
+_PLACES = (ROOT / "lab" / "places.sh").read_text(encoding="utf-8")
 # Configuration by content; etcd's files by identity only, for a living member writes into them all the time. What is enabled or
 # masked is read from the links: systemd needs a second to list it.
 _DIGEST = r"""
 find /etc /data /var/lib/kubelet/pki /root/.kube -xdev -path '*/member/*' -prune -o -type f -print 2>/dev/null |
   sort | xargs -d '\n' sha256sum
-find /etc/kubernetes /var/lib/kubelet/pki -xdev -printf '%p %m %u:%g %y %l\n' 2>/dev/null | sort
+find /etc/kubernetes /etc/etcd* /etc/ssl/etcd /var/lib/kubelet/pki -xdev -printf '%p %m %u:%g %y %l\n' 2>/dev/null | sort
 find -H /var/lib/etcd -maxdepth 2 -printf '%p %i %m %u:%g\n' 2>/dev/null | sort
 find /var/lib/kuberevive -printf '%p %y %s\n' 2>/dev/null | sort
 grep -v Filename /proc/swaps
@@ -41,7 +42,7 @@ ls /tmp /var/tmp /dev/shm /root
 """
 _PEM = re.compile(r"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----", re.DOTALL)
 _KEYS = r"""
-find /etc/kubernetes /var/lib/kubelet/pki /var/lib/kuberevive /root/.kube -xdev -type f 2>/dev/null | sort -u |
+find /etc/kubernetes /etc/etcd /etc/ssl/etcd /var/lib/kubelet/pki /var/lib/kuberevive /root/.kube -xdev -type f 2>/dev/null | sort -u |
   while read -r f; do
     case $f in */pods/*) continue ;; esac
     if grep -q 'PRIVATE KEY-' "$f"; then sed -n '/-BEGIN.*PRIVATE KEY-/,/-END.*PRIVATE KEY-/p' "$f"; fi
@@ -62,7 +63,7 @@ def _host(config: str, name: str) -> Any:
 
 def ask(story: Story, name: str, script: str, *, rc: int | None = 0) -> str:
     """What a piece of sh prints there; rc None takes any exit code."""
-    done = connect(story, name).run("sh -c %s", script)
+    done = connect(story, name).run("sh -c %s", _PLACES + script)
     if rc is not None and done.rc != rc:
         raise AssertionError(f"{name}: rc {done.rc} instead of {rc} from: {script}\n{done.stdout}{done.stderr}")
     return str(done.stdout)
@@ -70,7 +71,7 @@ def ask(story: Story, name: str, script: str, *, rc: int | None = 0) -> str:
 
 def succeeds(story: Story, name: str, script: str) -> bool:
     """Whether a piece of sh ends with 0 there."""
-    return bool(connect(story, name).run("sh -c %s", script).rc == 0)
+    return bool(connect(story, name).run("sh -c %s", _PLACES + script).rc == 0)
 
 
 def put(story: Story, name: str, path: str, text: str, *, mode: str = "0644", owner: str = "root") -> None:

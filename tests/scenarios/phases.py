@@ -48,6 +48,15 @@ def create(story: Story) -> None:
     if story.canary == "repair":
         ask(story, "m1", _NO_CANARIES)
     (story.out / "data.json").write_text(lab("snapshot-data", "--name", story.lab), encoding="utf-8")
+    if story.layout != "kubeadm":
+        _is_left_alone(story)
+
+
+def _is_left_alone(story: Story) -> None:
+    """Before it is broken, the cluster of another installer has no finding and no unknown result."""
+    run = play(story, "recover-power-loss", "healthy")
+    if run.rc or run.changed or run.findings or run.report["could_not_tell"]:
+        raise SystemExit(f"scenario {story.name}: the healthy cluster was not called so:\n{_tail(run)}")
 
 
 def prepare(story: Story) -> None:

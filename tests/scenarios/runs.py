@@ -141,4 +141,4 @@ def lab_up(story: Story, name: str = "") -> None:
         workers,
     ]
     secrets = ["--encryption", story.encryption] if story.encryption else []
-    lab("up", "--name", name or story.lab, *kind, *secrets, timeout=3600)
+    lab("up", "--name", name or story.lab, *kind, *secrets, "--layout", story.layout, timeout=3600)

@@ -37,6 +37,7 @@ class Story:
     profile: str
     encryption: str = ""  # the provider that encrypts secrets at rest
     control_plane: str = "pods"  # or units: what runs its components
+    layout: str = "kubeadm"  # the installer that the lab looks like
     topology: str = "3+1"  # masters and workers
     database: int = 0  # MiB that etcd is filled to
     user: str = "root"  # whom the operator logs in as: root, ops or opspw
@@ -91,7 +92,7 @@ class Story:
 
     @property
     def nodes(self) -> tuple[str, ...]:
-        """The lab's machines."""
+        """The lab's nodes of Kubernetes."""
         masters, workers = (int(word) for word in self.topology.split("+"))
         return (*(f"m{n + 1}" for n in range(masters)), *(f"w{n + 1}" for n in range(workers)))
 
@@ -101,9 +102,14 @@ class Story:
         return tuple(n for n in self.nodes if n.startswith("m"))
 
     @property
+    def members(self) -> tuple[str, ...]:
+        """The machines that run etcd."""
+        return ("e1", "e2", "e3") if self.layout.startswith("etcd-") else self.masters
+
+    @property
     def on(self) -> tuple[str, ...]:
         """The machines that can be reached."""
-        return tuple(n for n in self.nodes if n not in self.off)
+        return tuple(n for n in dict.fromkeys((*self.nodes, *self.members)) if n not in self.off)
 
     @property
     def out(self) -> Path:
@@ -113,7 +119,7 @@ class Story:
     @property
     def kind(self) -> tuple[str, ...]:
         """What its lab is a copy of."""
-        return (self.profile, self.topology, self.control_plane, self.encryption, str(self.database))
+        return (self.profile, self.topology, self.control_plane, self.encryption, str(self.database), self.layout)
 
     @property
     def lab(self) -> str:

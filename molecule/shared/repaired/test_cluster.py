@@ -18,7 +18,7 @@ from scenarios.runs import lab
 from scenarios.story import Story
 
 pytestmark = pytest.mark.only.with_args(lambda story: story.ends != "refused")
-_ADMIN = "kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=15s"
+_ADMIN = "kubectl --kubeconfig $ADMIN --request-timeout=15s"
 _SERVED = "echo | openssl s_client -connect {address} 2>/dev/null | openssl x509 -noout -fingerprint -sha256"
 _ON_DISK = "openssl x509 -noout -fingerprint -sha256 -in {path}"
 # A controller of its own makes each of these: account, CA, replica set, pod, endpoints; in the end all of it goes.
@@ -39,14 +39,27 @@ _WORK = "\n".join(
 )
 _GONE = _WAIT.format(f'said=$({_ADMIN} get namespace after --ignore-not-found -o name) && [ -z "$said" ]')
 _ETCD = """
-pki=/etc/kubernetes/pki/etcd
 curl=$(command -v curl) || curl=/usr/bin/curl.off
-ask() { $curl -s -m 10 --cacert $pki/ca.crt --cert $pki/server.crt --key $pki/server.key -d "$2" "https://127.0.0.1:2379/v3/$1"; }
+ask() { $curl -s -m 10 --cacert $ETCD_CA --cert $ETCD_CERT --key $ETCD_KEY -d "$2" "https://$at:2379/v3/$1"; }
 """
 
 
 def _masters(story: Story) -> list[str]:
     return [name for name in story.masters if name in story.on]
+
+
+def _members(story: Story) -> list[str]:
+    return [name for name in story.members if name in story.on]
+
+
+def _nodes(story: Story) -> list[str]:
+    return [name for name in story.nodes if name in story.on]
+
+
+def _etcd(story: Story, name: str, question: str) -> str:
+    """kubeasz has no TLS at the loopback address."""
+    at = node_address(story, name) if story.layout == "kubeasz" else "127.0.0.1"
+    return ask(story, name, f"at={at}{_ETCD} ask {question}")
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -101,24 +114,25 @@ def test_controllers_do_their_work(story: Story) -> None:
 def test_every_node_is_ready(story: Story) -> None:
     columns = '{range .items[*]}{.metadata.name}={.status.conditions[?(@.type=="Ready")].status} {end}'
     output = ask(story, _masters(story)[0], f"{_ADMIN} get nodes -o jsonpath='{columns}'").split()
-    assert {f"{name}=True" for name in story.on} <= set(output)
+    assert {f"{name}=True" for name in _nodes(story)} <= set(output)
     assert len(output) == len(story.nodes) - len([name for name in story.allow if name.startswith("node.gone=")])
 
 
 def test_etcd_has_its_voters(story: Story) -> None:
-    for name in _masters(story):
-        members = json.loads(ask(story, name, f"{_ETCD} ask cluster/member/list '{{}}'"))["members"]
-        voters = [master for master in story.masters if f"host.gone={master}" not in story.allow]
-        assert sorted(m.get("name", "") for m in members) == voters, name
+    voters = [name for name in story.members if f"host.gone={name}" not in story.allow]
+    called = {"kubespray": lambda name: f"etcd{name[1]}", "kubeasz": lambda name: f"etcd-{node_address(story, name)}"}
+    for name in _members(story):
+        members = json.loads(_etcd(story, name, "cluster/member/list '{}'"))["members"]
+        assert sorted(m.get("name", "") for m in members) == list(map(called.get(story.layout, str), voters)), name
         assert not [m for m in members if m.get("isLearner")]
         # A linearizable read, which only a member with a quorum answers.
-        assert "header" in ask(story, name, f'{_ETCD} ask kv/range \'{{"key":"AA==","range_end":"AA==","limit":"1"}}\'')
+        assert "header" in _etcd(story, name, """kv/range '{"key":"AA==","range_end":"AA==","limit":"1"}'""")
 
 
 def test_one_etcd_cluster_with_one_history(story: Story) -> None:
     clusters, revisions = set(), []
-    for name in _masters(story):
-        header = json.loads(ask(story, name, f"{_ETCD} ask maintenance/status '{{}}'"))["header"]
+    for name in _members(story):
+        header = json.loads(_etcd(story, name, "maintenance/status '{}'"))["header"]
         clusters.add(header["cluster_id"])
         revisions.append(int(header["revision"]))
     assert len(clusters) == 1
@@ -126,18 +140,17 @@ def test_one_etcd_cluster_with_one_history(story: Story) -> None:
 
 
 def test_the_certificates_served_are_those_on_disk(story: Story) -> None:
-    pki = "/etc/kubernetes/pki"
-    for name in _masters(story):
-        address = node_address(story, name)
-        for port, path in ((6443, f"{pki}/apiserver.crt"), (2379, f"{pki}/etcd/server.crt")):
-            served = ask(story, name, _SERVED.format(address=f"{address}:{port}"))
+    for names, port, path in ((_masters(story), 6443, "$API_CERT"), (_members(story), 2379, "$ETCD_CERT")):
+        for name in names:
+            served = ask(story, name, _SERVED.format(address=f"{node_address(story, name)}:{port}"))
             assert served == ask(story, name, _ON_DISK.format(path=path)), (name, port)
 
 
 @pytest.mark.only.with_args(lambda story: not story.fails and "pki.cert_near_expiry" not in story.refuses)
 def test_no_certificate_is_near_its_end(story: Story) -> None:
     script = (
-        "for f in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /var/lib/kubelet/pki/kubelet-client-current.pem; do"
+        "for f in /etc/kubernetes/pki/*.crt /etc/kubernetes/pki/etcd/*.crt /var/lib/kubelet/pki/kubelet-client-current.pem"
+        " $API_CERT $ETCD_CERT /etc/etcd/pki/*.crt; do"
         " [ ! -e $f ] || openssl x509 -noout -checkend 2592000 -in $f >/dev/null || echo $f; done"
     )
     for name in story.on:
@@ -145,8 +158,9 @@ def test_no_certificate_is_near_its_end(story: Story) -> None:
 
 
 def test_no_worker_has_more_than_its_own_credential(story: Story) -> None:
-    for name in story.on:
-        subject = ask(story, name, "openssl x509 -noout -subject -in /var/lib/kubelet/pki/kubelet-client-current.pem")
+    pem = "{ cat $KUBELET_LOGIN; sed -n 's/.*client-certificate-data: //p' $KUBELET_LOGIN | base64 -d; }"
+    for name in _nodes(story):
+        subject = ask(story, name, f"{pem} | openssl x509 -noout -subject")
         assert f"CN = system:node:{name}" in subject, subject
         assert "O = system:nodes" in subject, subject
 
@@ -179,7 +193,7 @@ def test_backups_are_roots_alone(story: Story) -> None:
 
 
 def test_every_lease_moves(story: Story, leases: dict[str, float]) -> None:
-    wanted = {f"kube-node-lease/{name}" for name in story.on}
+    wanted = {f"kube-node-lease/{name}" for name in _nodes(story)}
     wanted |= {"kube-system/kube-controller-manager", "kube-system/kube-scheduler"}
     deadline = time.monotonic() + 45
     while True:

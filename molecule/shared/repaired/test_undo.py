@@ -18,7 +18,7 @@ _RESTORE = "etcd_quorum_restore"
 # No undo puts such a certificate back.
 _UNUSABLE = {
     *("pki.cert_expired", "pki.kubeconfig_expired", "pki.cert_not_yet_valid"),
-    *("pki.cert_unreadable", "pki.cert_untrusted", "pki.admin_conf_missing"),
+    *("pki.cert_unreadable", "pki.cert_untrusted", "pki.admin_conf_missing", "pki.certs_copied"),
 }
 _ADMINISTRATORS = "recreated clusterrolebindings kubeadm:cluster-admins"  # no undo locks them out again
 _SWAP = "host.swap_on"  # it is only back when the kubelet has been restarted: by the undo, or after its report

@@ -1,0 +1,17 @@
+says: The certificates of Kubespray's layout are renewed while a client works. Those of etcd had ten years, and get ten years.
+profile: v1.34
+layout: kubespray
+breaks:
+  - {fault: pki.certs_near_expiry}
+settle: 45 # then somebody leads again
+playbook: renew-certificates
+served: true
+finds:
+  pki.cert_near_expiry: [m1, m2, m3]
+steps:
+  certs_renew: [m1, m2, m3]
+  controller_restart: [m1, m2, m3]
+also: [component_restart]
+prove:
+  - {at: m3, sh: "openssl x509 -noout -checkend $((3648 * 86400)) -in $ETCD_CERT"}
+everyday: false # only in make test-all: kubespray-incident plays a foreign layout each day
