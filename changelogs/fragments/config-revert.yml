@@ -7,4 +7,4 @@ minor_changes:
 bugfixes:
   - >-
     A file that was edited by hand is no longer replaced with that of another node unless you allow ``config.revert``. Files that are
-    missing, empty or cut off are still restored without asking.
+    missing, empty or cut off are still restored without asking. The same holds for an invalid encryption configuration that is not empty.
