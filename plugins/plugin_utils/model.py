@@ -76,7 +76,7 @@ class Node:
         default_factory=dict
     )  # layer -> when it was read, if that was before seen_at
     history: History | None = None  # of the second look; None: the node has no problem, or that look has failed
-    runs: tuple[str, ...] = ()  # what is set up on the machine: kubelet, kubernetes, control-plane, etcd
+    runs: tuple[str, ...] = ()  # what is set up on the machine: kubelet, kubernetes, control-plane, etcd, standalone
     listed_as: tuple[str, ...] = ()  # the roles that the inventory gives it, if the machine has others
 
     def seen(self, layer: str) -> datetime | None:
@@ -176,7 +176,6 @@ class Cluster:
         others = {n.name for n in group if n.name not in proven and n.etcd is not None and addresses(n.etcd)}
         is_ours = any(n.is_master or n.name in proven for n in group)
         listed = {n.name for n in group if is_ours or not others} - others
-        listed |= {n.name for n in self.etcd_only if "masters" in n.listed_as}
         return tuple(n for n in self.hosts if n.name in proven or n.name in listed or (n.is_master and not is_ours))
 
     def is_etcd_host(self, node: Node) -> bool:

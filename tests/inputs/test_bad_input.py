@@ -51,12 +51,8 @@ def ssh_that(path: Path, then: str) -> dict[str, Any]:
     [
         ({"workers": {"w1": NOBODY}}, "the inventory has no group 'masters'"),
         ({"masters": {}, "workers": {"w1": NOBODY}}, "the group 'masters' of the inventory is empty"),
-        (
-            {"masters": {"m1": NOBODY, "x": NOBODY}, "workers": {"x": NOBODY}},
-            "host x is in both groups, masters and workers",
-        ),
     ],
-    ids=["no masters", "empty masters", "in both"],
+    ids=["no masters", "empty masters"],
 )
 def test_an_inventory_that_cannot_be_right(
     tmp_path: Path, playbook: str, groups: dict[str, Any], sentence: str

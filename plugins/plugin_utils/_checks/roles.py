@@ -19,12 +19,17 @@ _WORDS = {"masters": "a control plane node", "workers": "a worker", "etcd": "an 
 
 @check("host.role_differs", on="hosts", needs=())
 def _role_differs(node: Node, cluster: Cluster) -> Verdict:
-    """The machine does not have the role that the inventory gives it. A warning if a part of it is left out because of that.
+    """The machine does not have the role that the inventory gives it. A warning if a part of it is left out because of that,
+    critical if it has no role in this cluster.
 
     Repair: reported only, with the change to the inventory.
     """
     listed = node.listed_as or node.groups
     said = (f"in the inventory, it is {' and '.join(_WORDS[role] for role in listed)}",)
+    if node.is_etcd_only and node.listed_as and not cluster.is_etcd_host(node):
+        lacks = "its kubelet belongs to no cluster" if "kubelet" in node.runs else "there is no kubelet on this machine"
+        summary = f"{lacks}, so {node.name} is no node of this cluster"
+        return Found("critical", summary, (*said, "check whether ansible_host is a Kubernetes node"))
     if node.is_etcd_only and not cluster.is_etcd_host(node):
         summary = f"nothing shows that the API servers use the etcd on {node.name}, so that host is left alone"
         return Found(

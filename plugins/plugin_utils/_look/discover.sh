@@ -247,6 +247,7 @@ kr_roles() {
   then KR_RUNS="$KR_RUNS kubernetes"; fi
   KR_RUNS="$KR_RUNS${APISERVER_TEXT:+ control-plane}"
   [ -z "$ETCD_MANIFEST$ETCD_UNIT" ] || KR_RUNS="$KR_RUNS etcd"
+  case ${ETCD_MANIFEST:+$KUBELET_TEXT} in *--kubeconfig*) ;; *--config*) KR_RUNS="$KR_RUNS standalone" ;; esac
 }
 
 # kr_etcd_config: a unit with --config-file ignores its flags and its environment. The settings of that file, into

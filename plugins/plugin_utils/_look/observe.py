@@ -69,7 +69,9 @@ def observe(
 
 def _roles(listed: tuple[str, ...], runs: tuple[str, ...]) -> tuple[str, ...]:
     """Those of the inventory, unless the machine is certainly something else."""
-    if "etcd" in runs and "kubernetes" not in runs:
+    # A node that has lost all of /etc/kubernetes may still have its etcd, as a unit.
+    is_node = {"masters", "workers"} & set(listed) and "kubelet" in runs and "standalone" not in runs
+    if "etcd" in runs and "kubernetes" not in runs and not is_node:
         return ("etcd",)
     return ("workers", "etcd") if listed == ("etcd",) and {"kubelet", "kubernetes"} <= set(runs) else listed
 

@@ -113,8 +113,9 @@ def test_members_that_are_in_use_count_although_the_member_list_is_lost():
 @pytest.mark.parametrize(
     ("listed", "runs", "roles", "severity"),
     [
-        (("masters",), "etcd", ("etcd",), "info"),
-        (("masters",), "kubelet etcd", ("etcd",), "info"),
+        (("masters",), "etcd", ("etcd",), "critical"),
+        (("masters",), "kubelet etcd standalone", ("etcd",), "critical"),
+        (("masters", "etcd"), "kubelet etcd", ("masters", "etcd"), ""),
         (("etcd",), "kubelet kubernetes etcd", ("workers", "etcd"), "info"),
         (("workers",), "kubelet kubernetes control-plane", ("workers",), "warning"),
         (("etcd",), "etcd", ("etcd",), ""),
@@ -127,6 +128,12 @@ def test_the_machine_decides_its_role(listed, runs, roles, severity):
     assert (node.reachable, node.groups) == (True, roles)
     subject = Cluster((), NOW, etcd_only=(node,)) if node.is_etcd_only else Cluster((node,), NOW)
     assert role_findings(subject) == [("a", severity)] * bool(severity)
+
+
+def test_a_member_of_this_cluster_among_the_masters_is_treated_as_an_etcd_host():
+    subject = external(facts(1), facts(2), facts(3))
+    subject = replace(subject, etcd_only=tuple(replace(each, listed_as=("masters",)) for each in subject.etcd_only))
+    assert role_findings(subject) == [("e1", "info"), ("e2", "info"), ("e3", "info")]
 
 
 def test_the_inventory_gets_a_group_of_etcd_hosts():
