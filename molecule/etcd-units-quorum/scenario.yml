@@ -7,8 +7,7 @@ breaks:
 allow: [etcd.quorum_restore=e1]
 finds:
   etcd.member_data_lost: [e2, e3]
-  etcd.quorum_lost: [e1]
-follows: ["apiserver.*", "controllers.*", "node.*", etcd.start_unsafe, etcd.member_unreachable]
+follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.member_unreachable]
 steps:
   etcd_hold: [e2, e3]
   etcd_quorum_restore: [e1]

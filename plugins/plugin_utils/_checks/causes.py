@@ -1,6 +1,6 @@
 """Names the cause of each finding, by what the checks declare, and puts root causes first.
 
-A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master), "code@mount" (on the
+A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master or etcd host), "code@mount" (on the
 same node, if the missing file belongs on the unmounted disk) or "code@probes" (on any node, if the role that lets in the kubelet's
 probes is missing) or "code@own" (on the same node, if the component of that finding fails for a reason of its own).
 The first match wins, so the most direct cause comes first.
@@ -155,7 +155,7 @@ def without(
 
 def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, str, str], str]:
     """The first finding of each code: on each node, on any, on any master."""
-    masters = {node.name for node in cluster.masters}
+    masters = {node.name for node in cluster.control_plane}
     first: dict[tuple[str, str, str], str] = {}
     for each in findings:
         first.setdefault((each.code, "same", each.host), each.id)

@@ -52,6 +52,11 @@ def test_a_lost_member_on_a_worker_is_found():
     assert "etcd.member_data_lost@w1" in codes(decide(on_workers(facts(1), facts(2, **EMPTY)))[0])
 
 
+def test_lost_members_on_etcd_hosts_explain_the_lost_quorum():
+    findings = decide(external(facts(1, **SILENT), facts(2, **EMPTY), facts(3, **EMPTY)))[0]
+    assert [f.cause for f in findings if f.code == "etcd.quorum_lost"] == ["etcd.member_data_lost@e2"]
+
+
 def test_a_lost_member_on_an_etcd_host_is_replaced():
     assert decide(external(facts(1), facts(2), facts(3)))[0] == ()
     assert kinds(decide(external(facts(1), facts(2, **EMPTY), facts(3)))[1]) == [
