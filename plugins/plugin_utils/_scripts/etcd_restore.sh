@@ -26,11 +26,23 @@ kr_take_program() {
   # etcd does not start if a variable and a flag set the same, and these flags are given to the copy.
   tr '\000' '\n' <"/proc/$kr_pid/environ" | grep '^ETCD_' |
     grep -vE '^ETCD_(DATA_DIR|WAL_DIR|FORCE_NEW_CLUSTER|LISTEN_(CLIENT|PEER)_URLS)=' >"$KR_TRIAL/settings"
-  ! grep -qE -e '^--?config-file' -e '^ETCD_CONFIG_FILE=' "$KR_TRIAL/flags" "$KR_TRIAL/settings" ||
-    kr_refuse config_file "etcd takes its settings from a file here (--config-file), which no flag can change"
+  kr_take_config
   if ! cp "/proc/$kr_pid/exe" "$KR_TRIAL/etcd" || ! kr_limit 20 "$KR_TRIAL/etcd" --version >/dev/null 2>&1; then
     kr_refuse program "the program of etcd cannot be run outside of its container"
   fi
+}
+
+# kr_take_config: with --config-file, etcd ignores flags and variables, so the copy needs a file of its own: the
+# member's, without the settings that kr_try adds.
+kr_take_config() {
+  kr_file=$(sed -n -e 's/^ETCD_CONFIG_FILE=//p' -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' \
+    "$KR_TRIAL/settings" "$KR_TRIAL/flags" | tail -n 1)
+  [ -n "$kr_file" ] || return 0
+  awk '/^[^ \t#-]/ { ours = /^(data-dir|wal-dir|force-new-cluster|listen-(client|peer)-urls) *:/ } !ours' \
+    "/proc/$kr_pid/root$kr_file" >"$KR_TRIAL/config" && grep -q '^[a-z-]*:' "$KR_TRIAL/config" ||
+    kr_refuse config_file "$kr_file, the configuration of etcd, is unreadable, or not YAML with one setting per line"
+  printf 'etcd\n--config-file=%s\n' "$KR_TRIAL/config" >"$KR_TRIAL/flags"
+  : >"$KR_TRIAL/settings"
 }
 
 kr_copy() {
@@ -44,11 +56,15 @@ kr_try() {
   set --
   while IFS= read -r kr_word; do set -- "$@" "$kr_word"; done <"$KR_TRIAL/flags"
   shift
+  for kr_word in "data-dir=$KR_TRIAL" "wal-dir=$KR_TRIAL/member/wal" force-new-cluster=true \
+    "listen-client-urls=$KR_ARG_ENDPOINT" "listen-peer-urls=${kr_peer%%:*}://127.0.0.1:${kr_peer##*:}"; do
+    if [ -f "$KR_TRIAL/config" ]; then printf '%s: %s\n' "${kr_word%%=*}" "${kr_word#*=}" >>"$KR_TRIAL/config"
+    else set -- "$@" "--$kr_word"; fi
+  done
   (
     # shellcheck disable=SC2163 # each line is NAME=VALUE
     while IFS= read -r kr_word; do export "$kr_word"; done <"$KR_TRIAL/settings"
-    exec "$KR_TRIAL/etcd" "$@" --data-dir="$KR_TRIAL" --wal-dir="$KR_TRIAL/member/wal" --force-new-cluster \
-      --listen-client-urls="$KR_ARG_ENDPOINT" --listen-peer-urls="${kr_peer%%:*}://127.0.0.1:${kr_peer##*:}"
+    exec "$KR_TRIAL/etcd" "$@"
   ) >"$KR_TRIAL/log" 2>&1 9>&- &
   KR_TRIAL_PID=$!
 }

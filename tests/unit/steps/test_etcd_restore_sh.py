@@ -77,6 +77,33 @@ def test_a_copy_that_answers_takes_the_place_of_the_data(node: Node, shell: list
     assert node.read("kubelet") == "active\n"
 
 
+def test_the_copy_gets_a_configuration_file_of_its_own(node, shell, monkeypatch):
+    (node.home / "etcd.yml").write_text(f"data-dir:\n  {node.home}/etcd\nname: m2\nforce-new-cluster: false")
+    monkeypatch.setenv("ETCD_CONFIG_FILE", f"{node.home}/etcd.yml")
+    survivor(node, '{"header":{"revision":"42"},"count":"7"}')
+    trial = node.home / "etcd/kuberevive-restore"
+    program(node.home / "bin/curl", node.read("bin/curl").replace("\n", f"\ncp {trial}/config {node.home}/used\n", 1))
+    answer = node.run(shell, "", **RESTORE)
+    assert answer.returncode == 0, answer.stdout + answer.stderr
+    assert node.read("used").splitlines() == [
+        "name: m2",
+        f"data-dir: {trial}",
+        f"wal-dir: {trial}/member/wal",
+        "force-new-cluster: true",
+        "listen-client-urls: https://127.0.0.1:2379",
+        "listen-peer-urls: https://127.0.0.1:2380",
+    ]
+
+
+def test_a_configuration_file_in_json_is_refused_before_etcd_is_stopped(node, shell, monkeypatch):
+    (node.home / "etcd.json").write_text('{"name": "m2"}')
+    monkeypatch.setenv("ETCD_CONFIG_FILE", f"{node.home}/etcd.json")
+    survivor(node, "")
+    answer = node.run(shell, "", **RESTORE)
+    assert "not YAML with one setting per line" in answer.stdout
+    assert "stop" not in node.read("systemctl.log")
+
+
 @pytest.mark.parametrize("answer", ['{"header":{"revision":"41"},"count":"7"}', '{"header":{"revision":"42"}}'])
 def test_after_a_copy_that_lacks_something_all_is_as_it_was(node: Node, shell: list[str], answer: str) -> None:
     survivor(node, answer)
