@@ -11,7 +11,7 @@ from ansible.plugins.lookup import LookupBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import ROLES, groups_of, hosts_of
 
 
-class LookupModule(LookupBase):
+class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no type information
     """What Ansible loads."""
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:

@@ -1,8 +1,8 @@
 """Names the cause of each finding, by what the checks declare, and puts root causes first.
 
-A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master or etcd host), "code@mount" (on the
-same node, if the missing file belongs on the unmounted disk) or "code@probes" (on any node, if the role that lets in the kubelet's
-probes is missing) or "code@own" (on the same node, if the component of that finding fails for a reason of its own).
+A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master or etcd host),
+"code@mount" (on the same node, if the missing file belongs on the unmounted disk), "code@probes" (on any node, if the role that lets in
+the kubelet's probes is missing) or "code@own" (on the same node, if the component of that finding fails for a reason of its own).
 The first match wins, so the most direct cause comes first.
 """
 

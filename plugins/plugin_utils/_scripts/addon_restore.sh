@@ -41,8 +41,19 @@ kr_addon_ready() {
   case $KR_BODY in *'"readyReplicas":'[1-9]* | *'"numberReady":'[1-9]*) ;; *) return 1 ;; esac
 }
 
+# kr_addon_of_installer NAME: an installer such as Kubespray makes the add-on itself, with other names and settings.
+kr_addon_of_installer() {
+  case $1 in coredns) kr_part=dns ;; *) kr_part=proxy ;; esac
+  ! printf '%s\n' "$KR_STORED" | sed -n "/^$kr_part:/,/^[a-z]/p" | grep -q '^ *disabled: *true' || return 0
+  [ "$1" = coredns ] && kr_with 8 GET /api/v1/namespaces/kube-system/services/coredns && [ "$KR_CODE" = 200 ]
+}
+
 KR_STORED=$(kr_kubectl get configmap kubeadm-config -o 'jsonpath={.data.ClusterConfiguration}') ||
   kr_refuse no_config "ConfigMap kubeadm-config could not be read"
+for kr_addon in $KR_ARG_ADDONS; do
+  ! kr_addon_of_installer "$kr_addon" ||
+    kr_refuse not_ours "$kr_addon of this cluster does not come from kubeadm: let your installer create it again"
+done
 kr_minor=$(printf '%s\n' "$KR_STORED" | sed -n 's/^kubernetesVersion: *"*\(v[0-9]*\.[0-9]*\).*/\1/p')
 case $(kr_limit 20 kubeadm version -o short 2>/dev/null) in
   "${kr_minor:-?}".*) ;;

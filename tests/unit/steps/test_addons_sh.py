@@ -58,6 +58,22 @@ def test_a_kubeadm_of_another_version_installs_nothing(machine: Machine) -> None
     assert not (machine.root / "bin/kubeadm.config").exists()
 
 
+@pytest.mark.parametrize(
+    ("stored", "service", "refused"),
+    [
+        ("dns:\\n  disabled: true", 404, True),
+        ("dns: {}", 200, True),
+        ("dns: {}\\nproxy:\\n  disabled: true", 404, False),
+    ],
+)
+def test_kubeadm_does_not_replace_the_coredns_of_an_installer(machine, stored, service, refused):
+    kubeadm(machine, "v1.30.4")
+    machine.program("kubectl", KUBECTL.replace("kubernetesVersion:", f"{stored}\\nkubernetesVersion:"))
+    machine.answers({"GET /api/v1/namespaces/kube-system/services/coredns": [(service, "{}")]})
+    answer = machine.run(f"{LIB} addon_restore.sh", addons="coredns", precheck="1")
+    assert ("let your installer" in str(answer.refused), answer.done) == (refused, not refused)
+
+
 def test_only_the_server_of_kube_proxy_is_changed(machine: Machine) -> None:
     answer = machine.run(f"{LIB} proxy_server.sh", server="https://api.example:6443")
     assert (machine.root / "bin/kubectl.map").read_text() == MAP.replace("10.0.0.9", "api.example")
