@@ -18,6 +18,7 @@ from builders.wire import EDGE
 __all__ = ["everything", "probe_output", "probe_section", "second_look", "tool"]
 
 _OF_NETWORK = ("/sys/class/net/", "/run/systemd/netif/", "/run/NetworkManager/", "/etc/sysconfig/", "/etc/network/")
+_OF_BACKUPS = ("/var/backups/", "/var/lib/etcd[")
 _MAIN = probe_script.read_script(Path(_look.__file__).parent / "main.sh")
 
 
@@ -35,6 +36,8 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
     if root is not None:
         for place in (*("/proc/", "/var/log/", "/var/lib/cni/", "/etc/systemd/", "/run/kuberevive/"), *_OF_NETWORK):
             text = text.replace(place, f"{root}{place}")
+        for place in _OF_BACKUPS:
+            text = text.replace(f" {place}", f" {root}{place}")
     values = {**os.environ, "PATH": ":".join([*map(str, path), os.environ["PATH"]]), **env}
     done = subprocess.run(
         [*shell, "-s"], input=text, capture_output=True, text=True, env=values, timeout=60, check=False

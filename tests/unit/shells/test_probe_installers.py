@@ -52,3 +52,21 @@ def test_programs_are_found_beside_those_of_the_units(shell, tmp_path):
 def test_a_balancer_at_the_loopback_address_is_not_the_api_server(shell, places, said):
     script = f'KR_ONCE=1 KR_PORTS=" 6443={places} "; kr_listens_at 6443 10.0.0.1 && echo "$KR_AT" || echo no'
     assert probe_output(shell, script).strip() == said
+
+
+@pytest.mark.parametrize("kept", ["var/backups", "var/backups/kube_etcd", "var/lib/etcd-backup/timer"])
+def test_the_snapshots_of_kubespray_and_kubekey_are_found(shell, tmp_path, kept):
+    snapshot = tmp_path / kept / "etcd-2026-12-01-02-00-01/snapshot.db"
+    snapshot.parent.mkdir(parents=True)
+    snapshot.write_text("x")
+    said = probe_section(shell, f"kr_dir={tmp_path}/data; kr_etcd_snapshots", root=tmp_path)
+    assert str(snapshot) in said.all("snapshot")
+
+
+@pytest.mark.parametrize(("directory", "said"), [("timers.target.wants", "k8s-certs-renew.timer"), ("disabled", "")])
+def test_an_enabled_timer_that_renews_certificates_is_seen(shell, tmp_path, directory, said):
+    link = tmp_path / "etc/systemd/system" / directory / "k8s-certs-renew.timer"
+    link.parent.mkdir(parents=True)
+    link.symlink_to("../k8s-certs-renew.timer")
+    script = f"KR_PKI={tmp_path} KR_CONF_DIR={tmp_path}; kr_section_pki"
+    assert probe_section(shell, script, root=tmp_path).value("timer") == said

@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 from builders.captured import captured, changed
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.owner import of_managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import unit_restore
@@ -131,3 +132,10 @@ def test_a_stopped_balancer_of_one_node_is_started():
 def test_units_that_pods_need(name, enabled, is_started):
     steps = judged(with_unit(HEALTHY, "w1", name, active="inactive", enabled=enabled)).steps
     assert [name in each.title for each in steps] == [True] * is_started
+
+
+@pytest.mark.parametrize(("name", "is_named"), [("apiserver", True), ("etcd-server", False)])
+def test_the_timer_of_an_installer_is_named_for_the_certificates_that_it_renews(name, is_named):
+    cluster = changed(captured("current", "healthy"), "m1", "pki", timer="k8s-certs-renew.timer")
+    node = cluster.masters[0]
+    assert ("k8s-certs-renew.timer renews it" in of_managed(node.pki.cert(name), node, cluster).why) is is_named
