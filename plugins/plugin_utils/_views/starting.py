@@ -26,9 +26,13 @@ def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
 
 
 def is_restarted_in_vain(node: Node, component: str) -> bool:
-    """Whether systemd is waiting to start the runtime or the kubelet again, after it has done so more than once."""
+    """Whether systemd keeps starting the runtime or the kubelet again, and has done so more than once."""
     unit = _unit(node, component)
-    return unit is not None and unit.active == "activating" and unit.result != "success" and unit.restarts > 1
+    if unit is None or unit.restarts <= 1:
+        return False
+    # At each start the kubelet's unit is active for a moment, even if its program cannot be run at all.
+    is_gone = component == "kubelet" and node.kubelet is not None and not node.kubelet.running
+    return (unit.active == "activating" and unit.result != "success") or (unit.active == "active" and is_gone)
 
 
 def is_starting(cluster: Cluster, node: Node) -> bool:

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report import cannot_settle
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.starting import is_restarted_in_vain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
 
 registry.load()
@@ -124,6 +125,13 @@ def test_a_runtime_that_systemd_starts_in_vain_is_not_started_and_nothing_is_awa
     assert (judgement.steps, [each.kind for each in judgement.refusals]) == ((), ["runtime_start", "kubelet_start"])
     assert "nonsense" in judgement.refusals[0].reason
     assert cannot_settle(judgement)
+
+
+@pytest.mark.parametrize(("running", "is_looping"), [(False, True), (True, False)])
+def test_a_kubelet_that_is_seen_at_the_moment_of_a_restart_is_in_the_loop(running, is_looping):
+    units = (replace(u, restarts=5) if u.name == "kubelet" else u for u in HEALTHY.node("w1").host.units)
+    cluster = changed(changed(HEALTHY, "w1", "host", units=tuple(units)), "w1", "kubelet", running=running)
+    assert is_restarted_in_vain(cluster.node("w1"), "kubelet") is is_looping
 
 
 @pytest.mark.parametrize("cluster", [looping("success"), looping(attempts={("disk_space", "w1"): "done"})])
