@@ -167,7 +167,14 @@ def _store(lab: Lab) -> None:
     )
     for space in ("kube-public", "kube-system"):
         names = kubectl(lab, "-n", space, "get", kinds, "-o", "name").split()
-        kubectl(lab, "-n", space, "delete", *(name for name in names if name.partition("/")[2].startswith(own)))
+        kubectl(
+            lab,
+            "-n",
+            space,
+            "delete",
+            "--ignore-not-found",
+            *(name for name in names if name.partition("/")[2].startswith(own)),
+        )
     role = "--clusterrole=system:kubelet-api-admin"
     kubectl(lab, "create", "clusterrolebinding", "kubernetes-crb", role, "--user=kubernetes")
 
