@@ -82,7 +82,7 @@ def with_flags(flags: Iterable[str], changes: Mapping[str, str | None]) -> list[
 
 def balancer_config(lab: Lab) -> str:
     """For one on a node's loopback address. Like nginx, it only notices a server that refuses connections."""
-    servers = (f"  server {node.name} {node.ip}:6443\n" for node in lab.nodes if node.role == "master")
+    servers = (f"  server {node.name} {node.ip}:6443\n" for node in lab.control_plane_nodes)
     timeouts = "".join(f"  timeout {name}\n" for name in ("connect 1s", "client 10m", "server 10m"))
     head = "global\n  maxconn 500\nlisten api\n  bind 127.0.0.1:6443\n  mode tcp\n  retries 3\n  option redispatch 1\n"
     return head + timeouts + "".join(servers)

@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
     with_key,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import User, read_kubeconfig
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.layout import Layout
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 
 __all__ = ["Cert", "OpenKey", "PkiFacts", "Served", "parse"]
@@ -61,7 +62,7 @@ class PkiFacts:
     served: tuple[Served, ...] = ()
     kubeadm: str = ""  # version, or empty if it is not installed
     renew_command: str = ""  # "kubeadm certs renew" | "kubeadm alpha certs renew" | ""
-    conf_dir: str = "/etc/kubernetes"
+    conf_dir: str = Layout.conf_dir
     other_admin_conf: str = ""  # see Layout
     timer: str = ""  # the installer's own, which renews certificates
     apiserver: str = ""  # host:port of this node's own apiserver by its flags
@@ -115,7 +116,7 @@ def parse(section: Section) -> PkiFacts:
         served=_served(section, found),
         kubeadm=kubeadm,
         renew_command=_renew_command(kubeadm),
-        conf_dir=section.value("conf_dir", "/etc/kubernetes"),
+        conf_dir=section.value("conf_dir", Layout.conf_dir),
         other_admin_conf=section.value("admin_conf"),
         timer=section.value("timer"),
         apiserver=section.value("apiserver"),

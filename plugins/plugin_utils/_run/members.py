@@ -39,6 +39,7 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
 
     stored: what a database of etcd has, for when no API server responds: members as name=url, other nodes by address.
     """
+    external = _external(inspected)
     found: dict[str, Machine] = {}
     others: dict[str, str] = {}  # another address of the same machine
     for node in inspected:
@@ -51,7 +52,7 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
         name = names_of(node)[0] if node.reachable else node.name
         name = node.host.hostname or name if node.is_etcd_only and node.host else name
         has_etcd = bool(node.etcd and node.etcd.present)
-        master = bool(node.apiserver and node.apiserver.present) or (has_etcd and node.name not in _external(inspected))
+        master = bool(node.apiserver and node.apiserver.present) or (has_etcd and node.name not in external)
         found[node.name] = Machine(
             name, node.name, master and not node.is_etcd_only, True, node.why, has_etcd, not node.is_etcd_only
         )
@@ -69,7 +70,7 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
         for each in node.controllers.nodes
         for address in each.addresses
     }
-    for address in sorted(_external(inspected)):
+    for address in sorted(external):
         place = others.get(address, address)
         known = found.get(place) or Machine(address, place, False)
         if known.why or not known.is_inspected:

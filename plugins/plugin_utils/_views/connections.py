@@ -98,8 +98,7 @@ def serving(cluster: Cluster) -> tuple[Node, ...]:
 
 def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:
     """Units of load balancers and virtual IPs that do not run on this node, while the endpoint that they may be for is dead to all,
-    or is this node's own. One
-    that is disabled may be left from before the cluster got another load balancer.
+    or is this node's own. One that is disabled may be left from before the cluster got another load balancer.
     """
     failed = dead_endpoints(cluster).get(node.name)
     is_needed = failed.to.address.startswith("127.") if failed else False

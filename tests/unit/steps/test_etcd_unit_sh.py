@@ -155,12 +155,16 @@ def test_a_flag_in_quotes_of_its_own_is_refused_before_anything_is_stopped(node:
     assert (node.home / "etcd/member/snap/db").exists()
 
 
+def rejoin(shell, file):
+    text = confined("\n".join(sh_text(name) for name in ("lib.sh", "unit_hold.sh")), file.parent)
+    text += f"\nkr_unit_rejoin {file} m1=a,m2=b\n"
+    return subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
+
+
 def test_a_configuration_file_gets_the_new_members(shell: list[str], tmp_path: Path) -> None:
     config = tmp_path / "etcd.yml"
     config.write_text("initial-cluster-state: new\ninitial-cluster: m1=a\ninitial-cluster-token: t\n")
-    text = confined("\n".join(sh_text(name) for name in ("lib.sh", "unit_hold.sh")), tmp_path)
-    text += f"\nkr_unit_rejoin {config} m1=a,m2=b\n"
-    done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
+    done = rejoin(shell, config)
     assert done.stdout == 'initial-cluster: "m1=a,m2=b"\ninitial-cluster-state: existing\ninitial-cluster-token: t\n'
 
 
@@ -168,9 +172,7 @@ def test_of_a_flag_that_is_given_twice_no_old_value_stays(shell: list[str], tmp_
     """etcd takes the last one."""
     unit = tmp_path / "etcd.service"
     unit.write_text("ExecStart=/bin/etcd --initial-cluster=m1=a --name=m1 --initial-cluster m1=b --data-dir=/d\n")
-    text = confined("\n".join(sh_text(name) for name in ("lib.sh", "unit_hold.sh")), tmp_path)
-    text += f"\nkr_unit_rejoin {unit} m1=a,m2=b\n"
-    done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
+    done = rejoin(shell, unit)
     flags = flag_values(flags_of(done.stdout.split()[1:]))
     assert flags == {
         "initial-cluster": "m1=a,m2=b",
