@@ -79,3 +79,7 @@
 - reason: A torn power cut has left it, and it was repaired there (docs/testing.md). Unit tests judge the log of that member.
   codes:
     - etcd.data_inconsistent
+- reason: Reported only, from one value that the probe reads; unit tests judge it.
+  codes:
+    - etcd.unit_damaged
+    - host.ipv6_forward_off

@@ -17,13 +17,13 @@ from builders.situations import crowd, refusing
 from builders.without import without
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import StepKind
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 __all__ = ["FORMER_ALERTS", "files"]

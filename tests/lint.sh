@@ -35,25 +35,29 @@ as_one() {
   (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck --norc -e "$excluded" -s sh -x -a -P . -)
 }
 probe() { as_one _look lib.sh discover.sh "${sections[@]}" main.sh; }
-step() { as_one _scripts lib.sh waiting.sh "$1"; }
+step() { as_one _sh lib.sh waiting.sh "$1"; }
 steps() {
   local script rc=0
-  for script in "$plugin_utils"/_scripts/*.sh; do step "${script##*/}" || rc=1; done
+  for script in "${of_steps[@]}"; do step "../${script#"$plugin_utils"/}" || rc=1; done
   return "$rc"
 }
 in_three_shells() {
   local script rc=0
-  for script in "$plugin_utils"/_look/*.sh "$plugin_utils"/_scripts/*.sh; do
+  for script in "${of_nodes[@]}"; do
     dash -n "$script" && bash --posix -n "$script" && busybox sh -n "$script" || rc=1
   done
   return "$rc"
 }
 types() { mypy --strict --cache-dir ".mypy_cache/${1##*/}" "$@"; } # they run at once: each needs its own database
 narrow() { # what is wider than 120 columns, with its file and line
-  ! LC_ALL=C.UTF-8 grep -nHE '^.{121}' "$plugin_utils"/_look/*.sh "$plugin_utils"/_scripts/*.sh "${scripts[@]}"
+  ! LC_ALL=C.UTF-8 grep -nHE '^.{121}' "${of_nodes[@]}" "${scripts[@]}"
 }
 
-sections=()
+of_nodes=("$plugin_utils"/{_look,_sh,_sh/runtime,_scripts}/*.sh)
+sections=(../_sh/{process,kubeconfig,unit_log,api,reclaimable,list,rows,etcd_files}.sh) of_steps=()
+for script in "$plugin_utils"/{_sh,_sh/runtime,_scripts}/*.sh; do
+  [[ " ${sections[*]} " == *" ../${script#"$plugin_utils"/} "* ]] || of_steps+=("$script")
+done
 for script in "$plugin_utils"/_look/*.sh; do
   case ${script##*/} in lib.sh | discover.sh | main.sh) ;; *) sections+=("${script##*/}") ;; esac
 done

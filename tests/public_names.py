@@ -19,9 +19,9 @@ from typing import Any
 import yaml
 from builders.captured import captured
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar import calendar_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import calendar_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import CODES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES
@@ -91,7 +91,7 @@ def _in_files(root: Path) -> Iterator[str]:
     for source in (_playbooks, _roles, _plugins, _commands, _jobs):
         yield from source(root)
     catalogue = (root / "docs" / "catalogue.md").read_text(encoding="utf-8")  # generated from the checks
-    yield from (f"finding {code}" for code in re.findall(r"^\| `([a-z]+\.[a-z_]+)` \|", catalogue, re.MULTILINE))
+    yield from (f"finding {code}" for code in re.findall(r"^\| `([a-z]+\.[a-z0-9_]+)` \|", catalogue, re.MULTILINE))
     for path in root.glob("tests/fixtures/report/*.json"):  # generated, too
         yield from _keys("report.json", json.loads(path.read_text(encoding="utf-8")))
     for path in root.glob("extras/prometheus/**/*.rules.yml"):

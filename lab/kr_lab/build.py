@@ -11,7 +11,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from kr_lab.conda import unpack
@@ -19,7 +19,7 @@ from kr_lab.host import LabError, each, remove_tree, say
 from kr_lab.images import write_image
 from kr_lab.recipes import RECIPES, Plan, Recipe, load_plan, load_recipe, profile_names
 
-__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_profile"]
+__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_extra", "ensure_profile"]
 
 
 def _cache() -> Path:
@@ -127,14 +127,16 @@ _STAMPS: dict[str, Callable[[str], list[str]]] = {"kubernetes": _kubernetes_stam
 def _build_go(recipe: Recipe, place: Path) -> None:
     go = str(_binary([_ensure_component(load_recipe(RECIPES / _GO))], "go"))
     stamp = _STAMPS[recipe.stamp](recipe.version) if recipe.stamp else []
-    flags = ["-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", " ".join(["-s", "-w", *stamp])]
+    static = ["-linkmode=external", "-extldflags=-static"] if recipe.cgo else []  # an image has no C library
+    flags = ["-trimpath", "-buildvcs=false", "-mod=readonly", "-ldflags", " ".join(["-s", "-w", *static, *stamp])]
     if recipe.tags:
         flags += ["-tags", ",".join(recipe.tags)]
+    env = {**_GO_ENV, "CGO_ENABLED": str(int(recipe.cgo)), "CC": "gcc"}
     # One build takes all cores and much memory, and the next one reuses its packages.
     with _COMPILER:
         for number, (binary, package) in enumerate(recipe.packages.items(), 1):
             say(f"building {recipe.title} {binary} ({number}/{len(recipe.packages)}) …")
-            _run(recipe, [go, "build", *flags, "-o", str(place / "bin" / binary), package], recipe.folder, _GO_ENV)
+            _run(recipe, [go, "build", *flags, "-o", str(place / "bin" / binary), package], recipe.folder, env)
 
 
 def _build_debian(recipe: Recipe, place: Path) -> None:
@@ -254,6 +256,16 @@ def ensure_profile(profile: str) -> Profile:
         layers=plan.layers,
         control_plane={name: _binary(components, name) for name in CONTROL_PLANE},
     )
+
+
+def ensure_extra(program: str, image: str, tag: str, recipes: Sequence[str]) -> tuple[Path, Path]:
+    """A program and an image that no profile has, of those recipes. The image runs the program of its name, in the trees of all."""
+    components = each(_ensure_component, [load_recipe(RECIPES / name) for name in recipes])
+    own = [
+        _Built(replace(built.recipe, tree_in=(image,) * bool(built.recipe.tree_in)), built.place)
+        for built in components
+    ]
+    return _binary(components, program), _ensure_image(image, tag, own)
 
 
 def _main(argv: Sequence[str]) -> int:

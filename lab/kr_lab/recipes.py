@@ -34,6 +34,8 @@ class Recipe:
     packages: Mapping[str, str]
     """Go: binary -> the package it is built from."""
     tags: tuple[str, ...]
+    cgo: bool
+    """Go: it has parts in C, so its image needs the C library."""
     stamp: str
     """Go: the way the version is written into the binaries, or an empty string."""
     debian: tuple[str, ...]
@@ -116,6 +118,7 @@ def load_recipe(folder: Path) -> Recipe:
         key=_folder_key(folder, data),
         packages=_pairs(data.get("packages")),
         tags=_names(data.get("tags")),
+        cgo=bool(data.get("cgo")),
         stamp=str(data.get("stamp", "")),
         debian=_names(data.get("debian")),
         conda=_pairs(data.get("conda")),

@@ -18,8 +18,9 @@ steps:
   config_revert: [w1]
   pod_addresses: [w1]
   kubelet_cgroup: [m1]
-  kubelet_start: [m1, w1]
-also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
+  kubelet_start: [m1]
+# systemd may start the kubelet of w1 before the run gets to it.
+also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart]
 prove:
   - {at: m1, sh: "grep -qx 'failCgroupV1: false' /var/lib/kubelet/config.yaml"}
   - {at: w1, sh: "[ $(ls /var/lib/cni/networks/lab | wc -l) -lt 50 ] && [ $(find /var/lib/kuberevive -path '*/cni/networks/*' | wc -l) -gt 200 ]"}

@@ -15,7 +15,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.members import Machine, inventory, machines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import Machine, inventory, machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly

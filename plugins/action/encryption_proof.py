@@ -18,7 +18,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
     EncryptionClient,
     NotRead,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import RecordCount
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
@@ -29,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import encryption_of, ranges
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import RecordCount
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = ["ActionModule"]

@@ -10,9 +10,8 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar import calendar_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Calendar, calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import calendar_text, report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
     groups_of,
     hosts_of,

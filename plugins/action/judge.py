@@ -14,28 +14,30 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.precheck import obstacles, with_obstacles
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report, rerun, settling
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.visits import order
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.colours import colour_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.own_kubeconfig import expired_kubeconfigs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Paint, Tone, width
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun, settling
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
     groups_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_kubeconfig import expired_kubeconfigs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import Paint, Tone, width
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.told import Told
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import leaders
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Step
@@ -189,9 +191,7 @@ def _small(judgement: Judgement, cluster: Cluster, steps: list[Step]) -> dict[st
         "steps": per_host,
         "kinds": list(dict.fromkeys(step.kind for step in steps)),
         "rounds": rounds(steps),
-        "order": report.order(
-            judgement, leaders(cluster), {n.name for n in cluster.workers if not cluster.is_etcd_host(n)}
-        ),
+        "order": order(judgement, leaders(cluster), {n.name for n in cluster.workers if not cluster.is_etcd_host(n)}),
         **_counts(judgement),
         "refused": [to_plain(r) for r in judgement.refusals],
         "unknown": [{"code": o.code, "host": o.host, "why": o.why, "vital": bool(o.vital)} for o in judgement.unknown],

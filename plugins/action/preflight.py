@@ -12,13 +12,13 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.colours import colour_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.colours import colour_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.interrupted import left_behind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
     groups_of,
     hosts_of,
     unknown_groups,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.interrupted import left_behind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import (
     OF_THE_RUN,

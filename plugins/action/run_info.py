@@ -18,9 +18,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo i
     repairs_of,
     title_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.runs_table import runs_table
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import printed, width
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.runs_table import runs_table
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import printed, width
 
 __all__ = ["ActionModule"]
 

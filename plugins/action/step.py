@@ -71,8 +71,8 @@ class ActionModule(StepBase):
             yield part
 
     def _parts(self, step: Step) -> Iterator[Part]:
-        """Pipe the kind's scripts, with the step's args; of several parts _remote/<kind>.py knows the order."""
+        """Pipe the kind's scripts, with the step's args; of several parts _remote/repairs/<kind>.py knows the order."""
         if scripts := registry.KINDS[self.KIND].scripts:
             yield self.outcome(self.pipe(scripts, step.args), step.title)
         else:
-            yield from importlib.import_module(f"{_remote.__name__}.{self.KIND}").apply(self, step)
+            yield from importlib.import_module(f"{_remote.__name__}.repairs.{self.KIND}").apply(self, step)

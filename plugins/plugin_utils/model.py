@@ -96,7 +96,8 @@ class Node:
     @property
     def layout(self) -> Layout:
         """The usual one, if it was not inspected."""
-        return Layout(self.pki.conf_dir, self.pki.other_admin_conf) if self.pki is not None else Layout()
+        pki = self.pki
+        return Layout(pki.conf_dir, pki.other_admin_conf, pki.directory, pki.certs) if pki is not None else Layout()
 
 
 @dataclass(frozen=True)
@@ -251,6 +252,7 @@ class Finding:
     consent: str = ""  # name that must be in kuberevive_allow, or empty: as above
     refs: tuple[str, ...] = ()  # the pages of the manual that explain it
     settling: bool = False  # may resolve by itself within minutes (a probe not green yet, a lease not renewed yet)
+    about: str = ""  # the name of the add-on or the component, where one code stands for several
 
     @property
     def id(self) -> str:

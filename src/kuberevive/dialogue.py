@@ -9,7 +9,7 @@ from collections.abc import Collection, Sequence
 from typing import Protocol
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in, removals
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.terminal import plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
 from kuberevive import process
 from kuberevive.commands import UsageError
 from kuberevive.playbooks import Result

@@ -27,9 +27,9 @@ from unittest.mock import patch
 from bench.run import HERE, inventory, lab, line, playbook, print_table, run, seconds, ssh_config
 from builders.connected import Connected
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import step_base
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, transfer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh import step_text
 
 Times = dict[str, list[float]]
 _PKI = "/etc/kubernetes/pki/etcd"
@@ -82,8 +82,10 @@ class Bench:
                 raise SystemExit(why)
 
         def without_etcdctl() -> None:
-            read = step_base._read
-            with patch.object(step_base, "_read", lambda name: read(name).replace("{ kr_find_etcdctl", "{ false")):
+            read = step_text.read_script
+            with patch.object(
+                step_text, "read_script", lambda name: read(name).replace("{ kr_find_etcdctl", "{ false")
+            ):
                 ours()
 
         def plain() -> None:

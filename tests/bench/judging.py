@@ -13,10 +13,10 @@ from pathlib import Path
 
 from builders.situations import crowd
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._page.page import as_html, as_markdown, page_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 if __name__ == "__main__":

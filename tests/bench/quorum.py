@@ -208,7 +208,7 @@ def kept(before: dict[str, Any], after: dict[str, Any], written: int) -> str:
 
 def revisions(config: Path) -> dict[str, str]:
     """Revision of each member's database file, read by the same code for all."""
-    text = (ROOT / "plugins/plugin_utils/_look/etcd_files.sh").read_text(encoding="utf-8")
+    text = (ROOT / "plugins/plugin_utils/_sh/etcd_files.sh").read_text(encoding="utf-8")
     script = f'kr_limit() {{ shift; "$@"; }}\n{text}\nkr_etcd_revision /var/lib/etcd/member/snap/db'
     return {node: run(["ssh", "-F", config, node, script], check=False).strip() for node in MASTERS}
 

@@ -81,7 +81,7 @@ class Node:
             "etcd_user.sh",
             *script.split(),
         )
-        parts = [sh_text(name) for name in names]
+        parts = [sh_text(name, more.get("RUNTIME", "")) for name in names]
         parts[3] = text or parts[3]
         text = confined("\n".join([*head, *parts, "echo @done"]), self.home)
         text = text.replace("/etc/systemd/system", f"{self.home}/units")

@@ -80,7 +80,7 @@ def _runtime(f: runtime.RuntimeFacts) -> Rules:
     yield from _need(f, "answers", "a socket or a shim", f.socket_there or f.shim)
     yield from _need(f, "ask_error", "a failed request", not f.answers)
     yield from _need(f, "config_problem", "config", f.config)
-    yield from _need(f, "cri_error", "an accepted config", not f.config_problem.startswith(runtime.REFUSED))
+    yield from _need(f, "cri_error", "an accepted config", f.config_fault != "cri_refused")
     if f.config and f.config.state not in ("ok", "missing"):
         yield "a damaged config has a config_problem", bool(f.config_problem)
     yield "a container name is listed once", _unique([c.name for c in f.containers])

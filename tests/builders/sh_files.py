@@ -4,20 +4,21 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _look, _scripts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_step as sh_file
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import runtime_files
 
-__all__ = ["PROBE", "SH_FOLDER", "sh_file", "sh_text"]
+__all__ = ["OF_PROBE", "OF_RUNTIMES", "OF_STEPS", "PROBE", "sh_file", "sh_text"]
 
-PROBE = Path(_look.__file__).parent
-SH_FOLDER = Path(_scripts.__file__).parent
+PROBE = Path(probe_script.__file__).parent
+_SHARED = sorted((PROBE.parent / "_sh").glob("*.sh"))
+_BOTH = {"process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "etcd_files"}
+OF_PROBE = [*sorted(PROBE.glob("*.sh")), *(path for path in _SHARED if path.stem in _BOTH)]
+OF_STEPS = [*sorted((PROBE.parent / "_scripts").glob("*.sh")), *(path for path in _SHARED if path.stem not in _BOTH)]
+OF_RUNTIMES = sorted((PROBE.parent / "_sh" / "runtime").glob("*.sh"))
 
 
-def sh_file(name: str) -> Path:
-    """A repair's script, or one of those that the probe has as well."""
-    return path if (path := SH_FOLDER / name).exists() else PROBE / name
-
-
-def sh_text(name: str) -> str:
-    """Its text; lib.sh with the files that every repair gets along with it."""
-    names = (name, "waiting.sh", "unit_log.sh") if name == "lib.sh" else (name,)
+def sh_text(name: str, runtime: str = "") -> str:
+    """Its text; lib.sh with the files that repairs get along with it, for that container runtime."""
+    names = (name, "waiting.sh", "unit_log.sh", *runtime_files(runtime)) if name == "lib.sh" else (name,)
     return "\n".join(sh_file(each).read_text(encoding="utf-8") for each in names)

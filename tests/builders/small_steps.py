@@ -9,8 +9,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import read_script
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, joined
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
 from builders.confined import confined
 from builders.probe_functions import tool
 from builders.sh_files import sh_file
@@ -85,8 +86,8 @@ class Machine:
         api = {"address": "10.0.0.1", "port": "6443", "ca": "/ca.crt", "cert": "", "key": "", "ca_key": ""}
         values = {**api, "conf_dir": self.root, **args}
         head = [f"KR_ARG_{name.upper()}={shlex.quote(str(value))}" for name, value in values.items()]
-        text = joined(scripts, ["KR_RUN=run1", "KR_STEP=try@m1", *head])
-        guard, last = (read_script(sh_file(name)) for name in ("guard.sh", scripts.rsplit(maxsplit=1)[-1]))
+        text = joined(scripts, ["KR_RUN=run1", "KR_STEP=try@m1", *head], str(args.get("runtime", "")))
+        guard, last = (read_script(sh_file(name)) for name in ("watchdog.sh", scripts.rsplit(maxsplit=1)[-1]))
         text = text.replace(guard, "kr_step </dev/null").replace(last, f"{output}\n{last}")
         for path, here in self.places.items():
             text = text.replace(path, str(here))

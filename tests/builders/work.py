@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import lacking
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["Work", "planned"]
@@ -33,6 +34,7 @@ class Work(StepBase):
         self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
     ) -> Answer:
         """One script on one host."""
+        assert lacking(script, args) == ""
         name, where = script.rsplit(maxsplit=1)[-1].removesuffix(".sh"), at or self.host
         self.asked.append((name, where))
         args = args if feed is None else {**args, "feed": b"".join(feed)}

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from builders.confined import abroad, confined
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import joined
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
 
 PLACES = ("/var/lib/kuberevive", "/run/kuberevive", "/dev/shm/kuberevive")
 

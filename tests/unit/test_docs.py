@@ -23,7 +23,7 @@ from kuberevive.commands import named
 ROOT = Path(__file__).resolve().parents[2]
 RUNBOOKS = sorted(path for path in (ROOT / "docs" / "runbooks").glob("*.md") if path.name != "index.md")
 PARTS = ["What you see", "What it is", "What to run", "What happens", "How to undo it"]
-_CODE = re.compile(r"`((?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node|addon)\.[a-z_]+)`")
+_CODE = re.compile(r"`((?:host|network|runtime|pki|kubelet|etcd|apiserver|rbac|controllers|node|addon)\.[a-z0-9_]+)`")
 
 registry.load()
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from kr_lab.host import LabError
-from kr_lab.layouts import external_etcd, kubeasz, kubespray
+from kr_lab.layouts import dual_stack, external_etcd, flannel, kubeasz, kubekey, kubespray, sealos
 from kr_lab.layouts.layout import KUBEADM, Layout
 
 __all__ = ["LAYOUTS", "Layout", "layout_of"]
@@ -12,6 +12,10 @@ LAYOUTS = {
     "kubeadm": KUBEADM,
     "kubespray": kubespray.LAYOUT,
     "kubeasz": kubeasz.LAYOUT,
+    "kubekey": kubekey.LAYOUT,
+    "sealos": sealos.LAYOUT,
+    "flannel": flannel.LAYOUT,
+    "dual-stack": dual_stack.LAYOUT,
     "etcd-units": external_etcd.UNITS,
     "etcd-pods": external_etcd.PODS,
 }

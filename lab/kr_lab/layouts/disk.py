@@ -13,7 +13,7 @@ import yaml
 from kr_lab.node import disk_of, inside, install, node_sh
 from kr_lab.state import Lab, Node
 
-__all__ = ["Disk", "balancer_config", "with_flags"]
+__all__ = ["Disk", "balancer_config", "local_balancer", "with_flags"]
 
 _HAPROXY = "/usr/sbin/haproxy"
 
@@ -46,6 +46,14 @@ class Disk:
     def substitute(self, path: str, pattern: str, replacement: str) -> None:
         """In place."""
         self.path(path).write_text(re.sub(pattern, replacement, self.read(path)), encoding="utf-8")
+
+    def set_flags(self, component: str, changes: Mapping[str, str | None]) -> None:
+        """In its static pod manifest. changes: as of with_flags."""
+        path = f"/etc/kubernetes/manifests/{component}.yaml"
+        pod = self.document(path)
+        command = pod["spec"]["containers"][0]["command"]
+        command[1:] = with_flags(command[1:], changes)
+        self.write(path, pod, 0o600)
 
     def programs(self, directory: str, sources: Iterable[Path]) -> None:
         """Of this machine."""
@@ -86,3 +94,19 @@ def balancer_config(lab: Lab) -> str:
     timeouts = "".join(f"  timeout {name}\n" for name in ("connect 1s", "client 10m", "server 10m"))
     head = "global\n  maxconn 500\nlisten api\n  bind 127.0.0.1:6443\n  mode tcp\n  retries 3\n  option redispatch 1\n"
     return head + timeouts + "".join(servers)
+
+
+def local_balancer(disk: Disk, name: str, address: str) -> None:
+    """A static pod that listens there. The lab has no image for it: it runs a program of the node."""
+    disk.write("/etc/nginx/nginx.conf", balancer_config(disk.lab).replace("127.0.0.1", address))
+    folders = {"etc-nginx": "/etc/nginx", "usr": "/usr", "lib": "/lib", "lib64": "/lib64"}
+    container: dict[str, Any] = {
+        "name": name,
+        "image": "registry.k8s.io/kuberevive/web:1",
+        "command": [disk.balancer(), "-db", "-f", "/etc/nginx/nginx.conf"],
+        "volumeMounts": [{"name": key, "mountPath": path, "readOnly": True} for key, path in folders.items()],
+    }
+    volumes = [{"name": key, "hostPath": {"path": path, "type": "DirectoryOrCreate"}} for key, path in folders.items()]
+    spec = {"hostNetwork": True, "priorityClassName": "system-node-critical", "containers": [container]}
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "namespace": "kube-system"}}
+    disk.write(f"/etc/kubernetes/manifests/{name}.yml", {**pod, "spec": {**spec, "volumes": volumes}}, 0o640)

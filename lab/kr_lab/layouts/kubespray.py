@@ -7,11 +7,11 @@ from typing import Any
 from kr_lab.build import Profile
 from kr_lab.layouts import stored
 from kr_lab.layouts.authority import Authority, Pair
-from kr_lab.layouts.disk import Disk, balancer_config, with_flags
+from kr_lab.layouts.disk import Disk, local_balancer, with_flags
 from kr_lab.layouts.layout import Layout
 from kr_lab.state import Lab
 
-__all__ = ["LAYOUT"]
+__all__ = ["LAYOUT", "etcd_as_units", "etcd_setting"]
 
 _SSL, _ETCD = "/etc/kubernetes/ssl", "/etc/ssl/etcd/ssl"
 _MANIFESTS = "/etc/kubernetes/manifests"
@@ -20,18 +20,31 @@ _SERVER = r"server: https://\S+"
 
 
 def _reshape(profile: Profile, lab: Lab) -> None:
-    ca = Authority.read(Disk(lab, lab.nodes[0]), "/etc/kubernetes/pki/etcd/ca").lasting(100)
-    hosts = ["localhost", "127.0.0.1", *(word for node in lab.control_plane_nodes for word in (node.name, node.ip))]
-    names = [f"{use}-{node.name}" for use in ("member", "admin", "node") for node in lab.control_plane_nodes]
-    pairs = {"ca": ca, **{name: ca.issue(f"CN=etcd-{name}", 100, hosts) for name in names}}
     for node in lab.nodes:
         disk = Disk(lab, node)
         _kubelet(disk)
         if node.role == "master":
-            _etcd(profile, disk, pairs)
             _control_plane(disk)
         else:
-            _balancer(disk)
+            local_balancer(disk, "nginx-proxy", "127.0.0.1")
+            disk.substitute("/etc/kubernetes/kubelet.conf", _SERVER, "server: https://localhost:6443")
+    etcd_as_units(profile, lab)
+
+
+def etcd_as_units(profile: Profile, lab: Lab) -> None:
+    """On the control plane nodes, with /etc/etcd.env and a PKI of its own. KubeKey has taken that over."""
+    ca = Authority.read(Disk(lab, lab.nodes[0]), "/etc/kubernetes/pki/etcd/ca").lasting(100)
+    hosts = ["localhost", "127.0.0.1", *(word for node in lab.control_plane_nodes for word in (node.name, node.ip))]
+    names = [f"{use}-{node.name}" for use in ("member", "admin", "node") for node in lab.control_plane_nodes]
+    pairs = {"ca": ca, **{name: ca.issue(f"CN=etcd-{name}", 100, hosts) for name in names}}
+    for disk in (Disk(lab, node) for node in lab.control_plane_nodes):
+        _etcd(profile, disk, pairs)
+        _etcd_client(disk)
+
+
+def etcd_setting(lab: Lab) -> dict[str, Any]:
+    """That of kubeadm's configuration for these units."""
+    return stored.external_etcd(lab.control_plane_nodes, *_CLIENT)
 
 
 def _kubelet(disk: Disk) -> None:
@@ -61,7 +74,7 @@ def _etcd(profile: Profile, disk: Disk, pairs: dict[str, Pair]) -> None:
     for stem, pair in pairs.items():
         pair.write(disk, f"{_ETCD}/{stem}.pem", f"{_ETCD}/{stem}-key.pem")
     disk.sh(f"useradd -r -M etcd; chown -R etcd:root {_ETCD}; chmod 700 {_ETCD}; chmod 640 {_ETCD}/*")
-    disk.sh(f"rm -r {_MANIFESTS}/etcd.yaml {_SSL}/etcd {_SSL}/apiserver-etcd-client.* /var/log/pods/*_etcd-*")
+    disk.sh(f"rm -r {_MANIFESTS}/etcd.yaml /etc/kubernetes/pki/*etcd* /var/log/pods/*_etcd-*")
     disk.programs("/usr/local/bin", [profile.control_plane["etcd"], profile.bins["etcdctl"], profile.bins["etcdutl"]])
     tls = {"TRUSTED_CA_FILE": "ca", "CERT_FILE": f"member-{name}", "KEY_FILE": f"member-{name}-key"}
     client = {"CACERT": "ca", "KEY": f"admin-{name}-key", "CERT": f"admin-{name}"}
@@ -83,9 +96,7 @@ def _etcd(profile: Profile, disk: Disk, pairs: dict[str, Pair]) -> None:
     disk.tell_tests(ETCD_CA=_CLIENT[0], ETCD_CERT=f"{own}.pem", ETCD_KEY=f"{own}-key.pem")
 
 
-def _control_plane(disk: Disk) -> None:
-    for name in ("apiserver", "controller-manager", "scheduler"):
-        disk.substitute(f"{_MANIFESTS}/kube-{name}.yaml", "/etc/kubernetes/pki", _SSL)
+def _etcd_client(disk: Disk) -> None:
     pod = disk.document(f"{_MANIFESTS}/kube-apiserver.yaml")
     container = pod["spec"]["containers"][0]
     changes = dict(zip(("etcd-cafile", "etcd-certfile", "etcd-keyfile"), _CLIENT, strict=True))
@@ -94,33 +105,19 @@ def _control_plane(disk: Disk) -> None:
     container["volumeMounts"].append({"mountPath": _ETCD, "name": "etcd-certs-0", "readOnly": True})
     pod["spec"]["volumes"].append({"hostPath": {"path": _ETCD, "type": "DirectoryOrCreate"}, "name": "etcd-certs-0"})
     disk.write(f"{_MANIFESTS}/kube-apiserver.yaml", pod, 0o600)
+
+
+def _control_plane(disk: Disk) -> None:
+    for name in ("apiserver", "controller-manager", "scheduler"):
+        disk.substitute(f"{_MANIFESTS}/kube-{name}.yaml", "/etc/kubernetes/pki", _SSL)
     for name in ("admin", "kubelet", "controller-manager", "scheduler"):
         disk.substitute(f"/etc/kubernetes/{name}.conf", _SERVER, "server: https://127.0.0.1:6443")
     disk.write("/root/.kube/config", disk.read("/etc/kubernetes/admin.conf"), 0o600)
 
 
-def _balancer(disk: Disk) -> None:
-    """The lab has no image of nginx: the pod runs a program of the node."""
-    disk.write("/etc/nginx/nginx.conf", balancer_config(disk.lab))
-    folders = {"etc-nginx": "/etc/nginx", "usr": "/usr", "lib": "/lib", "lib64": "/lib64"}
-    container: dict[str, Any] = {
-        "name": "nginx-proxy",
-        "image": "registry.k8s.io/kuberevive/web:1",
-        "command": [disk.balancer(), "-db", "-f", "/etc/nginx/nginx.conf"],
-        "volumeMounts": [{"name": name, "mountPath": path, "readOnly": True} for name, path in folders.items()],
-    }
-    volumes = [
-        {"name": name, "hostPath": {"path": path, "type": "DirectoryOrCreate"}} for name, path in folders.items()
-    ]
-    spec = {"hostNetwork": True, "priorityClassName": "system-node-critical", "containers": [container]}
-    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "nginx-proxy", "namespace": "kube-system"}}
-    disk.write(f"{_MANIFESTS}/nginx-proxy.yml", {**pod, "spec": {**spec, "volumes": volumes}}, 0o640)
-    disk.substitute("/etc/kubernetes/kubelet.conf", _SERVER, "server: https://localhost:6443")
-
-
 def _store(lab: Lab) -> None:
     first = f"{lab.nodes[0].ip}:6443"
-    etcd = stored.external_etcd(lab.control_plane_nodes, *_CLIENT)
+    etcd = etcd_setting(lab)
     stored.configure(lab, certificatesDir=_SSL, controlPlaneEndpoint=first, dns={"disabled": True}, etcd=etcd)
     stored.substitute(lab, "kube-system", "kubelet-config", "/etc/kubernetes/pki", _SSL)
     stored.substitute(lab, "kube-system", "kube-proxy", _SERVER, "server: https://127.0.0.1:6443")

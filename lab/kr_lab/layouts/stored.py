@@ -12,7 +12,7 @@ import yaml
 from kr_lab.cluster import kubectl
 from kr_lab.state import Lab, Node
 
-__all__ = ["configure", "external_etcd", "substitute"]
+__all__ = ["configure", "external_etcd", "substitute", "wait_for_pods"]
 
 
 def configure(lab: Lab, **settings: Any) -> None:
@@ -34,3 +34,9 @@ def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: s
     stored = json.loads(kubectl(lab, "-n", namespace, "get", "configmap", name, "-o", "json"))
     stored["data"] = {key: re.sub(pattern, replacement, text) for key, text in stored["data"].items()}
     kubectl(lab, "replace", "-f", "-", stdin=json.dumps(stored))
+
+
+def wait_for_pods(lab: Lab) -> None:
+    """Until a new pod of the workload runs, on another network than before."""
+    kubectl(lab, "-n", "shop", "delete", "pods", "--all", timeout=120)
+    kubectl(lab, "wait", "deployment", "--all", "-A", "--for=condition=Available", "--timeout=180s", timeout=200)

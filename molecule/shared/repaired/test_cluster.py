@@ -120,7 +120,8 @@ def test_every_node_is_ready(story: Story) -> None:
 
 def test_etcd_has_its_voters(story: Story) -> None:
     voters = [name for name in story.members if f"host.gone={name}" not in story.allow]
-    called = {"kubespray": lambda name: f"etcd{name[1]}", "kubeasz": lambda name: f"etcd-{node_address(story, name)}"}
+    called = dict.fromkeys(("kubespray", "kubekey"), lambda name: f"etcd{name[1]}")
+    called["kubeasz"] = lambda name: f"etcd-{node_address(story, name)}"
     for name in _members(story):
         members = json.loads(_etcd(story, name, "cluster/member/list '{}'"))["members"]
         assert sorted(m.get("name", "") for m in members) == list(map(called.get(story.layout, str), voters)), name

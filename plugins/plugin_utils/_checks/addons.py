@@ -99,6 +99,7 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             f"{name} was deleted, so {ESSENTIAL[name]}{f', unless {unsure}' if unsure else ''}",
             (again,),
             code="addon.missing",
+            about=name,
         )
     for each in silent:
         effect = f", so {ESSENTIAL[each.name]}" if each.name in ESSENTIAL else ""

@@ -76,6 +76,7 @@ class Found:
     code: str = ""  # only if one check tells several codes apart
     # "<code>@<host>", only if the check itself knows better than the table of causes; its own: none of them is its cause.
     cause: str = ""
+    about: str = ""
 
 
 Verdict = Ok | NotApplicable | CouldNotTell | Found
@@ -249,6 +250,7 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
         cause=found.cause,
         refs=refs_of(found.code or each.code, each.layer),
         settling=found.settling,
+        about=found.about,
     )
 
 

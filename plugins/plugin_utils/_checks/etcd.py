@@ -19,9 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backoff import etcd_overdue
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
-    has_more,
     is_denied,
-    is_rolled_back,
     obstacle,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
@@ -84,6 +82,21 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     return Ok()
 
 
+@check("etcd.unit_damaged", on="control_plane", needs=("etcd",))
+def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
+    """The file with the settings of an etcd that runs as a unit is empty, such as `/etc/etcd.env`.
+
+    Repair: reported only, because the files of other members have their own names and certificates.
+    """
+    facts = facts_of(node, EtcdFacts)
+    if not facts.unit:
+        return NotApplicable("etcd does not run as a unit on this node")
+    if facts.parses or not facts.empty_files:
+        return Ok()
+    summary = f"{' and '.join(facts.empty_files)} is empty, so etcd does not know its name, its data and its peers"
+    return Found("critical", summary, (f"restore it from a backup, then restart {facts.unit}.service",))
+
+
 @check(
     "etcd.member_data_lost",
     on="control_plane",
@@ -127,11 +140,11 @@ def member_data(node: Node, cluster: Cluster) -> Verdict:
         return _found(
             "etcd.member_removed", f"the etcd member of {node.name} was removed from the cluster", seen, first
         )
-    if has_more(seen.evidence):
+    if seen.has_more:
         text = f"the etcd quorum was rolled back: {node.name} has changes that the other members lack"
         keep = f"to continue with its data instead, copy {facts.data_dir}/member/snap/db to another place, and use restore-etcd.yml"
         return _found("etcd.member_data_lost", text, replace(seen, evidence=(*seen.evidence, keep)), first)
-    if seen.state == "unusable" and is_rolled_back(seen.evidence):
+    if seen.state == "unusable" and seen.is_rolled_back:
         text = f"the etcd data of {node.name} was rolled back: it lacks changes that this member had stored"
         also = older_than_others(node, cluster)
         return _found("etcd.member_data_lost", text, replace(seen, evidence=(*seen.evidence, *also)), first)

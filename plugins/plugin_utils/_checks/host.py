@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import (
     Disk,
     Freeable,
@@ -217,6 +218,26 @@ def _forwarding(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     summary = f"IPv4 forwarding is off on {node.name}, so its pods reach neither other nodes nor services"
     return Found("critical", summary, ("net.ipv4.ip_forward = 0",))
+
+
+@check("host.ipv6_forward_off", needs=("host",))
+def _ipv6_forwarding(node: Node, cluster: Cluster) -> Verdict:
+    """IPv6 forwarding is off, although the services of the cluster have IPv6 addresses.
+
+    Repair: reported only, because a node that forwards ignores router advertisements, and may lose its default route.
+    """
+    if not _has_ipv6_services(cluster):
+        return NotApplicable("services have no IPv6 addresses")
+    if facts_of(node, HostFacts).ipv6_forward is not False:
+        return Ok()
+    how = "turn it on: sysctl -w net.ipv6.conf.all.forwarding=1; with router advertisements, first set accept_ra of the interface to 2"
+    return Found("critical", f"IPv6 forwarding is off on {node.name}, so its pods only reach others by IPv4", (how,))
+
+
+@once
+def _has_ipv6_services(cluster: Cluster) -> bool:
+    flags = (flag_values(n.apiserver.flags) for n in cluster.masters if n.apiserver is not None)
+    return any(":" in each.get("service-cluster-ip-range", "") for each in flags)
 
 
 @check("host.bridge_unfiltered", needs=("host",))

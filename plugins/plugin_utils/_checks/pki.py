@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copie
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
     MANAGED,
     age,
+    authority_of,
     authority_problem,
     broken,
     future,
@@ -284,10 +285,9 @@ def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
         )
         return
     needing = [c for c in managed(node) if c.expired(cluster.now)]
+    facts = with_remote_keys(node, cluster)
     lacking = [
-        p
-        for p in (authority_problem(with_remote_keys(node, cluster), c, cluster.now) for c in needing)
-        if "'s key" in p
+        authority_problem(facts, c, cluster.now) for c in needing if _lacks_key(facts.cert(authority_of(c)), cluster)
     ]
     if lacking:
         yield Found(
@@ -341,3 +341,9 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
         ),
         settling=not waited,
     )
+
+
+def _lacks_key(ca: Cert | None, cluster: Cluster) -> bool:
+    """Whether its key is all that keeps this CA from signing."""
+    is_valid = ca is not None and ca.state == "ok" and not ca.expired(cluster.now) and not future(ca, cluster.now)
+    return ca is not None and is_valid and ca.key_state not in ("ok", "unknown", "mismatch")

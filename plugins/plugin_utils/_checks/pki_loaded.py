@@ -29,7 +29,7 @@ def keys_not_loaded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     waiting = facts_of(node, PkiFacts).not_loaded
     for name in waiting:
         summary = f"{name} still runs with the keys or CAs from before a repair"
-        yield Found("warning", summary, (f"{name} has not been restarted since they were replaced",))
+        yield Found("warning", summary, (f"{name} has not been restarted since they were replaced",), about=name)
     if not waiting:
         yield Ok()
 

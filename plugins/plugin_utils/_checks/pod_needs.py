@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import STALE, heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
@@ -159,7 +160,7 @@ def _resolver(node: Node, cluster: Cluster) -> Verdict:
 def _usual_places(node: Node) -> bool:
     """Whether the runtime reads the CNI configuration and binaries from the default paths."""
     runtime = node.runtime
-    if runtime is None or runtime.kind not in ("containerd", "docker") or runtime.shim or runtime.config_secret:
+    if runtime is None or not abilities(runtime.kind).tells_cni_paths or runtime.shim or runtime.config_secret:
         return False
     content = runtime.config.content if runtime.config is not None else ""
     paths = re.findall(r"""^\s*(?:conf_dir|bin_dirs?)\s*=\s*(.*)$""", content, re.MULTILINE)

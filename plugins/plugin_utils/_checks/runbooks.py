@@ -45,7 +45,7 @@ RUNBOOKS = {
     "no-route-to-host": "host.balancer_stopped kubelet.endpoint_unreachable network.blocked network.kubelet_blocked",
     "no-space-left-on-device": "host.disk_full host.inodes_exhausted",
     "node-is-not-ready": "node.not_ready",
-    "pods-have-no-network": "host.bridge_unfiltered host.ip_forward_off node.pod_network_broken",
+    "pods-have-no-network": "host.bridge_unfiltered host.ip_forward_off host.ipv6_forward_off node.pod_network_broken",
     "pods-stay-pending": "controllers.lease_stale controllers.unauthorized",
     "probe-failed-with-statuscode-401": "apiserver.probe_unauthorized",
     "read-only-file-system": "host.filesystem_corrupted host.readonly_root",

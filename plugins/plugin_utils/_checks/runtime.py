@@ -15,11 +15,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import (
     CRICTL,
-    REFUSED,
-    UNPARSABLE,
-    WITHOUT_CRI,
     RuntimeFacts,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import last_is, match
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import stopped_by_corruption
@@ -196,13 +194,14 @@ def _config(node: Node, cluster: Cluster) -> Verdict:
     if not problem:
         return Ok()
     donors = config_donors(node, cluster)
-    usual = "Docker does not start with it" if facts.kind == "docker" else f"{facts.kind} does not start with it"
-    if facts.kind != "docker" and facts.active == "active" and not problem.startswith(UNPARSABLE):
-        usual = f"{facts.kind} silently uses its defaults"
-    if facts.config_problem.startswith((WITHOUT_CRI, REFUSED)):
+    able = abilities(facts.kind)
+    usual = f"{able.title} does not start with it"
+    if able.takes_empty_config and facts.active == "active" and facts.config_fault != "syntax":
+        usual = f"{able.title} silently uses its defaults"
+    if facts.config_fault in ("cri_off", "cri_refused"):
         usual = "the kubelet cannot start containers"
     others = (f"it is valid on {briefly([other.name for other in donors])}",) if donors else ()
-    if not donors and facts.config.state == "empty" and facts.kind != "docker":
+    if not donors and facts.config.state == "empty" and able.takes_empty_config:
         # No node has a different one: an empty file may be normal in this cluster.
         return Found("info", f"{facts.config.path} is empty on every node that could be compared", _config_state(facts))
     found = Found("critical", f"{facts.config.path}: {problem}; {usual}", (*_config_state(facts), *others))

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_p
     parse_probes,
     ports_beside,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.layout import Layout
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import last_log_lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
@@ -64,7 +65,7 @@ class ApiserverFacts:
     service: Unit | None = None  # what systemd says of that unit
     expected: str = ""  # where the manifest should be, if there is none
     parse_error: str = ""  # why the manifest is not a Pod
-    client_ca: str = "/etc/kubernetes/pki/ca.crt"  # --client-ca-file
+    client_ca: str = f"{Layout.pki_dir}/ca.crt"  # --client-ca-file
     anonymous: bool = True  # an anonymous request got a status other than 401
     asked: bool = False  # its health could be asked: it listens and there is a tool for it
     ask_error: str = ""  # why there was no answer: curl's message

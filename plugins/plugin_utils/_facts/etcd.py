@@ -120,6 +120,7 @@ class EtcdFacts:
     unit: str = ""  # systemd unit, if etcd is not a static pod
     service: Unit | None = None  # what systemd says of that unit
     join_files: tuple[str, ...] = ()  # of a unit: the files that say how it joins (--initial-cluster)
+    empty_files: tuple[str, ...] = ()  # of a unit: those that should have its settings
     apiserver_unit: str = ""  # if kube-apiserver is not a static pod
     log_mtime: int = 0  # of the newest log, epoch seconds
     log_previous: tuple[str, ...] = ()  # last lines of the log before it: only if the newest is short
@@ -194,6 +195,7 @@ def parse(section: Section) -> EtcdFacts:
         unit=unit,
         service=service,
         join_files=section.all("told_by"),
+        empty_files=section.all("empty_file"),
         apiserver_unit=section.value("apiserver_unit"),
         listening={"yes": True, "no": False}.get(section.value("listening")),
         unreached=unreached(section),

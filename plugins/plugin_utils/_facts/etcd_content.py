@@ -1,4 +1,4 @@
-"""What the members of etcd hold, by their leader (`_look/etcd_content.sh`) and by their files (`_look/etcd_files.sh`)."""
+"""What the members of etcd hold, by their leader (`_look/etcd_content.sh`) and by their files (`_sh/etcd_files.sh`)."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ class CrowdedDirectory:
 
 @dataclass(frozen=True)
 class Freeable:
-    """What one cleanup level (rung, see ladder.sh) would free on one nearly full file system."""
+    """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
 
     mount: str
     rung: str  # rotated | journal | package | coredump | container | recent | system | mail; unfinished: not all was inspected
@@ -95,7 +95,7 @@ class MissingMount:
 
 @dataclass(frozen=True)
 class Unfinished:
-    """A repair that has begun and not ended (kr_mark_unfinished in _scripts/lib.sh)."""
+    """A repair that has begun and not ended (kr_mark_unfinished in _sh/lib.sh)."""
 
     path: str  # of the file that marks it
     run: str
@@ -130,6 +130,7 @@ class HostFacts:
     units_known: bool = False  # systemctl answered
     plane_units: tuple[str, ...] = ()  # what of the control plane is a unit here, etcd first
     ip_forward: bool | None = None  # the kernel forwards IPv4 packets; None: it has no IPv4
+    ipv6_forward: bool | None = None  # the same for IPv6
     locked_by: Holder | None = None  # the run that is repairing the cluster
     is_being_repaired: bool = False  # a script is changing its control plane, even if its run was killed
     unfinished: tuple[Unfinished, ...] = ()
@@ -166,6 +167,7 @@ def parse(section: Section) -> HostFacts:
         fstab_read_only=section.all("fstab_ro"),
         units_known=bool(units),
         plane_units=tuple(name.removesuffix(".service") for name in section.value("plane_units").split()),
+        ipv6_forward={"0": False, "1": True}.get(section.value("ipv6_forward")),
         ip_forward={"0": False, "1": True}.get(section.value("ip_forward")),
         is_being_repaired=section.value("repairing") == "yes",
         unfinished=tuple(Unfinished(*m.group(0, 1, 2)) for m in map(_MARK.fullmatch, section.all("unfinished")) if m),

@@ -1,4 +1,4 @@
-"""The one reader of kubeconfigs on the controller. What comes from a node holds no secret (see _look/kubeconfig.sh)."""
+"""The one reader of kubeconfigs on the controller. What comes from a node holds no secret (see _sh/kubeconfig.sh)."""
 
 from __future__ import annotations
 

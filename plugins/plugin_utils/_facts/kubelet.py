@@ -28,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconf
     read_kubeconfig,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import Checkpoint, checkpoints
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.layout import Layout
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import parse as parse_needs
@@ -83,7 +84,7 @@ class KubeletFacts:
     spare_clients: tuple[Cert, ...] = ()  # other dated kubelet-client-*.pem
     ca: Cert | None = None  # clientCAFile
     admin_credentials: tuple[AdminCredential, ...] = ()
-    manifests: str = "/etc/kubernetes/manifests"
+    manifests: str = Layout().manifests_dir
     fail_swap_on: bool = True
     fail_swap_known: bool = False  # a flag, a drop-in or its configuration says so
     rotates: bool = True
@@ -169,7 +170,7 @@ def parse(section: Section) -> KubeletFacts:
         spare_clients=spares,
         ca=authority,
         admin_credentials=_admins(section, client, cert_dir),
-        manifests=section.value("manifests", "/etc/kubernetes/manifests"),
+        manifests=section.value("manifests", Layout().manifests_dir),
         fail_swap_on=bool(settings.get("failSwapOn", True)),
         fail_swap_known="failSwapOn" in settings,
         rotates=bool(settings.get("rotateCertificates")),

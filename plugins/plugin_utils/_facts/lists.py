@@ -1,4 +1,4 @@
-"""Reads what kr_list of _look/list.sh prints: the lines of each list, and whether they are all."""
+"""Reads what kr_list of _sh/list.sh prints: the lines of each list, and whether they are all."""
 
 from __future__ import annotations
 

@@ -7,6 +7,7 @@ import re
 import sys
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from typing import Literal
 
 import yaml
 
@@ -14,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import lines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, read_units
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 
@@ -22,9 +24,6 @@ if sys.version_info >= (3, 11):
 
 __all__ = [
     "CRICTL",
-    "REFUSED",
-    "UNPARSABLE",
-    "WITHOUT_CRI",
     "Container",
     "Crash",
     "RuntimeFacts",
@@ -33,9 +32,7 @@ __all__ = [
 ]
 
 CRICTL = "/etc/crictl.yaml"
-WITHOUT_CRI = "it turns off the CRI plugin (disabled_plugins)"
-REFUSED = "the CRI plugin does not load with it"
-UNPARSABLE = "it cannot be parsed"
+_Fault = Literal["", "lost", "syntax", "cri_off", "cri_refused"]
 _CRI = ("cri", "io.containerd.grpc.v1.cri")
 
 # Its errors for a configuration that it does not accept; whatever else keeps it from loading has another cause.
@@ -79,6 +76,7 @@ class RuntimeFacts:
     log_tail: tuple[str, ...] = ()  # last lines of the unit's journal, only if it is not active
     active: str = ""  # the unit's ActiveState; empty: systemctl did not report it
     config_problem: str = ""  # why the configuration does not parse, or empty
+    config_fault: _Fault = ""  # of which kind that is
     imports_network: bool = False  # a file that it includes says where network plugins are
     cri_error: str = ""  # why containerd did not load its CRI plugin, if that is not the configuration's fault
     cri_refusal: str = ""  # the same if it is
@@ -100,6 +98,11 @@ class RuntimeFacts:
     ask_error: str = ""  # what the client said if the daemon did not answer
     ending: Ending = field(default_factory=Ending)
 
+    @property
+    def keeps_containers(self) -> bool:
+        """Whether they outlive a restart of the runtime."""
+        return self.live_restore or abilities(self.kind).keeps_containers
+
     def container(self, name: str) -> Container | None:
         """The newest container of that name."""
         return next((c for c in self.containers if c.name == name), None)
@@ -115,6 +118,9 @@ def parse(section: Section) -> RuntimeFacts:
     there = section.value("socket_there") == "yes"
     shim = section.value("shim")
     cri_error = "" if _refused(refusals) else _not_loaded(refusals)
+    fault, problem = _fault_of(config) if config else ("", "")
+    if config and not fault and (problem := _refused(refusals)):
+        fault = "cri_refused"
     return RuntimeFacts(
         kind=kind,
         socket=section.value("socket"),
@@ -127,7 +133,8 @@ def parse(section: Section) -> RuntimeFacts:
         log_tail=_lines(section.outputs.get("log")),
         ending=ending_of(section, "log", is_unit=True),
         active=section.value("active"),
-        config_problem=(problem_of(config) or _refused(refusals)) if config else "",
+        config_problem=problem,
+        config_fault=fault,
         imports_network=bool(section.value("imports_network")),
         cri_error=cri_error,
         cri_refusal="" if cri_error else _not_loaded(refusals),
@@ -148,21 +155,26 @@ def parse(section: Section) -> RuntimeFacts:
 
 def problem_of(config: FileFact) -> str:
     """Why Kubernetes cannot use that configuration, or empty. A file that is not there means the runtime's own defaults."""
-    if config.state in ("missing", "ok") and not config.content:
-        return ""
+    return _fault_of(config)[1]
+
+
+def _fault_of(config: FileFact) -> tuple[_Fault, str]:
+    if config.state == "missing" or (config.state == "ok" and not config.content):
+        return "", ""
     if config.state != "ok":
-        return "" if config.state == "missing" else f"it is {_STATES.get(config.state, config.state)}"
+        return "lost", f"it is {_STATES.get(config.state, config.state)}"
     if not config.content.strip():
-        return "it contains only whitespace"
+        return "lost", "it contains only whitespace"
     try:
         if config.path.endswith(".json"):
             json.loads(config.content)
         elif sys.version_info >= (3, 11):  # an older controller cannot tell
             disabled = tomllib.loads(config.content).get("disabled_plugins") or ()
-            return WITHOUT_CRI if any(str(name) in _CRI for name in disabled) else ""
+            if any(str(name) in _CRI for name in disabled):
+                return "cri_off", "it turns off the CRI plugin (disabled_plugins)"
     except ValueError as error:
-        return f"{UNPARSABLE}: {error}"
-    return ""
+        return "syntax", f"it cannot be parsed: {error}"
+    return "", ""
 
 
 def _crictl_problem(config: FileFact | None) -> str:
@@ -183,7 +195,7 @@ def _crashes(section: Section, cri_error: str) -> tuple[Crash, ...]:
 def _refused(output: Output | None) -> str:
     """What containerd said of its CRI plugin, which it did not load with that configuration."""
     error = _not_loaded(output)
-    return f"{REFUSED}: {error}" if _OF_CONFIG.search(error) else ""
+    return f"the CRI plugin does not load with it: {error}" if _OF_CONFIG.search(error) else ""
 
 
 def _not_loaded(output: Output | None) -> str:

@@ -12,13 +12,13 @@ kr_talks() {
   case $KR_FAR in *" $(printf '%02X%02X%02X%02X:%04X' "$4" "$3" "$2" "$1" "$5") "*) ;; *) return 1 ;; esac
 }
 
-# kr_server: into kr_name and kr_port the server of the kubeconfig that was just read; false: none, or an IPv6 address.
+# kr_server: into kr_name and kr_port the server of the kubeconfig that was just read; false: there is none.
 kr_server() {
   case $kr_said in *'"server": "'*) ;; *) return 1 ;; esac
   kr_name=${kr_said#*'"server": "'}
   kr_name=${kr_name%%'"'*} kr_name=${kr_name#*://} kr_name=${kr_name%%/*}
-  case $kr_name in '['*) return 1 ;; *:*) kr_port=${kr_name##*:} ;; *) kr_port=443 ;; esac
-  kr_name=${kr_name%:*}
+  case $kr_name in *']') kr_port=443 ;; *:*) kr_port=${kr_name##*:} kr_name=${kr_name%:*} ;; *) kr_port=443 ;; esac
+  kr_name=${kr_name#'['} kr_name=${kr_name%']'}
 }
 
 # kr_resolved: who knows kr_name (hosts, dns, timeout) and its address, into kr_at.
@@ -47,7 +47,7 @@ kr_resolved() {
 kr_unreached() {
   ! kr_talks "$1" "$2" || return 0
   if ! kr_have curl; then kr_val unreached "$1 $2 untried"; return; fi
-  kr_tried=$(kr_limit 3 curl -sv -m "$KR_FACTOR" --noproxy '*' -o /dev/null "http://$(kr_host "$1"):$2/" 2>&1)
+  kr_tried=$(kr_limit 3 curl -gsv -m "$KR_FACTOR" --noproxy '*' -o /dev/null "http://$(kr_host "$1"):$2/" 2>&1)
   case $kr_tried in
     *"onnected to "* | *"stablished connection to "*) ;;
     *efused*) kr_val unreached "$1 $2 refused" ;;

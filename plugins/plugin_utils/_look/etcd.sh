@@ -129,12 +129,10 @@ kr_etcd_peers() {
     kr_url=${kr_l%%[\",]*}
     case ,$kr_own, in *",$kr_url,"*) continue ;; esac
     kr_at=${kr_url#*://} kr_at=${kr_at%/}
-    case ${kr_at%:*} in
-      '['*) continue ;;
-      *[!0-9.]*) [ "$1" = unhealthy ] || continue ;;
-    esac
+    kr_port=${kr_at##*:} kr_at=${kr_at%:*} kr_at=${kr_at#'['} kr_at=${kr_at%']'}
+    case $kr_at in *[!0-9.]*) [ "$1" = unhealthy ] || continue ;; esac
     kr_n=$((kr_n + 1))
-    kr_unreached "${kr_at%:*}" "${kr_at##*:}" &
+    kr_unreached "$kr_at" "$kr_port" &
   done
   wait
 }
@@ -230,7 +228,9 @@ kr_section_etcd() {
     if [ -n "${ETCD_CONFIG:-}" ]; then
       ! grep -qs '^initial-cluster:' "$ETCD_CONFIG" || kr_val told_by "$ETCD_CONFIG"
     fi
+    [ -z "${ETCD_CONFIG:-}" ] || [ -s "$ETCD_CONFIG" ] || kr_val empty_file "$ETCD_CONFIG"
     [ -n "${ETCD_CONFIG:-}" ] || kr_unit_sources "$ETCD_UNIT" | while read -r kr_f; do
+      [ -s "$kr_f" ] || kr_val empty_file "$kr_f"
       grep -qE '^[^#]*(--initial-cluster(-state)?[= ]|ETCD_INITIAL_CLUSTER(_STATE)?=)' "$kr_f" 2>/dev/null &&
         kr_val told_by "$kr_f"
     done

@@ -239,6 +239,7 @@ kr_section_host() {
   kr_val hostname "$kr_w"
   read -r kr_w </proc/sys/net/ipv4/ip_forward
   kr_val ip_forward "$kr_w"
+  read -r kr_w </proc/sys/net/ipv6/conf/all/forwarding && kr_val ipv6_forward "$kr_w"
   kr_host_bridge
   # Containers of one kernel share its boot id, and clones of a machine whatever is on its disk.
   # Its machine-id stays here.

@@ -93,11 +93,16 @@ kr_kubelet_serving() {
 kr_kubelet_endpoint() {
   kr_server || return 0
   case $kr_name in
-    *[!0-9.]*)
-      kr_resolved
-      [ -z "$kr_at" ] || kr_val endpoint "$kr_name $kr_at" ;;
-    *) kr_at=$kr_name ;;
+    *:*) kr_is_name='' ;;
+    *[!0-9.]*) kr_is_name=yes ;;
+    *) kr_is_name='' ;;
   esac
+  if [ -n "$kr_is_name" ]; then
+    kr_resolved
+    [ -z "$kr_at" ] || kr_val endpoint "$kr_name $kr_at"
+  else
+    kr_at=$kr_name
+  fi
   kr_at=${kr_at##* }
   [ -n "$kr_pid" ] && [ -n "$kr_at" ] || return 0
   if kr_talks "$kr_at" "$kr_port"; then KR_CONNECTED=yes; else kr_unreached "$kr_at" "$kr_port"; fi

@@ -5,12 +5,15 @@ from __future__ import annotations
 import secrets
 import shlex
 from collections.abc import Iterable, Mapping
-from functools import cache
-from pathlib import Path
 
-__all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble", "read_script"]
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_probe, read_script
 
-_HERE = Path(__file__).parent
+__all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble"]
+
+_FIRST = (
+    *("lib", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption", "own_api"),
+    *("connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs", "ending"),
+)
 
 # Seconds a section may take before it becomes "could not tell" as a whole; of full disks host looks through every file.
 LIMITS: dict[str, int] = {
@@ -48,31 +51,5 @@ def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None
     head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor}")
     head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see _facts/records.py
     head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{limits[name] * factor}" for name in names)))
-    shared = [read_script(_HERE / f"{name}.sh") for name in ("process", "kubeconfig", "unit_log", "api", "ladder")]
-    shared += [read_script(_HERE / f"{name}.sh") for name in ("list", "rows")]
-    discovery = [
-        read_script(_HERE / f"{name}.sh")
-        for name in (
-            "encryption",
-            "own_api",
-            "connections",
-            "units",
-            "discover",
-            "settings",
-            "platform",
-            "guard",
-            "pods",
-            "pod_needs",
-            "ending",
-        )
-    ]
-    layers = [read_script(_HERE / f"{file}.sh") for name in names for file in (*_MORE.get(name, ()), name)]
-    parts = [read_script(_HERE / "lib.sh"), *shared, *discovery, *layers, read_script(_HERE / "main.sh")]
-    return "\n".join([*head, *parts])
-
-
-@cache
-def read_script(path: Path) -> str:
-    """A file of sh as it is sent: without its comments, which are a quarter of it."""
-    lines = path.read_text(encoding="utf-8").splitlines()
-    return "\n".join(line for line in lines if not line.lstrip().startswith("#"))
+    layers = (file for name in names for file in (*_MORE.get(name, ()), name))
+    return "\n".join([*head, *(read_script(of_probe(f"{name}.sh")) for name in (*_FIRST, *layers, "main"))])

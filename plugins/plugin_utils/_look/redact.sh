@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What leaves the node of configuration files that guard.sh does not read. It works line by line, so a file need not
+# What leaves the node of configuration files that secrets.sh does not read. It works line by line, so a file need not
 # parse, and each line keeps its number.
 
 # form=kubeconfig: the keys, and only the values of names, addresses and paths.

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import Record, read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import Record, read
 
 __all__ = ["EncryptionClient", "NotRead", "record_of"]
 

@@ -15,10 +15,10 @@ from ansible.errors import AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Reply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_replacement import silent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import for_size, scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_replacement import silent
 
 __all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot"]
 

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import etcd_replacement as decide
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     CANARY,
     EtcdClient,
@@ -19,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_pr
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_replacement as decide
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import entry_of, namesake
 
 __all__ = ["EtcdMembers"]

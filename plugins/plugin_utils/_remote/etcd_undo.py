@@ -9,7 +9,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quorum_restore import RESTART_CLIENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.etcd_quorum_restore import (
+    RESTART_CLIENTS,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import (
     MEMBER_SCRIPTS,

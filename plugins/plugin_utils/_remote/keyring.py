@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     rules_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_merge import MARK
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography import x509
@@ -30,10 +31,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography.hazmat.primitives.asymmetric import rsa
     from cryptography.hazmat.primitives.serialization import pkcs7
 
-__all__ = ["MARK", "Keyring", "KeyringError", "printed_rules"]
-
-# The first line of the configuration with the keys of all masters that is used while records are rewritten.
-MARK = b"# kuberevive: keys of all masters, until every record is rewritten under the first one"
+__all__ = ["Keyring", "KeyringError", "printed_rules"]
 
 
 class KeyringError(Exception):

@@ -10,8 +10,9 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import certs_renew, etcd_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_restart import keeps_quorum
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import etcd_undo
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import certs_renew
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.etcd_restart import keeps_quorum
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args

@@ -10,7 +10,6 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from datetime import datetime, timezone
 from functools import partial
-from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -18,26 +17,24 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import printable
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.channel import ask, is_streaming
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.meter import Meter
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event, layer_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.meter import Meter
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.progress import event, layer_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport, StepState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import lacking
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, joined, unguarded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
-__all__ = ["Answer", "StepBase", "StepRefused", "joined"]
+__all__ = ["Answer", "StepBase", "StepRefused"]
 
-_SCRIPTS = Path(__file__).parents[1] / "_scripts"
-_PROBE = Path(__file__).parents[1] / "_look"  # some of its functions are shared
-_SHARED = ("lib.sh", "waiting.sh", "process.sh", "kubeconfig.sh", "unit_log.sh")
 _HUNG = 180  # seconds for which a process may wait for a disk
 _GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
 _LOCK = "run_lock.sh"
@@ -247,7 +244,7 @@ class StepBase(ActionBase):
             args = {**args, "seen_ago": seen, "began_ago": began, "is_first": self._is_first}
             script, self._is_first = f"as_seen.sh {script}", False
         limits = [f"KR_LIMIT={scaled(seconds)}", f"KR_GRACE={scaled(_GRACE)}", f"KR_HUNG={scaled(_HUNG)}"]
-        text = joined(script, [*self._assignments(args), *limits])
+        text = joined(script, [*self._assignments(script, args), *limits], str(args.get("runtime") or ""))
         with self._action(at) as action:
             hear = partial(self._heard, at, seconds)
             answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
@@ -270,7 +267,7 @@ class StepBase(ActionBase):
             except AnsibleConnectionFailure as error:  # take may be talking to another host
                 raise _OtherLost(at, str(error)) from None
 
-        text = "\n".join([*self._assignments(args), *map(_read, (*_SHARED, script))])
+        text = unguarded(script, self._assignments(script, args), str(args.get("runtime") or ""))
         with self._action(at) as action:
             ask(action, text, scaled(_MARGIN), take=lambda output: take(named(output)))
 
@@ -310,30 +307,8 @@ class StepBase(ActionBase):
         failed = f"{title}: {why}" if why else ""
         return Part(answer.changed, tuple(answer.lines), answer.backup, failed, tuple(answer.diff))
 
-    def _assignments(self, args: dict[str, Any]) -> list[str]:
+    def _assignments(self, script: str, args: dict[str, Any]) -> list[str]:
+        if why := lacking(script, args):
+            raise AnsibleError(f"the script was not run, because {why}: report this bug")
         lines = [f"KR_RUN={shlex.quote(self.store.run_id)}", f"KR_STEP={shlex.quote(f'{self.KIND}@{self.host}')}"]
-        lines.append(f"KR_FACTOR={scaled(1)}")
-        for key, value in args.items():
-            lines.append(f"KR_ARG_{key.upper()}={shlex.quote(_flat(value))}")
-        return lines
-
-
-def joined(script: str, assignments: list[str]) -> str:
-    """The text for the node: the shared functions, and the scripts as one function that guard.sh runs with a time limit."""
-    shared, body = ([_read(name) for name in names] for names in (_SHARED, script.split()))
-    return "\n".join(
-        [*assignments, *shared, "kr_step() {", "kr_find_programs", *body, "echo @done", "}", _read("guard.sh")]
-    )
-
-
-def _flat(value: Any) -> str:
-    if isinstance(value, list | tuple):
-        return "\n".join(str(v) for v in value)
-    if isinstance(value, bool):
-        return "true" if value else ""
-    return "" if value is None else str(value)
-
-
-def _read(name: str) -> str:
-    path = _SCRIPTS / name
-    return read_script(path if path.exists() else _PROBE / name)
+        return [*lines, f"KR_FACTOR={scaled(1)}", *assignments(args)]

@@ -1,4 +1,4 @@
-"""How the controller waits: as long as there is progress, and for a limited time without. _scripts/waiting.sh does the same on a node."""
+"""How the controller waits: as long as there is progress, and for a limited time without. _sh/waiting.sh does the same on a node."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ __all__: list[str] = []
 
 
 def _is_restorable(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    return finding.summary.startswith(tuple(restorable(node, cluster)))
+    return finding.about in restorable(node, cluster)
 
 
 def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

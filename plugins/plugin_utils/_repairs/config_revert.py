@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
     asking_args,
     keep_keys,
@@ -185,7 +186,7 @@ def _check_start(node: Node, cluster: Cluster, component: str) -> str:
     if runtime is None or kubelet is None or (node.is_master and node.etcd is None):
         raise Refuse("the container runtime, the kubelet and etcd must be inspected first", later=True)
     if component == RUNTIME:
-        if runtime.kind == "docker" and runtime.active == "active" and not runtime.live_restore:
+        if runtime.active == "active" and not runtime.keeps_containers:
             raise Refuse(
                 "restarting Docker would stop all containers, because live-restore is off: correct its files manually"
             )
@@ -231,7 +232,8 @@ def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
             **urging_args(node, cluster),
             "component": component,
             "unit": unit,
-            "program": {"docker": "dockerd"}.get(unit, unit) if component == RUNTIME else component,
+            "program": (abilities(unit).program or unit) if component == RUNTIME else component,
+            "runtime": unit if component == RUNTIME else "",
             "socket": runtime.socket if runtime and not runtime.shim else "",
             "healthz": node.kubelet.healthz_at if node.kubelet else "",
         },

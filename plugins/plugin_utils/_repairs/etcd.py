@@ -24,8 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import is_foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import broken, managed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import has_more, inconsistent_consent
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import inconsistent_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import disk_with
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import lost
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_short_of_room
@@ -152,7 +151,7 @@ def _is_older(node: Node, cluster: Cluster) -> bool:
     if status is None:
         return False
     is_older = 0 < facts.db_revision <= status.revision
-    return is_older and seen.state == "unusable" and DIFFERS not in seen.evidence and not view.elsewhere(node, facts)
+    return is_older and seen.state == "unusable" and not seen.differs and not view.elsewhere(node, facts)
 
 
 def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -161,13 +160,13 @@ def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """
     facts, peer = member_of(node), view.reference(cluster, without=node.name)
     seen = view.condition(node, cluster)
-    if has_more(seen.evidence):
+    if seen.has_more:
         return True  # also when the quorum has gone on to a higher revision
     if peer is not None and view.entry_of(facts.peer_urls, member_of(peer).members) is None:
         return False
     if _is_older(node, cluster):
         return False
-    return not seen.disposable and DIFFERS not in seen.evidence  # it was agreed to before the member was stopped
+    return not seen.disposable and not seen.differs  # it was agreed to before the member was stopped
 
 
 def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

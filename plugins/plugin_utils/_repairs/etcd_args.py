@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
@@ -24,7 +25,7 @@ def own_args(node: Node) -> dict[str, Any]:
     facts = member_of(node)
     left_alone = asks_others_too(node) and not facts.apiserver_held
     manifest = facts.manifest.path if facts.manifest else ""
-    runtime = node.runtime if node.runtime is not None and node.runtime.answers else None
+    runtime = node.runtime if node.runtime is not None and _may_answer(node.runtime) else None
     return {
         "runtime": runtime.kind if runtime else "",
         "socket": runtime.socket if runtime else "",
@@ -48,6 +49,11 @@ def own_args(node: Node) -> dict[str, Any]:
         # One that waits for etcd has no requests to finish, and ignores TERM.
         "apiserver_grace": 15 if node.apiserver is None or node.apiserver.serves else 2,
     }
+
+
+def _may_answer(runtime: RuntimeFacts) -> bool:
+    """One that runs may only have been slow. A question to a stopped Docker would start it."""
+    return runtime.active == "active" if runtime.answers is None else runtime.answers
 
 
 def api_args(node: Node) -> dict[str, str]:

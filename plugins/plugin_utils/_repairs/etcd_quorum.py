@@ -20,7 +20,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import is_rolled_back
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of, users_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import (
     CONSENT,
@@ -176,7 +175,7 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
 
 def _rolled_back(cluster: Cluster) -> str:
     """What an operator must know first: it is no ordinary loss."""
-    names = [n.name for n in cluster.etcd_hosts if is_rolled_back(view.condition(n, cluster).evidence)]
+    names = [n.name for n in cluster.etcd_hosts if view.condition(n, cluster).is_rolled_back]
     newest = max(sources(cluster), key=lambda each: each.revision, default=None)
     if not names or newest is None:
         return ""

@@ -118,7 +118,7 @@ def _freed(disk: Disk, size: int, files: int) -> Disk:
     return replace(disk, free=disk.free + size, inodes_free=min(disk.inodes, disk.inodes_free + files))
 
 
-# ladder.sh is also part of the probe. Searching a full disk takes long.
+# reclaimable.sh is also part of the probe. Searching a full disk takes long.
 DISK_SPACE = register(
     StepKind(
         "disk_space",
@@ -127,7 +127,7 @@ DISK_SPACE = register(
         _plan_disk,
         _effect_disk,
         answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
-        scripts="ladder.sh disk_space.sh",
+        scripts="reclaimable.sh disk_space.sh",
         urgent="always",
         touches=LAYERS,
         limit=1200,

@@ -31,6 +31,7 @@ _OWN = {
     *("listen-client-urls", "listen-peer-urls", "listen-metrics-urls", "advertise-address"),
 }
 _SETS = {"command", "args", "volumeMounts", "image"}  # fields of a container that the configuration determines
+_BEFORE_V4 = ("v1beta1", "v1beta2", "v1beta3")  # versions of kubeadm's configuration
 Flags = dict[str, list[str]]
 
 
@@ -48,6 +49,7 @@ class Seen:
     server: str  # https://host:port of the administrator's kubeconfig
     domain: str  # of services: cluster.local
     names: tuple[str, ...]  # alternative names in the API server's certificate, without DNS: and IP:
+    has_own_dns: bool = False  # not kubeadm's CoreDNS, which an upgrade would add
 
     def pod(self, component: str) -> dict[str, Any]:
         """The component's manifest."""
@@ -118,6 +120,7 @@ def describe(seen: Seen) -> dict[str, Any]:
         "controllerManager": {},
         "scheduler": {},
         "etcd": _etcd(seen),
+        **({"dns": {"disabled": True}} if seen.has_own_dns and not seen.api_version.endswith(_BEFORE_V4) else {}),
     }
 
 
@@ -188,7 +191,7 @@ def _more_flags(section: dict[str, Any], component: str, want: Flags, have: Flag
     more = {name: values for name, values in want.items() if name not in _OWN and have.get(name) != values}
     if not more:
         return []
-    if not api_version.endswith(("v1beta1", "v1beta2", "v1beta3")):
+    if not api_version.endswith(_BEFORE_V4):
         kept = [a for a in section.get("extraArgs") or [] if a["name"] not in more]
         section["extraArgs"] = [
             *kept,

@@ -54,7 +54,7 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     name, why = name_to_sign(node, cluster)
     if why:
         raise Refuse(why)
-    path = kubelet.kubeconfig.path if kubelet.kubeconfig else "/etc/kubernetes/kubelet.conf"
+    path = kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf
     for peer in _peers(node, _with_kubeconfig(cluster)):
         donor = _kubeconfig_of(cluster, peer.name)
         server = _server(node, peer, donor.server if donor else "", cluster)

@@ -32,7 +32,7 @@ def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     args: dict[str, Any] = {
         "node_name": name,
         "cert_dir": kubelet.cert_dir,
-        "kubeconfig": kubelet.kubeconfig.path if kubelet.kubeconfig else "/etc/kubernetes/kubelet.conf",
+        "kubeconfig": kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf,
         "ca_file": kubelet.ca.path if kubelet.ca else "",
         "relink": "",
         "admin_paths": [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")],

@@ -142,7 +142,7 @@ def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
     """Component -> where its manifest belongs, and whether a file is there."""
     found: dict[str, tuple[str, bool]] = {}
     api, etcd, controllers = node.apiserver, node.etcd, node.controllers
-    directory = node.kubelet.manifests if node.kubelet is not None else "/etc/kubernetes/manifests"
+    directory = node.kubelet.manifests if node.kubelet is not None else node.layout.manifests_dir
     if api is not None and "apiserver.manifest_broken" in codes:
         found["kube-apiserver"] = (api.manifest.path, True) if api.manifest else (api.expected, False)
     if etcd is not None and "etcd.manifest_broken" in codes:

@@ -58,15 +58,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 _USERS = "pki.user_kubeconfig"
 _ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
 _FEW = 3  # up to this number, only these certificates are renewed; otherwise all
-_STANDARD = {
-    "apiserver": "apiserver.crt",
-    "apiserver-etcd-client": "apiserver-etcd-client.crt",
-    "apiserver-kubelet-client": "apiserver-kubelet-client.crt",
-    "front-proxy-client": "front-proxy-client.crt",
-    "etcd-server": "etcd/server.crt",
-    "etcd-peer": "etcd/peer.crt",
-    "etcd-healthcheck-client": "etcd/healthcheck-client.crt",
-}
 
 
 def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -92,9 +83,9 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         else [c.name for c in doable if c.name not in added and (c.state == "ok" or c.kind == "kubeconfig")]
     )
     requests = {c.name: each for c in chosen if (each := request_of(c, rows[c.name], node, cluster))}
-    # kubeadm adds no names, signs only here, and may sign for a year only.
+    # kubeadm adds no names, signs only here, may sign for a year only, and only knows its own paths.
     is_usual = node.is_master and not requests and all(life_of(c, node, cluster) == YEAR for c in chosen)
-    command = _kubeadm(facts) if names and is_usual else ""
+    command = facts.renew_command if names and is_usual and node.layout.has_default_paths else ""
     how = f"{command} all" if command and whole else command or "openssl with the CA key"
     how += "".join(f", for {len(requests)} on {host}" for host in {each["host"] for each in requests.values()})
     title = f"renew {counted(chosen, 'certificate')} ({how})"
@@ -205,18 +196,6 @@ def _unasked(node: Node) -> str:
     if api.tls_error:
         return f"kube-apiserver is listening, but its certificate could not be verified on this node: {api.tls_error}"
     return f"kube-apiserver is listening, but did not report whether it is ready: {api.ask_error or 'no answer'}"
-
-
-def _kubeadm(facts: PkiFacts) -> str:
-    """The renew command of the node's kubeadm, if all files have their default paths; empty: openssl is used."""
-    if facts.directory != "/etc/kubernetes/pki" or facts.conf_dir != "/etc/kubernetes":
-        return ""
-    for cert in facts.certs:
-        if cert.kind == "pair" and cert.path != f"/etc/kubernetes/pki/{_STANDARD.get(cert.name)}":
-            return ""
-        if cert.kind == "kubeconfig" and cert.path != f"/etc/kubernetes/{cert.name}":
-            return ""
-    return facts.renew_command
 
 
 def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:

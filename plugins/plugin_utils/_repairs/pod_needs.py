@@ -9,6 +9,7 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_start import plan_own_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -20,13 +21,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swaps_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
-    damaged_units,
     donors,
     image_donors,
-    is_local_unit,
     missing_files,
     missing_images,
 )
@@ -35,9 +33,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_p
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_IMAGES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__: list[str] = []
+__all__ = ["COPY_SECRET", "with_needs"]
 
-_COPY_SECRET = "kubelet.copy_secret_file"  # a consent
+COPY_SECRET = "kubelet.copy_secret_file"  # a consent
 # They may hold a password, a token or a key.
 _SECRET = frozenset(
     (
@@ -51,7 +49,7 @@ _SECRET = frozenset(
 )
 
 
-def _without(node: Node, **needs: Any) -> Node:
+def with_needs(node: Node, **needs: Any) -> Node:
     """The node with these of its needs met."""
     kubelet = facts_of(node, KubeletFacts)
     return replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, errors=(), pods=Pods(), **needs)))
@@ -64,8 +62,8 @@ def _without(node: Node, **needs: Any) -> Node:
 
 def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     kubelet, runtime = facts_of(node, KubeletFacts), node.runtime
-    if runtime is None or runtime.kind not in ("containerd", "docker"):
-        raise Refuse("images can only be copied between nodes with containerd or Docker")
+    if runtime is None or not abilities(runtime.kind).handles_images:
+        raise Refuse("images can only be copied between nodes with containerd, CRI-O or Docker")
     plan_own_start(node, cluster, ())  # the kubelet is restarted
     images = list(missing_images(node))
     damaged = list(damaged_images(node))
@@ -96,7 +94,7 @@ def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
     if node.host is not None:
         left = tuple(each for each in node.host.unfinished if each.name not in OF_IMAGES)
         node = replace(node, host=replace(node.host, unfinished=left))
-    return _without(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
+    return with_needs(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
 
 
 register(
@@ -148,7 +146,7 @@ def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 def _effect_network(node: Node, args: Mapping[str, Any]) -> Node:
     needs, copied = facts_of(node, KubeletFacts).needs, _copyable(node)
-    return _without(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
+    return with_needs(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
 
 
 register(
@@ -175,17 +173,15 @@ version. What Calico, Cilium or Flannel install themselves is left to M(kuberevi
 
 def _plan_addresses(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     runtime = node.runtime
-    if runtime is None or runtime.kind not in ("containerd", "docker") or not runtime.answers:
-        raise Refuse(
-            "the container runtime must list its containers first, and only containerd and Docker are supported"
-        )
+    if runtime is None or not runtime.answers:
+        raise Refuse("the container runtime must list its containers first")
     full = facts_of(node, KubeletFacts).needs.address_directories
     args = {"directories": full, "runtime": runtime.kind, "socket": runtime.socket}
     return Planned("free the IP addresses of pods that no longer exist", args)
 
 
 def _effect_addresses(node: Node, args: Mapping[str, Any]) -> Node:
-    return _without(node, reserved=())
+    return with_needs(node, reserved=())
 
 
 register(
@@ -215,9 +211,9 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     kubelet = facts_of(node, KubeletFacts)
     lost = missing_files(node, cluster)
     secret = [each for each in lost if each.flag in _SECRET]
-    if secret and _COPY_SECRET not in cluster.allow:
+    if secret and COPY_SECRET not in cluster.allow:
         names = briefly([f"{each.file.path} ({each.flag})" for each in secret])
-        raise Refuse(f"{names} may contain a secret, which may be meant for another node only", _COPY_SECRET)
+        raise Refuse(f"{names} may contain a secret, which may be meant for another node only", COPY_SECRET)
     paths = list(dict.fromkeys(each.file.path for each in lost))
     restart = bool(kubelet.needs.errors) and kubelet.healthy
     if restart:
@@ -229,7 +225,7 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _effect_files(node: Node, args: Mapping[str, Any]) -> Node:
-    return _without(node, files=())
+    return with_needs(node, files=())
 
 
 register(
@@ -247,62 +243,6 @@ For example the audit policy, or the ca.crt of a worker. Refused unless all othe
 file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.
 
 Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
-""",
-    )
-)
-
-
-# unit_restore
-
-
-def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    files = damaged_units(node, cluster)
-    paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
-    if local and _COPY_SECRET not in cluster.allow:
-        raise Refuse(
-            f"{briefly(local)} of another node may have a password, or settings for that node only", _COPY_SECRET
-        )
-    peers = donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master))
-    args = {
-        "paths": paths,
-        "local": local,
-        "swaps": {name: swaps_of(cluster.node(name), node) for name in peers if local},
-        "cut": [file.path for file in files if file.state == "torn"],
-        "peers": peers,
-        "useless": facts_of(node, KubeletFacts).standalone == "now",
-    }
-    # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
-    return Planned(f"copy {briefly(paths)} from the other nodes", {**args, "unheld": unheld(node, cluster)})
-
-
-def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
-    """A damaged unit also names the wrong files for the kubelet, so what it needs then is not predicted."""
-    names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
-    if node.host is not None:
-        units = (replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in node.host.units)
-        node = replace(node, host=replace(node.host, units=tuple(units)))
-    if any("/kubelet.service" in path for path in args["paths"]):
-        return replace(node, kubelet=None, sections={**node.sections, "kubelet": "its unit would be restored"})
-    return _without(node, unit_files=())
-
-
-register(
-    StepKind(
-        "unit_restore",
-        "host",
-        15,
-        _plan_units,
-        _effect_units,
-        answers=("host.unit_damaged",),
-        leads_to=("runtime", "kubelet"),
-        undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
-        doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
-
-Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the name and
-addresses of this node, and needs the consent C(kubelet.copy_secret_file).
-
-A kubelet that was started without its flags is stopped;
-M(kuberevive.cluster.kubelet_start) starts it again.
 """,
     )
 )
@@ -331,7 +271,7 @@ def _is_set(config: str, path: str) -> bool:
 
 
 def _effect_resolver(node: Node, args: Mapping[str, Any]) -> Node:
-    return _without(node, resolver=str(args["value"]), resolver_state="ok")
+    return with_needs(node, resolver=str(args["value"]), resolver_state="ok")
 
 
 register(

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import re
+from ipaddress import ip_network
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
@@ -139,6 +141,15 @@ def _stays_broken(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return config is not None and bool(config.broken or not missing_authorities(cluster, config))
 
 
+def _has_own_dns(cluster: Cluster) -> bool:
+    """Whether the address at which kubeadm puts CoreDNS, the tenth of the services, is not that which kubelets give to pods."""
+    texts = (n.kubelet.config.content for n in cluster.nodes if n.kubelet is not None and n.kubelet.config is not None)
+    used = {found[1] for text in texts if (found := re.search(r"^clusterDNS:\s*[-\[]\s*[\"']?([\w.:]+)", text, re.M))}
+    flags = (flag_values(n.apiserver.flags) for n in cluster.masters if n.apiserver is not None)
+    ranges = {each.get("service-cluster-ip-range", "").partition(",")[0] for each in flags} - {""}
+    return bool(used and ranges) and used.isdisjoint(str(ip_network(each, strict=False)[10]) for each in ranges)
+
+
 def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     args = admin_args(node)
     api, served = node.apiserver, node.pki.cert("apiserver") if node.pki else None
@@ -150,6 +161,7 @@ def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, 
         names=[name.partition(":")[2] for name in served.sans] if served else [],
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
         unlike=_unlike(node, cluster),
+        has_own_dns=_has_own_dns(cluster),
     )
     return Planned(
         "reconstruct kubeadm-config from the running control plane, if kubeadm generates the same from it", args

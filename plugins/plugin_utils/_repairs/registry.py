@@ -130,9 +130,7 @@ class StepKind:
     answers: tuple[
         str | Case, ...
     ] = ()  # codes of the findings that it repairs; if several repairs match, the first in the order of a run is used
-    scripts: str = (
-        ""  # files of _scripts/, separated by blanks; empty: _remote/<kind>.py runs them, on several nodes or in parts
-    )
+    scripts: str = ""  # files of _scripts/, separated by blanks; empty: _remote/repairs/<kind>.py runs them, on several nodes or in parts
     limit: int = 600  # seconds that one of them may take on a node
     alone: bool | Callable[[Mapping[str, Any]], bool] = (
         False  # applied to one node at a time, always or with these args

@@ -10,7 +10,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import WITHOUT_CRI, RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import (
     is_hand_written,
@@ -57,10 +57,11 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     mine = facts_of(node, RuntimeFacts)
     path = mine.config.path if mine.config else ""
     donors = config_donors(node, cluster)
-    if mine.config and mine.config_problem == WITHOUT_CRI and (not donors or is_hand_written(mine.config, ())):
+    if mine.config and mine.config_fault == "cri_off" and (not donors or is_hand_written(mine.config, ())):
         args = {"path": path, "content": _with_cri(mine.config.content), "mode": mine.config.mode or "644", "peer": ""}
         return Planned(
-            f"turn on the CRI plugin in {path}", {**args, "unit": mine.unit, "unheld": unheld(node, cluster)}
+            f"turn on the CRI plugin in {path}",
+            {**args, "unit": mine.unit, "runtime": mine.kind, "unheld": unheld(node, cluster)},
         )
     if not donors:
         raise Refuse(f"no other reachable node has a valid {path} for {mine.kind}: restore it manually")
@@ -81,6 +82,7 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         "content": config.content,
         "mode": config.mode or "644",
         "unit": mine.unit,
+        "runtime": mine.kind,
         "peer": name,
         "unheld": unheld(node, cluster),
     }
@@ -117,7 +119,9 @@ def _effect_config(node: Node, args: Mapping[str, Any]) -> Node:
     config = FileFact(
         str(args.get("path", "")), "ok", len(content.encode()), str(args.get("mode", "")), content=content
     )
-    return runtime_runs(replace(node, runtime=replace(facts_of(node, RuntimeFacts), config=config, config_problem="")))
+    return runtime_runs(
+        replace(node, runtime=replace(facts_of(node, RuntimeFacts), config=config, config_problem="", config_fault=""))
+    )
 
 
 def _by_its_configuration(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -263,7 +267,7 @@ def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     if facts.active != "active":
         says.append(f"start {facts.unit}")
     elif not facts.shim:
-        if facts.kind == "docker" and not facts.live_restore:
+        if not facts.keeps_containers:
             raise Refuse(
                 f"restarting {facts.unit} would stop all containers on {node.name}, because live-restore is not enabled: restart it"
                 " manually, one node at a time"
@@ -273,8 +277,9 @@ def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         says.append(f"{'restart' if facts.shim_unit and facts.shim_unit.active == 'active' else 'start'} {named}")
     args = {
         "unit": facts.unit,
+        "runtime": facts.kind,
         "socket": "" if facts.shim else facts.socket,
-        "keeps": facts.kind != "docker" or facts.live_restore,
+        "keeps": facts.keeps_containers,
         "shim": named,
         "shim_socket": facts.socket,
         "unheld": unheld(node, cluster),

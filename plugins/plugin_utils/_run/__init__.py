@@ -1,1 +1,1 @@
-"""What one run remembers, decides and reports."""
+"""What one run is told, remembers and decides."""

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Finishes the repairs of add-ons that have left the files KR_ARG_MARKS (kr_mark_unfinished), the newest first: the
 # oldest backup has the settings of the administrator. Needs addon_lib.sh.
+# Requires: marks
 kr_no_obstacle
 for kr_mark in $KR_ARG_MARKS; do
   [ -f "$kr_mark" ] || continue

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Lets kubeadm create KR_ARG_ADDONS (kube-proxy, coredns) again. What is left of them, which kubeadm may overwrite,
 # keeps its content. Needs addon_lib.sh and object_lib.sh.
+# Requires: addons advertised port socket
 
 # kr_addon_config NAME: for kubeadm. With the settings of kube-proxy, so that its first pods have them already.
 kr_addon_config() {

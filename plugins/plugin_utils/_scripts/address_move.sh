@@ -3,6 +3,8 @@
 # etcd's KR_ARG_MANIFEST. KR_ARG_DO: try (refuses unless each of KR_ARG_FLAGS can be changed) | move.
 # Needs etcd_hold.sh and kubelet_lib.sh.
 # Writes only: the address of the node, in the settings of its own components.
+# Requires: do
+# Optional: files flags manifest new old
 kr_ignore_changes # it decides by the present content of its files
 
 # Only where it says how the node is reached. The name of an image, or the issuer of tokens, must stay what it is.

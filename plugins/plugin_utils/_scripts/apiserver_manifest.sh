@@ -5,6 +5,7 @@
 # KR_ARG_AUTHN_FILE, KR_ARG_AUTHN, KR_ARG_AUTHN_SHA256; KR_ARG_PATCH_FILE, KR_ARG_PATCH: contents in base64;
 # KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health. Needs api.sh.
 # Writes only: kube-apiserver's own manifest.
+# Optional: address authn authn_file authn_sha256 content file mode new_sha256 owner patch patch_file port sha256
 
 kr_sha() {
   kr_hash=$(sha256sum <"$1" 2>/dev/null)

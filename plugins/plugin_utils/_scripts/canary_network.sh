@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # From the network namespace of the canary pod KR_ARG_NAME on this node: connects to the Service kubernetes and, with
 # KR_ARG_DNS, resolves its name, for up to KR_ARG_SECONDS each. The pause image has no tools, but bash has sockets.
+# Requires: dns name seconds
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 
 # kr_canary_process: into KR_POD_PID, and the address of the Service as the kubelet gave it into KR_SERVICE.

@@ -3,6 +3,8 @@
 # create  from KR_ARG_POD (JSON, spec last), for the node KR_ARG_NODE, and wait up to KR_ARG_SECONDS until it runs
 # delete  it, and those of killed runs, which have ended by their deadline
 # Only tables are read: a webhook may have put anything into the pod itself. Needs admin.sh and list.sh.
+# Requires: do
+# Optional: name node pod seconds
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_SPACE=namespaces/kube-system
 KR_PODS=/api/v1/$KR_SPACE/pods

@@ -5,63 +5,22 @@
 # containerd | docker | crio; KR_ARG_SOCKET; KR_ARG_ADDRESS, KR_ARG_PORT, KR_ARG_CA: of this node's kube-apiserver,
 # KR_ARG_CERT, KR_ARG_KEY: as in kr_health; KR_ARG_UNSERVED: one that does not serve is stopped, so that it reloads
 # what is on disk, and not waited for.
-
-kr_cri() { kr_limit 40 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@"; }
-kr_docker() {
-  # Kubernetes may talk to Docker through another socket (cri-dockerd); then Docker's own default is right.
-  case $KR_ARG_SOCKET in
-    */docker.sock) kr_limit 40 docker -H "unix://$KR_ARG_SOCKET" "$@" ;;
-    *) kr_limit 40 docker "$@" ;;
-  esac
-}
-
-# kr_client: which client can talk to the runtime.
-kr_client() {
-  if [ "$KR_ARG_RUNTIME" = docker ]; then kr_have docker && echo docker
-  elif kr_have crictl && kr_cri version >/dev/null 2>&1; then echo crictl
-  elif [ "$KR_ARG_RUNTIME" = containerd ] && kr_have ctr; then echo ctr
-  fi
-}
+# Requires: components runtime
+# Optional: address port started units unserved
 
 # kr_running NAME: ids of its running containers in kube-system, but of no pod that the API made.
 kr_running() {
-  kr_known "$1" | while read -r kr_i; do
+  kr_rt_running "$1" | while read -r kr_i; do
     kr_home_of "$kr_i"
     [ "$KR_HOME" = pod ] || echo "$kr_i"
   done
-}
-
-KR_IN_KUBE_SYSTEM='"io.kubernetes.pod.namespace"=="kube-system"'
-kr_known() {
-  case $KR_CLIENT in
-    docker)
-      kr_docker ps -q --no-trunc -f "name=^k8s_$1_" -f label=io.kubernetes.pod.namespace=kube-system \
-        -f status=running ;;
-    crictl) kr_cri ps -q --name "^$1\$" --state Running --label io.kubernetes.pod.namespace=kube-system ;;
-    ctr)
-      kr_tasks=$(kr_ctr 40 tasks ls 2>/dev/null | awk '$3 == "RUNNING" { print $1 }')
-      kr_ctr 40 containers ls -q "labels.\"io.kubernetes.container.name\"==\"$1\",labels.$KR_IN_KUBE_SYSTEM" \
-        2>/dev/null | while read -r kr_i; do
-          case "
-$kr_tasks
-" in *"
-$kr_i
-"*) echo "$kr_i" ;; esac
-        done ;;
-  esac
 }
 
 kr_rs_gone() { ! kr_running "$1" | grep -qxF "$2"; }
 
 # kr_rs_end NAME ID: an API server whose etcd is gone never exits on TERM, hence KILL after 30 s.
 kr_rs_end() {
-  case $KR_CLIENT in
-    docker) kr_docker stop -t 30 "$2" >/dev/null ;;
-    crictl) kr_cri stop -t 30 "$2" >/dev/null ;;
-    ctr)
-      kr_ctr 40 tasks kill -s TERM "$2" >/dev/null 2>&1
-      kr_wait 30 "$1 to exit after TERM" kr_rs_gone "$1" "$2" || kr_ctr 40 tasks kill -s KILL "$2" >/dev/null 2>&1 ;;
-  esac
+  kr_rt_stop "$2"
   kr_wait 10 "$1 to be gone" kr_rs_gone "$1" "$2" ||
     kr_fail "the container of $1 ($2) does not exit, not even after KILL"
 }
@@ -170,8 +129,7 @@ kr_await() {
 kr_alone control_plane 300
 if printf '%s\n' "${KR_ARG_UNITS:--}" | grep -qx -e -; then
   kr_started kubelet >/dev/null || kr_refuse no_kubelet "the kubelet is not running, so it would not start them again"
-  KR_CLIENT=$(kr_client)
-  [ -n "$KR_CLIENT" ] || kr_refuse no_client "this node has neither crictl nor ctr nor docker to stop a container"
+  kr_rt_find_client || kr_refuse no_client "this node has neither crictl nor ctr nor docker to stop a container"
 fi
 # All on this node are stopped before waiting for the first: they start in parallel.
 kr_count=0 KR_BEGUN=

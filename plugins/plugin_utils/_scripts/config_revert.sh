@@ -7,6 +7,7 @@
 # KR_ARG_UNIT: empty for a static pod. KR_ARG_PROGRAM: the name of its process. KR_ARG_SOCKET: of the runtime.
 # KR_ARG_HEALTHZ: of the kubelet. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health.
 # Writes only: the component's own manifest, unit and configuration.
+# Optional: component contents_ healthz paths port port_ program runtime sums title_ unit wal_ ways
 
 KR_STEADY=12 # seconds for which one process must work: longer than the pause before systemd or the kubelet restarts it
 
@@ -48,7 +49,7 @@ kr_give_contents() {
   kr_written=$?
   [ -n "$KR_ARG_UNIT" ] || return "$kr_written"
   kr_systemctl daemon-reload
-  [ "$KR_ARG_UNIT" != docker ] || kr_systemctl reset-failed docker.socket
+  kr_rt_before_start
   kr_systemctl reset-failed "$KR_ARG_UNIT.service"
   kr_systemctl start --no-block "$KR_ARG_UNIT.service"
   return "$kr_written"
@@ -61,16 +62,10 @@ kr_own_contents_back() {
   kr_urge_back
 }
 
-# containerd also answers if it could not load what the kubelet talks to.
-kr_has_cri() {
-  [ "$KR_ARG_UNIT" = containerd ] && kr_have ctr || return 0
-  kr_ctr 10 plugins ls | grep -qE '^io\.containerd\.grpc\.v1 +cri .* ok *$'
-}
-
 kr_does_its_work() {
   [ -z "$KR_ARG_PORT" ] || kr_listens "$KR_ARG_PORT" || return 1
   case $KR_ARG_COMPONENT in
-    runtime) kr_runtime_answers && kr_has_cri ;;
+    runtime) kr_runtime_answers && kr_rt_serves_kubelet ;;
     kubelet) kr_kubelet_healthy "$KR_ARG_HEALTHZ" ;;
     kube-apiserver) ! kr_have curl || { kr_own_url && kr_ready_at 3 "$KR_URL"; } ;;
   esac

@@ -1,6 +1,8 @@
 # shellcheck shell=sh
-# Frees space, safe things first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. Needs ladder.sh.
+# Frees space, safe things first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. Needs reclaimable.sh.
 # Log files and caches are what this project deletes instead of moving: a copy would need the room that is missing.
+# Requires: wants
+# Optional: stop
 KR_BIG=10485760
 
 kr_free() { df -P -k "$1" 2>/dev/null | awk 'NR == 2 { printf "%.0f", $4 * 1024 }'; }

@@ -3,6 +3,7 @@
 # KR_ARG_WHAT: what it is, for the operator; KR_ARG_FILE, KR_ARG_MODE, KR_ARG_OWNER; KR_ARG_CONTENT: base64, with keys:
 # only ever in this shell's memory and its pipes.
 # Writes only: what kube-apiserver is configured to read.
+# Optional: content file mode owner what
 kr_same() { [ -f "$KR_ARG_FILE" ] && [ "$(base64 <"$KR_ARG_FILE" | tr -d '\n')" = "$KR_ARG_CONTENT" ]; }
 
 # kr_put_noted <content: as keys_put.sh does, so that the next run restarts kube-apiserver if this one is interrupted.

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Sends every EncryptionConfiguration that is here, with its keys (see seal.sh).
 # KR_ARG_FILE: the one the apiserver is configured to read (others are beside it).
+# Requires: file
 
 # kr_configurations: paths, the apiserver's own first; what runs of ours moved away counts as well.
 kr_configurations() {

@@ -4,6 +4,7 @@
 # first six bytes leave the node.
 # KR_ARG_START, KR_ARG_END: keys, base64; KR_ARG_REVISION: 0 for now; KR_ARG_COUNT: records at most;
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY
+# Optional: count end peer_ca peer_cert peer_endpoint peer_key revision start
 KR_BYTES=4000000 # of base64 that one page should have
 
 # kr_page FROM LIMIT: curl's message follows the answer, and {@cut if it did not come whole.

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Asks the JSON gateway of each client URL the same question; answers travel raw, to be read on the controller.
 # KR_ARG_URLS, KR_ARG_PATH, KR_ARG_BODY, KR_ARG_LIMIT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY
+# Optional: body limit path peer_ca peer_cert peer_key urls
 kr_have curl || kr_refuse no_curl "there is no curl on this node to query etcd with: install it"
 set -- -X POST
 case $KR_ARG_PATH in /members/*) # of a peer URL, where HTTP/2 does not work

@@ -3,6 +3,8 @@
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY, KR_ARG_PEER_DATA_DIR: of this member.
 # It answers no liveness probe meanwhile, and with kubeadm's settings the kubelet kills it after about two minutes. So
 # a defragmentation that lasts suspends the kubelet, which changes nothing for the pods that run.
+# Requires: bytes
+# Optional: peer_ca peer_cert peer_data_dir peer_endpoint peer_key
 KR_UNPROBED=20 # seconds; not scaled, because the kubelet's are not
 KR_STALL=120 # the file only grows with each 10,000 keys
 

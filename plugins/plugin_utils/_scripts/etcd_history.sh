@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # How many of KR_ARG_RECORDS a database of etcd lacks (see etcd_scan.sh). They are in base64, with NUL between them.
+# Optional: records
 KR_RECORDS=$(printf %s "$KR_ARG_RECORDS" | base64 -d | tr '\000\n' '\n\001')
 export KR_RECORDS
 kr_records_lacking() {

@@ -3,6 +3,7 @@
 # KR_ARG_DO: keep (on its own node, of KR_ARG_DATA_DIR); and on a node that takes the copy instead: offer (a place for
 # KR_ARG_KIB), check (against KR_ARG_SUMS; KR_ARG_ABOUT: what it is).
 # Writes only: the run's backup directory.
+# Optional: about data_dir do host kib place sums
 
 # kr_keep_place KIB: into KR_KEEP_IN. Not in memory; the new data of the member must still fit, and below 15 % the
 # kubelet would delete images.

@@ -4,6 +4,9 @@
 # start: KR_ARG_MEMBER_ID, KR_ARG_INITIAL_CLUSTER, KR_ARG_WAL_FILES (as judged); of a unit KR_ARG_JOIN_FILE, the file
 # that says how it joins.
 # Writes only: etcd's own manifest and data.
+# Requires: do
+# Optional: apiserver_manifest data_dir db_size held_dir initial_cluster join_file manifest member_id readd wal_files
+# Optional: why
 
 # kr_place: asked before the member is taken out of the cluster, whether its new data fits beside the old.
 # KR_ARG_DB_SIZE: bytes of the peer's database; the logs take up to 512 MiB more.

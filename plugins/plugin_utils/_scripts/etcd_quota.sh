@@ -3,6 +3,8 @@
 # returns if no new etcd answers. KR_ARG_MANIFEST, KR_ARG_QUOTA (bytes); KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA,
 # KR_ARG_PEER_CERT, KR_ARG_PEER_KEY: of this member.
 # Writes only: etcd's own manifest.
+# Requires: manifest quota
+# Optional: peer_ca peer_cert peer_data_dir peer_endpoint peer_key
 
 # Every other line stays as it is, byte for byte.
 kr_with_quota() {

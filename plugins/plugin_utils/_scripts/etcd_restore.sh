@@ -9,6 +9,8 @@
 # keeps its cluster ID and its revision, so that they learn of their removal if they ever return.
 # KR_ARG_REHEARSAL: nothing is stopped or replaced. tools: there are room and a program for it; whole: the file can be
 # restored, too.
+# Optional: apiserver_manifest bump ca cert data_dir database endpoint held_dir key manifest name peer_urls rehearsal
+# Optional: revision runtime source unfenced
 
 KR_TRIAL=$KR_ARG_DATA_DIR/kuberevive-restore
 ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
@@ -116,27 +118,16 @@ kr_trial_prove() {
 kr_take_tools() {
   kr_image=$(kr_images_in "$KR_ARG_MANIFEST" "$KR_HELD_ETCD" | head -n 1)
   mkdir "$KR_IMAGE"
-  if [ -n "$KR_UNIT" ] || [ -z "$kr_image" ]; then :
-  elif kr_have ctr && kr_limit 60 ctr -n k8s.io images mount "$kr_image" "$KR_IMAGE" >/dev/null 2>&1; then
-    kr_take_from "$KR_IMAGE"
-    kr_limit 60 ctr -n k8s.io images unmount --rm "$KR_IMAGE" >/dev/null 2>&1 || umount "$KR_IMAGE"
-  elif kr_have docker && kr_made=$(kr_limit 60 docker create "$kr_image" etcd 2>/dev/null); then
-    for kr_dir in usr/local/bin usr/bin; do
-      mkdir -p "$KR_IMAGE/$kr_dir"
-      kr_limit 60 docker cp "$kr_made:/$kr_dir/." "$KR_IMAGE/$kr_dir" >/dev/null 2>&1
-    done
-    kr_limit 60 docker rm "$kr_made" >/dev/null 2>&1
-    kr_take_from "$KR_IMAGE"
-  fi
+  [ -n "$KR_UNIT" ] || [ -z "$kr_image" ] || kr_rt_extract "$kr_image" "$KR_IMAGE" kr_take_from_image
   for kr_name in etcdutl etcdctl; do
     [ -x "$KR_TRIAL/$kr_name" ] || ! kr_have "$kr_name" || cp "$(command -v "$kr_name")" "$KR_TRIAL/$kr_name"
   done
 }
 
-kr_take_from() {
+kr_take_from_image() {
   for kr_name in etcdutl etcdctl; do
     for kr_dir in usr/local/bin usr/bin; do
-      [ ! -f "$1/$kr_dir/$kr_name" ] || cp -L "$1/$kr_dir/$kr_name" "$KR_TRIAL/$kr_name"
+      [ ! -f "$KR_IMAGE/$kr_dir/$kr_name" ] || cp -L "$KR_IMAGE/$kr_dir/$kr_name" "$KR_TRIAL/$kr_name"
     done
   done
 }

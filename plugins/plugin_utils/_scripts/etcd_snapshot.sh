@@ -2,6 +2,7 @@
 # A verified snapshot of etcd at a healthy member, not older than ten minutes.
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY; KR_ARG_DB_SIZE: bytes, as the member says.
 # KR_ARG_OWN: the path of one that the operator has made.
+# Optional: db_size own peer_ca peer_cert peer_endpoint peer_key
 
 KR_CUT="it ends before its checksum"
 

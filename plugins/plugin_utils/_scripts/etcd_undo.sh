@@ -2,6 +2,8 @@
 # Undoes an etcd quorum restore, on one control plane node (needs etcd_hold.sh). KR_ARG_ID: the run that
 # restored it. KR_ARG_DO: find (what that run left here) | return (it comes back, and the current data is moved away;
 # etcd is held on every node by then).
+# Requires: do
+# Optional: data_dir id manifest
 
 # kr_journals: of all runs on this node, also of those that were removed (run_prune.sh), the oldest line first.
 kr_journals() {

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # What a person needs to explain the failure later: logs of the last day, disks, processes. Reads only. Of each text the
 # last KR_ARG_BYTES are sent, packed. KR_ARG_UNITS: of kubelet, runtime and control plane.
+# Requires: bytes units
 
 # Nothing that looks like a secret leaves the node: keys, tokens, passwords, credentials in URLs.
 KR_BLANK='

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # A file of one node for another, as a stream, so that nobody needs the memory for all of it. KR_ARG_DO:
 # seen    what KR_ARG_PATH is; nothing if it is no file, or empty
-# give    the line @data, then the file itself; runs without guard.sh, whose relays are for text
+# give    the line @data, then the file itself; runs without watchdog.sh, whose relays are for text
 # piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it, as text
 # take    the data that follows the script, behind what is in KR_ARG_STAGED; number 0 begins it again. It has
 #         KR_ARG_UPTO of KR_ARG_SIZE bytes then
@@ -9,6 +9,7 @@
 # place   what is there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
 # With KR_ARG_PASSWORD, the data is encrypted.
 # Writes only: what is missing or damaged, and named for a component of the same node.
+# Optional: count do mode number owner password path peer sha256 size staged upto
 
 kr_file_sum() { kr_bulk "checksum of ${KR_ARG_PATH##*/}" "$(stat -L -c %s "$1")" kr_file_hash "$1"; }
 kr_file_hash() { kr_sha256 <"$1"; }

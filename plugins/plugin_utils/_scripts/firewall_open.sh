@@ -2,6 +2,7 @@
 # Accepts TCP connections from KR_ARG_SOURCES (IPv4 addresses) to KR_ARG_PORTS, with the tool that is in charge of this
 # node's firewall, also after the next boot. Nothing is removed, flushed, stopped or restarted.
 # Writes only: the rules that are read at boot.
+# Requires: ports sources
 kr_ignore_changes # it decides by the present content of its files
 KR_LIST=$(printf %s "$KR_ARG_PORTS" | tr ' \n' ',,')
 KR_COMMENT='Kubernetes, by Kuberevive'

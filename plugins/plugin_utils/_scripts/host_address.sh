@@ -2,6 +2,8 @@
 # Gives this node the IPv4 address KR_ARG_ADDRESS back on KR_ARG_INTERFACE until its next boot. KR_ARG_DO: ask (another
 # node: refuses if a machine answers there) | add. KR_ARG_NOW: the address that the node has instead.
 # KR_ARG_MEMBERS: addresses of the other members of etcd. KR_ARG_TOOL: what configures the interface at boot, or empty.
+# Requires: address interface members now tool
+# Optional: do precheck
 
 # kr_answers PORT: a machine accepts a connection there, or refuses it.
 kr_answers() {

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Adds KR_ARG_NAME with KR_ARG_ADDRESS to /etc/hosts; without an address, only says which one it has there.
 # Writes only: a line in /etc/hosts.
+# Requires: address name
 kr_ignore_changes # it decides by the present content of its files
 KR_HOSTS=/etc/hosts
 kr_at=$(awk -v name="$KR_ARG_NAME" '

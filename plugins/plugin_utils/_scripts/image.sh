@@ -9,48 +9,17 @@
 # finish  notes that all images are copied that can be
 # drop    takes KR_ARG_FILE away
 # system  says which images the containers of kube-system have, and the pause images
-# used    says which images the containers of containerd have, and the pause images
+# used    says which images all containers have, and the pause images
 # pause   says which pause images are there
 # etcd    says which images of etcd are there
 # lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing, and which
 #         of the latter are damaged
 # there   says whether KR_ARG_IMAGE is there, its ID, and the processor
+# Requires: do runtime
+# Optional: apiserver_manifest file held_dir id image machine manifest only own peer
 
-# ctr does not read the configuration of the CRI plugin.
-CONTAINERD_SNAPSHOTTER=$(sed -n "s/^[[:space:]]*snapshotter *= *[\"']\([a-z][a-z-]*\).*/\1/p" \
-  /etc/containerd/config.toml 2>/dev/null | head -n 1)
-export CONTAINERD_SNAPSHOTTER="${CONTAINERD_SNAPSHOTTER:-overlayfs}"
-
-# kr_names: all names that containerd has for the image; that of the CRI plugin is its ID.
-kr_names() {
-  kr_ctr 20 images ls 2>/dev/null | awk -v name="$KR_ARG_IMAGE" '
-    { digest[$1] = $3 }
-    END { if (name in digest) for (each in digest) if (digest[each] == digest[name]) print each }'
-}
-
-# kr_id: the digest of its configuration, which covers all layers, and is the same however the image was obtained.
-kr_id() {
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 20 docker images -q --no-trunc "$KR_ARG_IMAGE" </dev/null ;; # inspect fails if a layer is damaged
-    *) kr_names ;;
-  esac 2>/dev/null | grep '^sha256:' | head -n 1
-}
-
-kr_there() {
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 20 docker images -q "$KR_ARG_IMAGE" </dev/null | grep . ||
-      kr_limit 20 docker image inspect "$KR_ARG_IMAGE" </dev/null ;;
-    *) kr_ctr 20 images ls -q "name==$KR_ARG_IMAGE" | grep . ;;
-  esac >/dev/null 2>&1
-}
-
-kr_images() {
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 20 docker images --format '{{.Repository}}:{{.Tag}}' ;;
-    containerd) kr_ctr 20 images ls -q ;;
-    *) kr_limit 20 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" images | awk '{ print $1 ":" $2 }' ;;
-  esac 2>/dev/null
-}
+kr_there() { kr_rt_has "$KR_ARG_IMAGE"; }
+kr_images() { kr_rt_images 2>/dev/null; }
 
 kr_pause_images() { kr_images | grep -E '/(mirrored-)?pause(-[a-z0-9]+)?:v?[0-9][0-9.]*(-[a-z0-9.-]+)?$'; }
 
@@ -65,7 +34,8 @@ kr_pause() {
 
 kr_pack() {
   [ "$(uname -m)" = "$KR_ARG_MACHINE" ] && kr_there || return 0
-  [ -z "${KR_ARG_ID:-}" ] || [ "$(kr_id)" = "$KR_ARG_ID" ] || kr_refuse differs "its $KR_ARG_IMAGE has another ID"
+  [ -z "${KR_ARG_ID:-}" ] || [ "$(kr_rt_id "$KR_ARG_IMAGE")" = "$KR_ARG_ID" ] ||
+    kr_refuse differs "its $KR_ARG_IMAGE has another ID"
   kr_v=$(kr_backup_dir)
   case $kr_v in
     /var/lib/kuberevive/*) ;;
@@ -96,22 +66,11 @@ kr_image_bulk() (
   kr_bulk "$@"
 )
 
-# The day is no limit: kr_bulk ends them.
-kr_export() {
-  set -- kr_image_bulk "export of $KR_ARG_IMAGE" 0
-  case $KR_ARG_RUNTIME in
-    docker) "$@" kr_limit 86400 docker save -o "$kr_file" "$KR_ARG_IMAGE" ;;
-    *) "$@" kr_ctr 86400 images export "$kr_file" "$KR_ARG_IMAGE" ;;
-  esac 2>&1
-}
+kr_export() { kr_image_bulk "export of $KR_ARG_IMAGE" 0 kr_rt_export "$KR_ARG_IMAGE" "$kr_file" 2>&1; }
 
 kr_import() {
   kr_largest "$KR_ARG_FILE"
-  set -- kr_image_bulk "import of $KR_ARG_IMAGE" "$KR_DONE"
-  case $KR_ARG_RUNTIME in
-    docker) "$@" kr_limit 86400 docker load -i "$KR_ARG_FILE" ;;
-    *) "$@" kr_ctr 86400 images import "$KR_ARG_FILE" ;;
-  esac >/dev/null
+  kr_image_bulk "import of $KR_ARG_IMAGE" "$KR_DONE" kr_rt_import "$KR_ARG_FILE" >/dev/null
 }
 
 # kr_orphans ERROR: fails unless containerd has just said that the directory of its next snapshot exists. Then it knows
@@ -147,42 +106,25 @@ kr_load() {
   kr_past_orphans kr_import || kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $KR_LAST_WORDS"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
   # The kubelet's garbage collection leaves it then: no registry could give it back.
-  [ "$KR_ARG_RUNTIME" = docker ] || [ -n "${KR_ARG_OWN:-}" ] ||
-    kr_ctr 20 images label "$KR_ARG_IMAGE" io.cri-containerd.pinned=pinned >/dev/null 2>&1 ||
-    kr_note "$KR_ARG_IMAGE could not be pinned"
+  [ -n "${KR_ARG_OWN:-}" ] || kr_rt_keep "$KR_ARG_IMAGE" >/dev/null 2>&1 || kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
 }
 
-# kr_list_users: the containers of the image, which keep its layers, into KR_USERS; those that run into kr_busy.
 kr_list_users() {
-  if [ "$KR_ARG_RUNTIME" = docker ]; then
-    # From one list: the kubelet keeps creating containers that exit at once.
-    kr_all=$(kr_limit 30 docker ps -a --filter "ancestor=$KR_ARG_ID" \
-      --format '{{.ID}} {{.Label "io.kubernetes.pod.name"}}{{.Label "kuberevive.held"}}' </dev/null) &&
-      KR_USERS=$(printf '%s\n' "$kr_all" | awk '{ print $1 }') &&
-      kr_own=$(printf '%s\n' "$kr_all" | awk 'NF > 1 { print $1 }') &&
-      kr_busy=$(kr_limit 30 docker ps -q --filter "ancestor=$KR_ARG_ID" </dev/null)
-  else
-    kr_all=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) && {
-      KR_USERS=$(printf '%s\n' "$kr_all" | awk -v names=" $(kr_names | tr '\n' ' ')" \
-        'index(names, " " $2 " ") { print $1 }')
-      kr_own=$KR_USERS
-      kr_busy=$(printf '%s\n' "$kr_tasks" | awk '/RUNNING/ { print $1 }' | grep -Fx -e "$KR_USERS") || :
-    }
-  fi || kr_refuse no_list "the containers of this node could not be listed"
-  [ "$kr_own" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
+  kr_rt_users "$KR_ARG_IMAGE" "$KR_ARG_ID" || kr_refuse no_list "the containers of this node could not be listed"
+  [ "$KR_OWN_USERS" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
 }
 
 # kr_users: the same, but refuses if one keeps running. One that cannot execute its program runs for a moment, too.
 kr_users() {
   kr_list_users
   for _ in 1 2 3 4 5; do
-    [ -n "$kr_busy" ] || return 0
-    kr_was_busy=$kr_busy
+    [ -n "$KR_BUSY_USERS" ] || return 0
+    kr_was_busy=$KR_BUSY_USERS
     kr_between_polls
     kr_list_users
-    kr_busy=$(printf '%s\n' "$kr_busy" | grep -Fx -e "$kr_was_busy") || return 0
+    KR_BUSY_USERS=$(printf '%s\n' "$KR_BUSY_USERS" | grep -Fx -e "$kr_was_busy") || return 0
   done
   kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
 }
@@ -190,10 +132,8 @@ kr_users() {
 # Docker still creates and starts the containers that the kubelet asked for before it was stopped.
 kr_remove_users() {
   for _ in 1 2 3 4 5; do
-    [ -n "$KR_USERS" ] || return 0
-    # shellcheck disable=SC2086 # IDs without blanks
-    [ -z "$(kr_limit 120 docker rm $KR_USERS </dev/null 2>/dev/null)" ] || # it prints those that it has removed
-      kr_did "removed exited containers of the damaged $KR_ARG_IMAGE"
+    kr_said=$(kr_rt_remove_users) || return 0
+    [ -z "$kr_said" ] || kr_did "removed exited containers of the damaged $KR_ARG_IMAGE"
     kr_users
   done
 }
@@ -208,87 +148,44 @@ kr_replace() {
     kr_stop_kubelet
     kr_users
   fi
-  [ "$KR_ARG_RUNTIME" != docker ] || kr_remove_users
+  kr_remove_users
   kr_journal "image_removed $KR_ARG_IMAGE $KR_ARG_ID"
   kr_did "removed the damaged $KR_ARG_IMAGE"
-  # shellcheck disable=SC2086 # IDs and names without blanks
-  if [ "$KR_ARG_RUNTIME" = docker ]; then
-    kr_was=$(kr_limit 20 docker images --no-trunc --format '{{.ID}} {{.Repository}}:{{.Tag}}' </dev/null |
-      sed -n "/<none>/d; s/^$KR_ARG_ID //p")
-    kr_limit 120 docker rmi -f "$KR_ARG_ID" </dev/null
-  else
-    kr_was=$(kr_names)
-    # Their records stay: the CRI plugin does not start with a sandbox whose container is gone.
-    for kr_c in $KR_USERS; do kr_ctr 30 snapshots rm "$kr_c"; done
-    kr_ctr 120 images rm --sync $kr_was
-  fi >/dev/null 2>&1
+  kr_was=$(kr_rt_names "$KR_ARG_IMAGE" "$KR_ARG_ID" 2>/dev/null)
+  kr_rt_remove "$KR_ARG_IMAGE" "$KR_ARG_ID" >/dev/null 2>&1
   kr_load
   for kr_n in $kr_was; do
-    case $KR_ARG_RUNTIME in
-      docker) kr_limit 20 docker tag "$KR_ARG_IMAGE" "$kr_n" </dev/null ;;
-      *) kr_ctr 20 images tag "$KR_ARG_IMAGE" "$kr_n" ;; # fails for a name that is there again
-    esac >/dev/null 2>&1 || :
+    kr_rt_tag "$KR_ARG_IMAGE" "$kr_n" >/dev/null 2>&1 || : # may fail for a name that is there again
   done
 }
 
-# kr_trial_remove [NAME]
-kr_trial_remove() {
-  set -- "${1:-kuberevive-pause}"
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 30 docker rm -f "$1" </dev/null ;;
-    *) kr_ctr 30 tasks rm -f "$1"; kr_ctr 30 containers rm "$1" ;;
-  esac >/dev/null 2>&1 || :
-}
-
 kr_trial_start() {
-  kr_trial_remove
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 60 docker run -d --network none --name kuberevive-pause "$KR_ARG_IMAGE" </dev/null ;;
-    *) kr_ctr 60 run -d --null-io "$KR_ARG_IMAGE" kuberevive-pause ;;
-  esac
+  kr_rt_discard kuberevive-pause
+  kr_rt_start "$KR_ARG_IMAGE" kuberevive-pause
 }
 
 # A program that cannot be executed exits right after its start, so it is asked for a second later. A container
 # that does not even start proves nothing: the kubelet may use another runtime or snapshotter than the default.
 kr_trial() {
   kr_past_orphans kr_trial_start || {
-    kr_trial_remove
+    kr_rt_discard kuberevive-pause
     kr_note "could not tell whether $KR_ARG_IMAGE runs: $KR_LAST_WORDS"
     return 0
   }
   sleep 1
-  kr_said=$(case $KR_ARG_RUNTIME in
-    docker) kr_limit 20 docker ps -q --filter 'name=^/kuberevive-pause$' </dev/null ;;
-    *) kr_ctr 20 tasks ls | grep '^kuberevive-pause .*RUNNING' ;;
-  esac 2>/dev/null)
-  kr_trial_remove
+  kr_said=$(kr_rt_runs kuberevive-pause && echo runs)
+  kr_rt_discard kuberevive-pause
   [ -n "$kr_said" ] || kr_fail "a container of $KR_ARG_IMAGE exits right after its start"
   kr_value runs yes
   kr_note "a container of $KR_ARG_IMAGE runs"
 }
 
-kr_system() {
-  kr_found=$({
-    if [ "$KR_ARG_RUNTIME" = docker ]; then
-      # The kubelet names images by their ID.
-      kr_limit 20 docker ps --filter label=io.kubernetes.pod.namespace=kube-system --format '{{.Image}}' </dev/null |
-        sort -u | xargs -r docker image inspect --format '{{range .RepoTags}}{{println .}}{{end}}'
-    else
-      kr_ctr 20 containers ls 'labels."io.kubernetes.pod.namespace"==kube-system' | awk 'NR > 1 { print $2 }'
-    fi
-    kr_pause_images
-  } | sort -u | tr '\n' ' ')
-  kr_value images "$kr_found"
-}
-
-kr_used() {
-  kr_value images "$({ kr_pause_images; kr_ctr 20 containers ls 2>/dev/null | awk 'NR > 1 { print $2 }'; } |
-    awk '!seen[$0]++' | tr '\n' ' ')"
-}
+kr_system() { kr_value images "$({ kr_rt_system_images; kr_pause_images; } | sort -u | tr '\n' ' ')"; }
+kr_used() { kr_value images "$({ kr_pause_images; kr_rt_used_images; } | awk '!seen[$0]++' | tr '\n' ' ')"; }
 
 kr_said_there() {
   kr_value machine "$(uname -m)"
-  ! kr_there || { kr_value there yes; kr_value id "$(kr_id)"; }
+  ! kr_there || { kr_value there yes; kr_value id "$(kr_rt_id "$KR_ARG_IMAGE")"; }
 }
 
 # kr_is_damaged PROGRAM MANIFEST: if that is held, its image (into KR_ARG_IMAGE) is run without a network or a mount.
@@ -296,13 +193,9 @@ kr_said_there() {
 kr_is_damaged() {
   KR_ARG_IMAGE=$(kr_images_in "$KR_ARG_HELD_DIR/${2##*/}" | head -n 1)
   [ -n "$KR_ARG_IMAGE" ] && kr_there || return 1
-  kr_trial_remove kuberevive-version
-  kr_said=$(case $KR_ARG_RUNTIME in
-    docker) kr_limit 30 docker run --rm --network none --name kuberevive-version \
-      --entrypoint "$1" "$KR_ARG_IMAGE" --version ;;
-    *) kr_ctr 30 run --rm "$KR_ARG_IMAGE" kuberevive-version "$1" --version ;;
-  esac 2>&1 </dev/null) && return 1
-  kr_trial_remove kuberevive-version
+  kr_rt_discard kuberevive-version
+  kr_said=$(kr_rt_run "$KR_ARG_IMAGE" kuberevive-version "$1" --version 2>&1) && return 1
+  kr_rt_discard kuberevive-version
   printf '%s\n' "$kr_said" | grep -Eq -e "(/$1|user process caused)[: \"]+exec format error" \
     -e 'failed to stat parent|layer does not exist|/overlay2/l: invalid argument'
 }

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Sets KR_ARG_KEY (a sysctl) to 1, also after the next boot. KR_ARG_MODULE: the kernel module it belongs to, or empty.
 # Writes only: files of ours.
+# Optional: key module
 KR_PLACE=/proc/sys/$(printf %s "$KR_ARG_KEY" | tr . /)
 KR_LASTING=/etc/sysctl.d/zz-kuberevive.conf
 KR_MODULES=/etc/modules-load.d/kuberevive.conf

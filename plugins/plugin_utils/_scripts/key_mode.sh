@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # KR_ARG_ROWS: mode as it was seen|new mode|path. A key whose mode has changed since is left alone.
+# Requires: rows
 kr_key_mode() {
   while IFS='|' read -r kr_was kr_new kr_path; do
     [ -n "$kr_path" ] && [ "$(stat -L -c %a "$kr_path" 2>/dev/null)" = "$kr_was" ] || continue

@@ -2,6 +2,7 @@
 # Changes it, if nobody else did meanwhile, and keeps what it was. KR_ARG_BODY: a merge patch in
 # base64; KR_ARG_WAS: the old one; KR_ARG_WHY: the end of the
 # sentence that says so.
+# Optional: body was why
 kr_admin
 KR_BACKUP=$(kr_backup_dir) ||
   kr_refuse no_room "there is no place on this node to back up kubeadm-config: free some space first"

@@ -2,6 +2,7 @@
 # What this node's kubeadm generates from a configuration: KR_ARG_CONFIG, in base64; KR_ARG_ETCD: yes, if
 # it is local. An old kubeadm can only write into the manifests directory, so it gets an empty one of its
 # own, which nobody else sees.
+# Optional: config etcd
 kr_have unshare ||
   kr_refuse no_unshare "there is no unshare on this node, so the kubelet would see the manifests that kubeadm generates"
 

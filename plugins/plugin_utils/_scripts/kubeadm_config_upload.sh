@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Lets kubeadm keep the configuration: KR_ARG_CONFIG, in base64. Needs api.sh, admin.sh and object_lib.sh.
+# Optional: config
 KR_AT=/api/v1/namespaces/kube-system/configmaps/kubeadm-config
 kr_admin
 [ -n "$KR_CONF" ] ||

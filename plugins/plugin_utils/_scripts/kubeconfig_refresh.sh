@@ -3,6 +3,7 @@
 # KR_ARG_COPIES: KEEPER|SHA256|PATH, a line each: who alone can write there, and the hash of the certificate (DER)
 # that was judged, or "empty". Another content, or another keeper, is not touched. A user's file is read and written
 # with that user's rights only.
+# Requires: admin ca copies
 
 # kr_by_keeper SH: with the keeper's rights; the path is in $1.
 kr_by_keeper() {

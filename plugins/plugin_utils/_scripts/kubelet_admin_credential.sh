@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Cluster-admin credentials that the kubelet does not use itself go into the run's backups.
+# Requires: paths
 IFS='
 '
 for kr_admin in $KR_ARG_PATHS; do

@@ -1,6 +1,8 @@
 # shellcheck shell=sh
 # config.yaml as a peer has it. KR_ARG_LAST: the setting at its end, if the file is only cut off.
 # KR_ARG_REJECTED: size and time of a file that could not be parsed, and with which the kubelet does not run.
+# Requires: content path
+# Optional: last rejected
 
 # A power cut leaves NUL bytes where a file has grown, but its new content was not written yet.
 kr_config_whole() {

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # On the node: prove the certificate, put it beside its key where kubelet looks, and let kubelet.conf name it.
+# Optional: admin_paths ca_file cert cert_dir embed kubeconfig named node_name relink
 kr_ignore_changes # a kubelet that exits may write its kubeconfig at each start
 KR_CURRENT=$KR_ARG_CERT_DIR/kubelet-client-current.pem
 KR_KEY=$KR_ARG_CERT_DIR/kuberevive-$KR_RUN.key

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # On the node: a key that stays here, and a request for its certificate.
 # KR_ARG_OUTLASTS: seconds for which the current one would have to be valid to stay.
+# Optional: ca_file cert_dir node_name outlasts
 KR_CURRENT=$KR_ARG_CERT_DIR/kubelet-client-current.pem
 KR_KEY=$KR_ARG_CERT_DIR/kuberevive-$KR_RUN.key
 kr_have openssl || kr_refuse no_openssl "openssl is not installed on this node, so no key can be generated on it"

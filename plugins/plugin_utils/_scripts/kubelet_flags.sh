@@ -2,6 +2,7 @@
 # Removes KR_ARG_FLAGS (names without dashes) from the environment files of the kubelet's unit, where kubeadm and
 # packages keep its flags. Of --container-runtime only the value remote means nothing.
 # Writes only: the kubelet's own flags.
+# Requires: flags
 kr_names=$(printf '%s' "$KR_ARG_FLAGS" | tr ' \n' '||' | sed 's/container-runtime/container-runtime=remote/')
 kr_before="(^|[[:space:]\"'=])--($kr_names)"
 

@@ -1,5 +1,7 @@
 # shellcheck shell=sh
 # kubelet.conf from public parts: where the API is, the cluster's CA, and the path of the node's own certificate.
+# Requires: ca_data ca_file node_name path pem server
+# Optional: may_replace
 kr_ignore_changes # a kubelet that exits may write its kubeconfig at each start
 kr_kubeconfig_text() {
   printf '%s\n' 'apiVersion: v1' 'clusters:' '- cluster:' "    certificate-authority-data: $KR_ARG_CA_DATA" \

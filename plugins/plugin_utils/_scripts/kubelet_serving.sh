@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # The pair that the kubelet signed itself: kept, taken out of its way, and proven that it made and serves a new one;
 # else put back. If the kubelet does not run, only the pair is moved: kubelet_start starts it.
+# Requires: at cert_dir healthz lives
 KR_CRT=$KR_ARG_CERT_DIR/kubelet.crt
 KR_KEY=$KR_ARG_CERT_DIR/kubelet.key
 kr_have openssl ||

@@ -2,6 +2,7 @@
 # On a master: the pending serving CSRs of the kubelet KR_ARG_NODE_NAME. If KR_ARG_NAME is set, only that one is read:
 # the API server cannot select them by who asks, and there may be many thousands. Needs admin.sh, list.sh and rows.sh.
 # shellcheck disable=SC2034 # for list.sh
+# Optional: name node_name
 KR_LIST_SECONDS=180
 kr_admin
 for kr_version in v1 v1beta1; do # before 1.19 there is only the beta

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # On the node: the kubelet shows the certificate of the key that was approved, from the file where
 # it keeps it, signed by the CA.
+# Optional: at ca_file current public
 kr_have openssl ||
   kr_refuse no_openssl "openssl is not installed on this node, so the served certificate cannot be verified"
 kr_can_look "$KR_ARG_AT"

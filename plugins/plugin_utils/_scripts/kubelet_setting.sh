@@ -2,6 +2,7 @@
 # Sets KR_ARG_KEY to KR_ARG_VALUE in KR_ARG_PATH, the kubelet's configuration. The kubelet is stopped for it, so that a
 # run cut short leaves it down (and found). KR_ARG_HEALTHZ: it is started here; without it, a later step does.
 # Writes only: the kubelet's own configuration.
+# Requires: healthz key path value
 if grep -q "^$KR_ARG_KEY: *$KR_ARG_VALUE *\$" "$KR_ARG_PATH"; then
   kr_note "$KR_ARG_KEY is already $KR_ARG_VALUE in $KR_ARG_PATH"
 else

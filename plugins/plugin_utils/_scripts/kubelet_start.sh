@@ -1,5 +1,7 @@
 # shellcheck shell=sh
 # Enables and starts the kubelet, and waits until it reports that it is healthy.
+# Requires: dead_etcd etcd_loose etcd_manifest etcd_wal healthz manifests
+# Optional: etcd_lost etcd_overdue
 
 # kr_static NAME: pid of a static pod's process on this node.
 kr_static() { kr_own_process "$1" static; }

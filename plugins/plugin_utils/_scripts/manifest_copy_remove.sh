@@ -3,6 +3,7 @@
 # KR_ARG_COMPONENT does not work then. KR_ARG_VOTER: where etcd must answer; empty: it has no quorum anyway.
 # Needs api.sh and certs_health.sh, with their arguments.
 # Writes only: files that define the pod of that component.
+# Optional: address component copies manifest port voter
 
 kr_newline='
 '

@@ -3,6 +3,7 @@
 # could read. KR_ARG_SIZE: of the file that was seen there, in bytes. KR_ARG_WAL: of etcd, where its write-ahead log
 # must be: without it, the member would start with an empty database.
 # Writes only: a manifest that the kubelet cannot read.
+# Optional: content guessed path peer size wal
 
 kr_local_disks() {
   awk '$3 ~ /^(ext[34]|xfs|btrfs|zfs)$/ && $2 !~ /kubelet|containerd|docker/ { print $2 }' /proc/mounts

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Deletes the pods that install the network plugin on the node KR_ARG_NODE, and waits for their DaemonSets to replace
 # them. Needs addon_lib.sh. Only these columns are read: the rest of a pod may contain secrets.
+# Requires: node
 KR_COLUMNS='{range .items[*]}{.metadata.namespace}|{.metadata.name}|{.metadata.ownerReferences[0].kind}'
 KR_COLUMNS=$KR_COLUMNS'|{.metadata.ownerReferences[0].name}|{.spec.hostNetwork}|{.spec.volumes[*].hostPath.path}'
 KR_COLUMNS=$KR_COLUMNS'|{.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}'

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Restarts the kubelet, which then creates its Node object again. KR_ARG_MARK: the name of a control plane node, which
 # gets the label and the taint of its role back. KR_ARG_LABELS: pods have no other place, so only these (a merge patch).
+# Optional: conf_dir healthz labels mark
 
 # kubeadm fails until the kubelet has registered.
 kr_mark() { kr_limit 30 kubeadm init phase mark-control-plane --node-name "$KR_ARG_MARK" </dev/null; }

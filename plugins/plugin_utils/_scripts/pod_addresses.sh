@@ -1,17 +1,10 @@
 # shellcheck shell=sh
 # Moves reservations of host-local away whose container does not exist: files in KR_ARG_DIRECTORIES, each called as its
-# address, with the id of the container in its first line.
+# address, with the id of the container in its first line. KR_ARG_RUNTIME has the containers.
 # Writes only: notes of a network plugin about containers that do not exist.
+# Requires: directories runtime
 
-# kr_containers: every container that there is, running or not.
-kr_containers() {
-  case $KR_ARG_RUNTIME in
-    docker) kr_limit 30 docker ps -aq --no-trunc </dev/null ;;
-    *) kr_ctr 30 containers ls -q ;;
-  esac
-}
-
-kr_known=$(kr_containers) && [ -n "$kr_known" ] ||
+kr_known=$(kr_rt_containers) && [ -n "$kr_known" ] ||
   kr_refuse no_list "the containers of this node could not be listed, so it is unknown which addresses are in use"
 kr_freed=0
 KR_BACKUP=$(kr_backup_dir) # once, not for each of hundreds of files

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Sets KR_ARG_SERVER in the kubeconfig of kube-proxy, and restarts its pods. Needs addon_lib.sh and object_lib.sh.
+# Requires: server
 KR_AT=/api/v1/namespaces/kube-system/configmaps/kube-proxy
 kr_no_obstacle
 kr_addon_keep kube-proxy configmap/kube-proxy

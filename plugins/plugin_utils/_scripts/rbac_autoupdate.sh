@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Sets the annotation that protects an object from a starting kube-apiserver to "true". KR_ARG_PATHS: where each is.
 # Needs object_lib.sh. A restart and rbac_updated.sh follow.
+# Requires: paths
 kr_admin
 for kr_at in $KR_ARG_PATHS; do
   kr_object_keep "$kr_at"

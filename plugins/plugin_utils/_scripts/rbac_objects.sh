@@ -2,6 +2,8 @@
 # Makes objects that kubeadm once made: KR_ARG_PATHS and KR_ARG_BODIES, lists of the same length (where, and the JSON);
 # KR_ARG_INFO: also kube-public/cluster-info; KR_ARG_KUBELET_MAP: also this ConfigMap of
 # kube-system, from KR_ARG_KUBELET_CONFIG. Needs object_lib.sh.
+# Requires: bodies ca conf_dir info kubelet_config kubelet_map paths
+# Optional: server
 
 kr_line() { printf '%s\n' "$1" | sed -n "${2}p"; }
 

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # On a host that has the CA's key: sign a node's request, if it is for KR_ARG_SUBJECT, with KR_ARG_EXTENSIONS and none
 # of its own. By default, these are the ones of its kubelet's client certificate.
+# Optional: csr days extensions node_name now signer_ca signer_key subject
 KR_WANTED=${KR_ARG_SUBJECT:-CN=system:node:$KR_ARG_NODE_NAME,O=system:nodes}
 kr_have openssl || kr_refuse no_openssl "openssl is not installed on the signing control plane node"
 KR_APART=$(($(date +%s) - KR_ARG_NOW))

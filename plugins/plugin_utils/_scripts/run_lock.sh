@@ -3,6 +3,7 @@
 # does not matter, and is gone after a reboot.
 # KR_ARG_OWNER: three words, who the run is. KR_ARG_SECONDS: how long the lock is valid unless it is renewed.
 # KR_ARG_OVER: a run that has ended without unlocking. KR_ARG_UNLOCK: yes gives the lock back.
+# Optional: over owner seconds unlock
 KR_LOCK=/run/kuberevive/run
 
 mkdir -p /run/kuberevive 2>/dev/null

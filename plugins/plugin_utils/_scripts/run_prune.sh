@@ -3,6 +3,8 @@
 # all take at most KR_ARG_MIB and a tenth of the disk. The five newest snapshots of etcd only go for their size, or
 # after 90 days; the others after 30. Always kept: the backups of this run and of unfinished repairs, and what cannot be
 # recreated: data that was moved away, mails, encryption keys. That only goes with the runs in KR_ARG_REMOVE.
+# Requires: keep mib
+# Optional: remove
 
 # kr_moved_by DIR: the directories that its journal says were moved away, one per line.
 kr_moved_by() {

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Puts KR_ARG_PATH back with KR_ARG_CONTENT, and restarts the runtime if it had read the bad one.
 # Writes only: the runtime's own configuration.
+# Requires: content mode path peer unit
 
 # Whether the runtime started after the bad file came to be; if that cannot be determined: yes. By the
 # node's uptime: the date that systemd writes bears a time zone by a name that several have (CST), and that of

@@ -5,6 +5,7 @@
 # KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps those of pods.
 # If it does not start, says its crash (kr_crash_words, of the probe).
+# Optional: addresses daemon docker_root part root shared supplied unit
 kr_old_data=$KR_ARG_ROOT/kuberevive-$KR_RUN
 
 # kr_refuse_loss CODE TEXT: KR_ARG_SHARED would accept it.

@@ -2,6 +2,7 @@
 # Starts the container runtime, and cri-dockerd (KR_ARG_SHIM) if kubelet talks to Docker through it. Restarts a
 # runtime only if it runs, has not answered for half a minute, and its containers outlive that (KR_ARG_KEEPS).
 # Writes only: the runtime's own pid file.
+# Requires: keeps shim shim_socket unit
 
 # A pid file that a dead Docker left (20.10 and older refuse to start over it).
 kr_stale_pid() {

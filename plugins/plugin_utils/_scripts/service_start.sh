@@ -4,6 +4,8 @@
 # KR_ARG_LOST: nodes whose lost etcd members must be held before the kubelet is enabled.
 # KR_ARG_BEGIN: units of the control plane, which are not waited for: what they need may be repaired later in the run.
 # KR_ARG_ATTEMPT: what the cluster can do without, like a time service; a failed start is only reported.
+# Requires: enable lost start
+# Optional: attempt begin
 
 kr_unit_is() { [ "$(kr_limit 10 systemctl show --no-pager -p "$2" "$1.service" | cut -d= -f2-)" = "$3" ]; }
 

@@ -15,6 +15,9 @@
 # KR_ARG_STUCK: a finding that does not resolve by itself and explains what is waited for, or empty.
 # Needs api.sh, list.sh and rows.sh.
 # All: KR_ARG_HEALTHZ, where kubelet says that it is healthy (ADDRESS:PORT), or empty.
+# Requires: seconds
+# Optional: addons address at ca canary confs covered healthz image leaders more nodes peers stuck unasked unelected
+# Optional: works
 KR_SEEN=
 KR_CONF=
 

@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # Switches off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them) and keeps it off: fstab, systemd units.
 # Writes only: /etc/fstab.
+# Optional: names
 kr_ignore_changes # it decides by the present content of its files
 
 KR_LF='

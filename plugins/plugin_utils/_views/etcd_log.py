@@ -11,7 +11,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import last_is
 
 __all__ = [
-    "NEWER",
     "LogVerdict",
     "has_more",
     "inconsistent_consent",
@@ -35,7 +34,6 @@ _AHEAD = re.compile(r"tocommit\((\d+)\) is out of range \[lastIndex\((\d+)\)\]")
 _BEHIND = re.compile(r"state\.commit \d+ is out of range \[")  # of its own WAL
 # It has committed what the leader does not know: the others have lost it.
 _CONFLICT = re.compile(r"entry \d+ conflict with committed entry \[committed\(\d+\)\]")
-NEWER = "newer than that of the quorum"  # in the evidence of a member that has more than the others
 # Database errors, not WAL errors.
 _DATABASE = re.compile(
     r"freepages: failed to get all reachable pages|invalid freelist page|Page expected to be: \d+, but self identifies as"
@@ -93,7 +91,7 @@ def inconsistent_consent(host: str) -> str:
 
 
 def is_rolled_back(evidence: Iterable[str]) -> bool:
-    """Whether a member lacks what it had acknowledged, by the evidence against its data, which a hold keeps."""
+    """Whether a member lacks what it had acknowledged, by these lines of its log."""
     return any(_AHEAD.search(line) or _BEHIND.search(line) for line in evidence)
 
 
@@ -104,7 +102,7 @@ def is_database_damaged(evidence: Iterable[str]) -> bool:
 
 def has_more(evidence: Iterable[str]) -> bool:
     """Whether a member has changes that the quorum lacks, by the same."""
-    return any(NEWER in line or _CONFLICT.search(line) for line in evidence)
+    return any(_CONFLICT.search(line) for line in evidence)
 
 
 def is_blank(facts: EtcdFacts) -> bool:

@@ -7,7 +7,7 @@ kubelet) is not lost.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
@@ -16,10 +16,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import DIFFERS, is_corrupt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
-    NEWER,
+    has_more,
     inconsistent_consent,
     is_blank,
+    is_database_damaged,
     is_inconsistent,
+    is_rolled_back,
     log_verdict,
     shown,
 )
@@ -62,6 +64,7 @@ LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not 
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
 BETWEEN = 1000  # changes that may be made between the looks at two nodes
 
+_NEWER = "newer than that of the quorum"
 _RESTORING = "restoring"  # stopped by a run that was about to restore etcd from the data of another node
 _KEPT: dict[str, State] = {"empty": "empty", "unusable": "unusable", "removed": "removed", "rogue": "rogue"}
 
@@ -74,6 +77,10 @@ class Condition:
     state: State
     evidence: tuple[str, ...] = ()
     disposable: bool = False  # its disk holds no data that clients wrote
+    differs: bool = False  # from that of a majority of the members
+    has_more: bool = False  # changes that the quorum lacks
+    is_rolled_back: bool = False  # it lacks what it had acknowledged
+    is_database_damaged: bool = False  # etcd could not read the database itself
 
 
 @dataclass(frozen=True)
@@ -165,11 +172,9 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
             node, "unknown", (f"a run began to restore etcd, and {', '.join(silent)} could not be inspected",)
         )
     if facts.held_state in _KEPT:
-        # Its log and its answers ended with the hold; its data is still what was judged then.
-        new = facts.held_state == "empty" and not elsewhere(node, facts)
-        return Condition(node, _KEPT[facts.held_state], (facts.held_line,), disposable=new)
+        return _as_noted(node, facts)
     if is_corrupt(node, cluster):
-        return Condition(node, "unusable", (DIFFERS,))
+        return Condition(node, "unusable", (DIFFERS,), differs=True)
     if not facts.data_there and facts.wal_files:
         line = f"{where} does not exist, but its WAL is in {facts.wal_dir} ({facts.wal_files} files)"
         return Condition(node, "unusable", (line, *_listing(facts)))
@@ -206,10 +211,26 @@ def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     said = log_verdict(facts)
     if said is not None and is_inconsistent([said.line]) and inconsistent_consent(node.name) in cluster.allow:
         return Condition(node, "unusable", (said.line,))
-    seen = _by_list(node, facts, cluster) if said is None else Condition(node, said.state, (said.line,), said.fresh)
+    seen = _by_list(node, facts, cluster) if said is None else _by_line(node, said.state, said.line, said.fresh)
     if (said is None or said.state == "removed") and (more := _more_than_quorum(node, facts, cluster, seen.state)):
-        return Condition(node, "unusable", (more,))
+        return Condition(node, "unusable", (more,), has_more=True)
     return seen
+
+
+def _by_line(node: Node, state: State, line: str, disposable: bool) -> Condition:
+    """line: of etcd's log."""
+    known = (has_more([line]), is_rolled_back([line]), is_database_damaged([line]))
+    return Condition(node, state, (line,), disposable, False, *known)
+
+
+def _as_noted(node: Node, facts: EtcdFacts) -> Condition:
+    """Its log and its answers ended with the hold; its data is still what was judged then.
+
+    The note of a hold is a line of evidence, in all releases. So DIFFERS and _NEWER are a stored format, and must stay as they are.
+    """
+    line, is_new = facts.held_line, facts.held_state == "empty" and not elsewhere(node, facts)
+    seen = _by_line(node, _KEPT[facts.held_state], line, is_new)
+    return replace(seen, differs=line == DIFFERS, has_more=seen.has_more or _NEWER in line)
 
 
 def _more_than_quorum(node: Node, facts: EtcdFacts, cluster: Cluster, state: State) -> str:
@@ -224,7 +245,7 @@ def _more_than_quorum(node: Node, facts: EtcdFacts, cluster: Cluster, state: Sta
         return ""
     if state == "good" and _last_write(node) + 5 > _last_write(peer):  # seconds of clock jitter
         return ""
-    return f"its data (revision {facts.db_revision}) is {NEWER} (revision {status.revision} on {peer.name})"
+    return f"its data (revision {facts.db_revision}) is {_NEWER} (revision {status.revision} on {peer.name})"
 
 
 def _last_write(node: Node) -> float:

@@ -16,9 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     is_blank,
-    is_database_damaged,
     is_electing,
-    is_rolled_back,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import BETWEEN, condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -149,7 +147,7 @@ def _when(written: int, now: datetime) -> str:
 
 def _is_behind(source: Source, cluster: Cluster) -> bool:
     """Whether the data was rolled back: when it was written says nothing of its revision."""
-    return is_rolled_back(condition(source.node, cluster).evidence)
+    return condition(source.node, cluster).is_rolled_back
 
 
 def _is_of_earlier_cluster(source: Source, trusted: list[Source]) -> bool:
@@ -173,7 +171,7 @@ def _rank(source: Source, highest: int, cluster: Cluster) -> tuple[bool, bool, i
     used = facts.db_used if source.kind != "snapshot" else 0
     # Of a member that has not answered yet, the log may have more than the database.
     behind = 0 < source.revision < highest - (0 if revision_known(facts) else BETWEEN)
-    is_sound = source.kind != "database" or not is_database_damaged(condition(source.node, cluster).evidence)
+    is_sound = source.kind != "database" or not condition(source.node, cluster).is_database_damaged
     return (
         source.kind == "member" and not behind,
         is_sound,

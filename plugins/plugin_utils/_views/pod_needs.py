@@ -10,6 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
@@ -53,10 +54,10 @@ def _nearest(node: Node, nodes: Iterable[Node]) -> list[str]:
 
 
 def image_donors(node: Node, cluster: Cluster) -> list[str]:
-    """Nodes to copy an image from: those with the same container runtime, if that is containerd or Docker."""
+    """Nodes to copy an image from: those with the same container runtime, if it can export them."""
     kind = node.runtime.kind if node.runtime is not None else ""
     same = (n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == kind and n.runtime.answers)
-    return _nearest(node, same) if kind in ("containerd", "docker") else []
+    return _nearest(node, same) if abilities(kind).handles_images else []
 
 
 def kubelet_says(node: Node, component: str) -> tuple[str, ...]:

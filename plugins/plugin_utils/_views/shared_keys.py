@@ -112,7 +112,7 @@ def _account_keys(cluster: Cluster) -> frozenset[str]:
 
 def has_not_loaded(*components: str) -> Callable[[Finding, Node, Cluster], bool]:
     """Whether a finding pki.keys_not_loaded is about one of these components."""
-    return lambda finding, node, cluster: finding.summary.partition(" ")[0] in components
+    return lambda finding, node, cluster: finding.about in components
 
 
 def with_loaded(node: Node, components: Collection[str]) -> Node:

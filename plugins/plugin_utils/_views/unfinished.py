@@ -1,4 +1,4 @@
-"""Repairs that were interrupted when their finding had already disappeared (kr_mark_unfinished in _scripts/lib.sh). Pure."""
+"""Repairs that were interrupted when their finding had already disappeared (kr_mark_unfinished in _sh/lib.sh). Pure."""
 
 from __future__ import annotations
 

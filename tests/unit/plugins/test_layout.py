@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from builders.sh_files import SH_FOLDER, sh_file
+from builders.sh_files import OF_STEPS, sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
@@ -21,15 +21,12 @@ COLLECTION = ROOT / "collections" / "ansible_collections" / "kuberevive" / "clus
 PLUGIN_UTILS = ROOT / "plugins" / "plugin_utils"
 ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir())
 
-# Known repairs that nothing takes: they say what would be needed.
-ALWAYS_REFUSED = {"ca_replace"}
-
 registry.load()
 KINDS = sorted(registry.KINDS)
 # As data flows: facts are read, put together, judged, planned, done. No stage imports a later one.
 STAGES = (
-    *("__init__", "_facts", "codec", "model", "_look", "_views", "_checks", "_repairs", "_scripts"),
-    *("_run", "_remote", "_calendar", "_page"),
+    *("__init__", "_sh", "_facts", "codec", "model", "_look", "_views", "_checks", "_repairs", "_scripts"),
+    *("_run", "_calendar", "_report", "_remote"),
 )
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))
 
@@ -108,15 +105,15 @@ def test_a_layer_is_whole(layer: str) -> None:
     assert layer in ROLES
 
 
-@pytest.mark.parametrize("name", sorted(set(KINDS) - ALWAYS_REFUSED))
+@pytest.mark.parametrize("name", KINDS)
 def test_a_repair_has_its_scripts_or_its_parts_and_its_documentation(name: str) -> None:
     kind = registry.KINDS[name]
     assert kind.doc
     assert [script for script in kind.scripts.split() if not sh_file(script).is_file()] == []
-    assert (PLUGIN_UTILS / "_remote" / f"{name}.py").is_file() is (not kind.scripts)
+    assert (PLUGIN_UTILS / "_remote" / "repairs" / f"{name}.py").is_file() is (not kind.scripts)
 
 
-@pytest.mark.parametrize("path", sorted((PLUGIN_UTILS / "_remote").glob("*.py")), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", sorted((PLUGIN_UTILS / "_remote").rglob("*.py")), ids=lambda path: path.stem)
 def test_the_sh_that_a_part_names_is_there(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
     scripts = {word for quoted in re.findall(r'"([^"]*\.sh)"', text) for word in quoted.split()}
@@ -130,7 +127,7 @@ TESTS = "\n".join(
 )
 
 
-@pytest.mark.parametrize("path", sorted(SH_FOLDER.glob("*.sh")), ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", OF_STEPS, ids=lambda path: path.stem)
 def test_the_sh_of_a_repair_is_run_by_a_test(path: Path) -> None:
     """By its name among the words of a string, or as the kind of a Host's step; builders.small_steps makes it short."""
     assert re.search(rf'"([^"\n]* )?{path.name}[ "]|\.run\("{path.stem}"', TESTS)

@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_con
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section, read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
 
 # own: arms of a case about the URL, before those of healthy members; $n is the member, $again its earlier answers.
 CURL = r"""
@@ -171,7 +172,7 @@ def test_under_the_alarm_a_member_reads_its_own_data_once(leader: Leader, given:
 
 def test_the_section_outlasts_its_limit_while_members_read(leader: Leader) -> None:
     facts = leader.script("*hashkv) sleep 9; told 7 ;;", 200 << 20, {})
-    main = probe_script.read_script(Path(probe_script.__file__).parent / "main.sh")
+    main = read_script(Path(probe_script.__file__).parent / "main.sh")
     only = f"""PATH={leader.folder}:$PATH KR_SECTIONS=x:5 {facts}
     kr_discover() {{ :; }}; kr_distribution() {{ :; }}; kr_section_x() {{ kr_etcd_hashes; }}\n{main}"""
     text = probe_script.assemble(("etcd",)).replace(main, only)

@@ -20,7 +20,8 @@ import pytest
 from builders.confined import confined
 from builders.marked import left, living, marked
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, joined
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
 
 LONG = 7654
 SLEEP = f"""#!/bin/sh

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 from builders.probe_functions import everything, probe_output, second_look
-from builders.sh_files import PROBE
+from builders.sh_files import OF_PROBE
 
 SECRET = "hunter2"
 _HEADER = re.compile(r"# (guard|leaves the node|stays): +(.+)")
@@ -60,7 +60,7 @@ def _comment(lines: list[str], item: int) -> list[str]:
     return lines[begin:item][::-1]
 
 
-FILES = {path.name: path.read_text(encoding="utf-8") for path in sorted(PROBE.glob("*.sh"))}
+FILES = {path.name: path.read_text(encoding="utf-8") for path in OF_PROBE}
 GUARDS = [(name, guard) for name, text in FILES.items() for guard in guards(text)]
 
 

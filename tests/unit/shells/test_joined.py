@@ -14,12 +14,15 @@ from importlib import import_module
 from pathlib import Path
 
 import pytest
-from builders.sh_files import SH_FOLDER, sh_file
+from builders.sh_files import OF_RUNTIMES, OF_STEPS, sh_file
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _scripts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import RUNTIMES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import joined
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import declared, lacking
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
 
 PLUGINS = Path(_scripts.__file__).parents[2]
 HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
@@ -85,12 +88,15 @@ def combinations() -> list[str]:
 
 
 PROBE = "the probe"
-TEXTS = [PROBE, *combinations()]
+TEXTS = [PROBE, *combinations(), *(f"{path.stem}: kubelet_lib.sh image.sh" for path in OF_RUNTIMES)]
 
 
 @cache
 def text_of(name: str) -> str:
-    return probe_script.assemble(probe_script.LIMITS) if name == PROBE else joined(f"as_seen.sh {name}", HEAD)
+    runtime, _, scripts = name.rpartition(": ")
+    return (
+        probe_script.assemble(probe_script.LIMITS) if name == PROBE else joined(f"as_seen.sh {scripts}", HEAD, runtime)
+    )
 
 
 def test_every_script_is_sent_by_someone() -> None:
@@ -99,11 +105,12 @@ def test_every_script_is_sent_by_someone() -> None:
         "waiting.sh",
         "process.sh",
         "kubeconfig.sh",
-        "guard.sh",
+        "watchdog.sh",
+        "crictl.sh",
         "as_seen.sh",  # before the scripts of a step, see text_of
     }
-    repairs = {name for name in named if sh_file(name).parent == SH_FOLDER}  # the others are the probe's
-    assert {path.name for path in SH_FOLDER.glob("*.sh")} == repairs
+    repairs = {name for name in named if sh_file(name) in OF_STEPS}  # the others are the probe's
+    assert {path.name for path in OF_STEPS} == repairs
 
 
 def test_nobody_else_sends_anything() -> None:
@@ -168,7 +175,7 @@ def test_a_function_takes_no_programs_name(name: str) -> None:
 
 def test_a_name_means_the_same_in_all_repairs() -> None:
     """So any of their scripts can be sent together."""
-    assert duplicates("\n".join(path.read_text(encoding="utf-8") for path in SH_FOLDER.glob("*.sh"))) == []
+    assert duplicates("\n".join(path.read_text(encoding="utf-8") for path in OF_STEPS)) == []
 
 
 def test_what_would_be_found() -> None:
@@ -264,7 +271,7 @@ def test_nothing_that_is_waited_for_changes_what_the_wait_goes_by() -> None:
     body = text[text.index("kr_wait_on() {") :].partition("\n}")[0]
     own = "|".join(sorted(set(re.findall(r"\b(kr_\w+)=", body))))
     assert own.count("|") == 4
-    others = [path for path in SH_FOLDER.glob("*.sh") if path.name != "waiting.sh"]
+    others = [path for path in OF_STEPS if path.name != "waiting.sh"]
     found = [p.name for p in others if re.search(rf"\b({own})=", plain(p.read_text(encoding="utf-8")))]
     assert found == []
 
@@ -277,7 +284,7 @@ def test_which_variables_would_be_found() -> None:
 def test_what_lib_keeps_for_itself_nobody_else_sets() -> None:
     answers = {"KR_MOVED_TO", "KR_STAGED", "KR_STAGED_FOR"}  # of the call just made
     own = set(re.findall(r"\b(KR_\w+)=", plain(sh_file("lib.sh").read_text(encoding="utf-8")))) - answers
-    for path in SH_FOLDER.glob("*.sh"):
+    for path in OF_STEPS:
         if path.name != "lib.sh":
             text = plain(path.read_text(encoding="utf-8")).replace(
                 "KR_BACKUP=$(kr_backup_dir)", ""
@@ -289,7 +296,7 @@ def test_what_lib_keeps_for_itself_nobody_else_sets() -> None:
 # --- limits: what can hang has one of its own, beside the step's or the section's as a whole ---
 
 _HANGS = re.compile(
-    r"(?<![\w./$*=-])(journalctl|systemctl|curl|wget|docker|ctr|crictl|openssl s_client|kubeadm|swapoff|mount)(?= )"
+    r"(?<![\w./$*=-])(journalctl|systemctl|curl|wget|docker|podman|ctr|crictl|openssl s_client|kubeadm|swapoff|mount)(?= )"
 )
 _COMMAND = re.compile(r"[;&|(){!]|\b(?:then|do|else|if|elif|while|until|in)\b")
 
@@ -343,7 +350,7 @@ def test_the_factor_scales_the_limits_of_programs(name: str) -> None:
 
 def test_a_ca_is_believed_also_where_it_is_an_intermediate_one() -> None:
     """Go, and with it kubeadm and every component, needs no root in ca.crt."""
-    checks = [line for path in SH_FOLDER.glob("*.sh") for line in re.findall(r"openssl verify.*", path.read_text())]
+    checks = [line for path in OF_STEPS for line in re.findall(r"openssl verify.*", path.read_text())]
     assert checks
     assert [line for line in checks if "-partial_chain" not in line] == []
 
@@ -355,3 +362,29 @@ def test_no_variable_is_set_for_a_function_alone() -> None:
     )
     assert alone.search("x\n  KR_DB=$1 kr_limit 3 awk")
     assert {name: found[0] for name in TEXTS if (found := alone.search(plain(text_of(name))))} == {}
+
+
+@pytest.mark.parametrize("path", [*OF_STEPS, *OF_RUNTIMES], ids=lambda path: path.stem)
+def test_a_script_declares_exactly_the_arguments_that_it_uses(path: Path) -> None:
+    text = read_script(path)
+    used = {name.lower() for name in re.findall(r"KR_ARG_(\w+)", text)}
+    used |= {"runtime"} if "kr_rt_" in text and path not in OF_RUNTIMES else set()
+    required, optional = declared(f"runtime/{path.name}" if path in OF_RUNTIMES else path.name)
+    assert (required | optional, required & optional) == (used, set())
+
+
+def test_a_misspelt_argument_is_noticed() -> None:
+    assert lacking("lib.sh key_mode.sh", ["rows"]) == ""
+    assert lacking("lib.sh key_mode.sh", ["row"]) == "key_mode.sh lacks rows"
+
+
+@pytest.mark.parametrize("path", OF_RUNTIMES, ids=lambda path: path.stem)
+def test_each_runtime_has_exactly_the_functions_that_scripts_call(path: Path) -> None:
+    called = {name for each in OF_STEPS for name in re.findall(r"kr_rt_\w+", read_script(each))}
+    assert {name for name in defined(read_script(path)) if name.startswith("kr_rt_")} == called
+    assert {each.stem for each in OF_RUNTIMES} == {*RUNTIMES, "other"}
+
+
+def test_only_repairs_of_the_faults_of_one_runtime_call_its_client() -> None:
+    calling = {p.stem for p in OF_STEPS if re.search(r"kr_limit \S+ (docker|ctr|crictl|podman) ", read_script(p))}
+    assert calling == {"crictl", "container_remove", "kubelet_driver"}

@@ -12,8 +12,9 @@ import pytest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
 
-_MAIN = probe_script.read_script(Path(_look.__file__).parent / "main.sh")
+_MAIN = read_script(Path(_look.__file__).parent / "main.sh")
 _HERE_DOCUMENT = "<" + "<"
 
 
@@ -98,7 +99,7 @@ def test_a_child_that_stays_does_not_keep_the_connection(shell: list[str]) -> No
 
 def test_nothing_that_runs_on_a_node_has_a_here_document() -> None:
     folder = Path(_look.__file__).parent.parent
-    for path in [*folder.glob("_look/*.sh"), *folder.glob("_scripts/*.sh")]:
+    for path in [*folder.glob("_look/*.sh"), *folder.glob("_scripts/*.sh"), *folder.glob("_sh/**/*.sh")]:
         assert _HERE_DOCUMENT not in path.read_text(encoding="utf-8").replace("$" + "((", ""), path
 
 

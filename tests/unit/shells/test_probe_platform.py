@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from builders.probe_functions import probe_section
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_probe
 
 
 def tool(folder: Path, name: str, body: str) -> None:
@@ -199,9 +199,7 @@ def test_a_docker_that_is_down_is_not_asked_for_that_would_start_it(shell: list[
         assert (tmp_path / "asked").exists() is (state == "active")
 
 
-PLATFORM = "".join(
-    (Path(_look.__file__).parent / f"{n}.sh").read_text(encoding="utf-8") for n in ("process", "platform")
-)
+PLATFORM = "".join(of_probe(f"{n}.sh").read_text(encoding="utf-8") for n in ("process", "platform"))
 
 
 def process(place: Path, pid: int, name: str, exe: str, namespace: str = "own", group: str = "system.slice") -> None:

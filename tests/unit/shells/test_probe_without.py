@@ -19,7 +19,7 @@ from builders.captured import FIXTURES
 from builders.probe_functions import tool
 from builders.wire import notation, read_probe
 from builders.without import TOOLS, altered
-from unit.plugins.plugin_utils.test_settle_sh import signed
+from unit.plugins.remote.test_settle_sh import signed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
 

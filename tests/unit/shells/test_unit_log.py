@@ -5,7 +5,7 @@ import time
 
 import pytest
 from builders.probe_functions import probe_output, tool
-from builders.sh_files import PROBE, SH_FOLDER
+from builders.sh_files import OF_PROBE, OF_STEPS
 
 OLD_JOURNALCTL = """
 since='' lines=1000000
@@ -43,7 +43,7 @@ def test_older_lines_are_dropped_with_their_further_lines(shell, tmp_path, zone)
 
 def test_no_script_counts_lines_from_a_time():
     """--since is for the one reader that wants the first lines of a process."""
-    paths = [*PROBE.glob("*.sh"), *SH_FOLDER.glob("*.sh")]
+    paths = [*OF_PROBE, *OF_STEPS]
     lines = [line for path in paths for line in path.read_text().splitlines() if not line.startswith("#")]
     (only,) = [line for line in lines if "--since" in line]
     assert "journalctl" in only

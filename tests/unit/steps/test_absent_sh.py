@@ -9,7 +9,7 @@ import pytest
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import node_register
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import node_register
 
 ADMIN = "api.sh x509.sh admin.sh"
 ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from builders.confined import confined
-from builders.sh_files import SH_FOLDER, sh_text
+from builders.sh_files import OF_STEPS, sh_text
 
 # certs_renew.sh has a test of its own, with what a killed run left at work.
 SCRIPTS = {
@@ -27,7 +27,7 @@ SCRIPTS = {
 }
 
 
-TAKING = {path.name for path in SH_FOLDER.glob("*.sh") if "kr_alone control_plane 300" in path.read_text()}
+TAKING = {path.name for path in OF_STEPS if "kr_alone control_plane 300" in path.read_text()}
 
 
 def test_they_take_the_lock() -> None:

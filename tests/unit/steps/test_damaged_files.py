@@ -23,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import NamedFile, PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash, RuntimeFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import unit_restore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import unit_restore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import (
     adapted,
     plan_flags_file,

@@ -19,19 +19,19 @@ from cryptography.hazmat.primitives.ciphers.algorithms import AES
 from cryptography.hazmat.primitives.ciphers.modes import CBC
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import KeyRecords
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import encryption_merge as making
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import record_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_records import (
-    fits_by_padding,
-    opens,
-    read,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import (
     Keyring,
     KeyringError,
     printed_rules,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import encryption_merge as making
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import (
+    fits_by_padding,
+    opens,
+    read,
+)
 
 KEY, OTHER = b"0123456789abcdef0123456789abcdef", b"fedcba9876543210fedcba9876543210"
 # etcd's gateway as far as a range goes: records of a file, in the order and the form of the real one.

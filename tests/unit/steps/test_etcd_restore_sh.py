@@ -24,6 +24,7 @@ def node(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Node]:
 RESTORE = {
     "script": "etcd_files.sh etcd_keep.sh etcd_restore.sh",
     "HOST": "m2",
+    "RUNTIME": "docker",
     "BUMP": "1000000000",
     "SOURCE": "member",
     "ENDPOINT": "https://127.0.0.1:2379",

@@ -10,7 +10,7 @@ from builders.etcd_node import MANIFEST, etcd_node
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.image_copy import copy_held
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 
 PINNED = "io.cri-containerd.pinned=pinned"

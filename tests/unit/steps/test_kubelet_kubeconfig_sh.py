@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 import yaml
 from builders.rewritten import FORMS
-from unit.plugins.plugin_utils.test_kubelet_steps import Machine
+from unit.plugins.kubelet.test_kubelet_steps import Machine
 
 pytestmark = pytest.mark.needs("openssl")
 

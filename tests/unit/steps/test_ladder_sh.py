@@ -65,7 +65,7 @@ def ladder(shell: list[str], names: tuple[str, ...], age: int = 0, audit: str = 
         f"{awk}\nkr_ladder_roots() {{ echo /var/log; }}\nkr_limit() {{ echo {shlex.quote(found)}; }}\n"
         f"KR_ARG_AUDIT={audit}\nkr_ladder / 1"
     )
-    text = "\n".join([sh_text("ladder.sh"), stand_ins])
+    text = "\n".join([sh_text("reclaimable.sh"), stand_ins])
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
     rows = [line.split("\t") for line in done.stdout.splitlines()]
     return {row[3].removeprefix("/var/log/"): row[0] for row in rows}
@@ -98,7 +98,7 @@ def test_a_search_that_did_not_end_in_time_says_so(
       case $* in *"df -P"*) printf 'Filesystem\nx 1 1 1 1%% /\n' ;; *) echo '2000000 1 /var/log/syslog.1'; return {rc} ;; esac
     }}
     {search}"""
-    ladder_sh = sh_text("ladder.sh").replace("/var/spool/postfix/maildrop", str(tmp_path))
+    ladder_sh = sh_text("reclaimable.sh").replace("/var/spool/postfix/maildrop", str(tmp_path))
     text = "\n".join([ladder_sh, stand_ins])
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
     rungs = [line.split("\t")[0] for line in done.stdout.splitlines()]

@@ -109,7 +109,8 @@ def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine
     said = f"ctr: failed to rename: rename {snapshots}/new-1 {snapshots}/49: file exists"
     machine.program(
         "ctr",
-        f'case " $* " in *" ls "*) echo kuberevive-pause RUNNING ;; *) [ ! -e {snapshots}/49 ] || {{ echo "{said}" >&2; exit 1; }} ;; esac',
+        f'case " $* " in *" ls "*) echo kuberevive-pause 7 RUNNING ;;\n'
+        f'*) [ ! -e {snapshots}/49 ] || {{ echo "{said}" >&2; exit 1; }} ;; esac',
     )
     args = {
         "runtime": "containerd",

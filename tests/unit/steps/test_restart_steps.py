@@ -77,7 +77,9 @@ def run(place: Path, shell: list[str], step: str, before: str = "", **values: st
     """The step in a namespace of processes that holds only the stand-ins."""
     head = [f"KR_ARG_{key}='{value}'" for key, value in values.items()]
     head += ["KR_RUN=run-7", "KR_STEP=step@m1"]
-    texts = [sh_text(name) for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", step)]
+    texts = [
+        sh_text(name, values.get("RUNTIME", "")) for name in ("lib.sh", "process.sh", "kubeconfig.sh", "api.sh", step)
+    ]
     text = confined("\n".join([*head, *texts, "echo @done"]), place)
     inside = f"export PATH={place}:$PATH; {before} {' '.join(shell)} -s"
     command = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c", inside]

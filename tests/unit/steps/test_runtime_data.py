@@ -16,7 +16,7 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import CRICTL, Crash, RuntimeFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import runtime_database
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import runtime_database
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
@@ -199,6 +199,7 @@ def test_what_others_have_in_docker_needs_consent(
     args = {
         "root": str(root),
         "docker_root": str(root),
+        "runtime": "docker",
         "unit": "docker",
         "daemon": "docker",
         "part": part,

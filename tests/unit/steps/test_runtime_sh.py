@@ -39,7 +39,7 @@ docker() { [ -e "@/answers" ]; }
 def run(shell: list[str], place: Path, scripts: str, output: str, **args: str) -> tuple[str, list[str]]:
     """What the scripts said, and what systemctl was asked to do; said stands behind the first of them."""
     lines = ["KR_RUN=run1", "KR_STEP=try", *(f"KR_ARG_{k.upper()}={shlex.quote(v)}" for k, v in args.items())]
-    first, *others = [sh_text(name) for name in scripts.split()]
+    first, *others = [sh_text(name, args.get("unit", "")) for name in scripts.split()]
     text = "\n".join([*lines, first, output.replace("@/", f"{place}/"), *others, "echo @done"])
     text = confined(text, place)
     text = text.replace("/proc/swaps", f"{place}/swaps").replace("/proc/meminfo", f"{place}/meminfo")
@@ -245,6 +245,6 @@ def test_a_unit_that_exits_at_once_gets_three_starts_and_is_not_waited_for(
     stand_ins = (
         f"sleep() {{ :; }}; kr_tick() {{ KR_TICK=$((${{KR_TICK:-1000}} + 1)); }}; kr_kubelet_healthy() {{ {works}; }}"
     )
-    answer = machine.run(script, stand_ins, unit="containerd", manifests=tmp_path / "none")
+    answer = machine.run(script, stand_ins, unit="containerd", runtime="containerd", manifests=tmp_path / "none")
     assert (len(log.read_text()), answer.failure[: len(failure) or None]) == (starts, failure), answer
     assert "remains" not in answer.failure

@@ -1,0 +1,1 @@
+repair_access.yml

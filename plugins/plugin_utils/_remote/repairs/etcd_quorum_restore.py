@@ -1,0 +1,132 @@
+"""Restores a lost etcd quorum: the data of one member becomes that of a cluster with one member; the others are replaced later."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
+    EtcdClient,
+    PartFailed,
+    did,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import later_changes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import keep
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import (
+    stored_members,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_replacement import heard
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+__all__ = ["RESTART_CLIENTS", "apply"]
+
+_RESTORE = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_restore.sh"
+RESTART_CLIENTS = (
+    "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
+    "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"
+)
+_LIMIT = 1800  # seconds: the data is copied
+
+
+def apply(work: StepBase, step: Step) -> Iterator[Part]:
+    """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
+    if why := step.args.get("certificates"):
+        raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
+    yield from copy_held(work, step)
+    etcd = EtcdClient(work, step.args)
+    own = [str(step.args["peer_endpoint"])]
+    revision = "0"
+    if step.args["source"] == "member":
+        seconds = _election(step)
+        if not wait(seconds, lambda: "" if etcd.reads(own, 5 if seconds else 2)[0].ok else "no quorum"):
+            yield did(False, f"the etcd member on {etcd.peer} reaches a quorum")
+            return
+        # One that was restarted without a quorum answers nothing; the plan has compared the databases.
+        status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
+        revision = str(status.revision) if status else "0"
+    others = {*step.args["other_urls"], *stored_members(work, step.args)}  # before anything is stopped or replaced
+    # Without a quorum, the whole trial can wait until all others are held: after a failure the data is as it was.
+    rehearsal = {**step.args, "rehearsal": "whole" if step.args["has_quorum"] else "tools"}
+    yield work.outcome(work.pipe(_RESTORE, rehearsal, _LIMIT), f"try {step.args['database']}")
+    if step.args["has_quorum"]:
+        yield later_changes(etcd, step.args["source_revision"])
+    with _released(work, step) as held:
+        # Of a member with its data the next run knows by this what it was stopped for, whatever becomes of this one.
+        note = f"restoring {work.store.run_id} etcd is to be restored from the data on {etcd.peer}"
+        for host, args in step.args["others"].items():
+            if not args["why"]:
+                held.append(host)
+            hold = {**args, "why": args["why"] or note}
+            yield work.outcome(work.pipe(MEMBER_SCRIPTS, hold, at=host), f"keep etcd on {host} from starting")
+        if running := etcd.answering(sorted(others)) or _heard_elsewhere(work, step, sorted(others)):
+            raise StepRefused("alive", f"another etcd member still answers at {', '.join(running)}")
+        for host, args in step.args["others"].items():
+            peers = [name for name in (*step.args["others"], step.host) if name != host]
+            yield from keep(work, host, args["data_dir"], peers)
+        stopped, held[:] = list(held), []
+        answer = work.pipe(_RESTORE, {**step.args, "revision": revision, "host": step.host}, _LIMIT)
+        if answer.values.get("kept") and not answer.late:
+            held[:] = stopped
+        yield work.outcome(answer, step.title)
+    # At once: without this note, the next run would take the data of the others for that of the cluster.
+    gone = {"do": "removed", "why": f"removed the quorum of etcd was restored from the member on {etcd.peer}"}
+    for host, args in step.args["others"].items():
+        yield work.outcome(
+            work.pipe(MEMBER_SCRIPTS, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
+        )
+    yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
+
+
+def _election(step: Step) -> int:
+    """Seconds in which the member may still elect a leader: none if all others have lost their data."""
+    others = step.args["others"].values()
+    return 0 if others and all(args["why"] for args in others) else 15
+
+
+def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
+    own = [str(step.args["peer_endpoint"])]
+    why = wait(
+        180, lambda: "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http), etcd.progress()
+    )
+    if why:
+        raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
+    if why := wait(30, etcd.writes):
+        raise PartFailed(f"etcd on {etcd.peer} answers, but a value could not be written and read: {why}")
+    yield did(False, f"a value was written to etcd on {etcd.peer} and read again")
+    if hosts := ", ".join(step.args["restart"]):
+        yield did(False, f"restart kube-apiserver on {hosts}, which may wait for changes that are lost")
+    if not is_bumped:  # kubelets are restarted later in the run (kubelet_relist)
+        yield did(False, RESTART_CLIENTS)
+
+
+def _heard_elsewhere(work: StepBase, step: Step, urls: list[str]) -> list[str]:
+    """The URLs at which another control plane node hears a process: a firewall may hide it from the first."""
+    for host, args in step.args["others"].items():
+        peer = {"peer": host, **{f"peer_{name}": args[name] for name in ("ca", "cert", "key")}}
+        with suppress(AnsibleError, StepRefused):  # this one cannot ask, for example without curl
+            answers = EtcdClient(work, peer).ask(urls, "/health", limit=4)
+            if found := [url for url, answer in zip(urls, answers, strict=True) if heard(answer)]:
+                return found
+    return []
+
+
+@contextmanager
+def _released(work: StepBase, step: Step) -> Iterator[list[str]]:
+    """Lets the hosts in the list that this yields start etcd again, if the cluster had a quorum: none where the data may have been
+    replaced. (A failed part ends the step at its yield.)
+    """
+    held: list[str] = []
+    try:
+        yield held
+    finally:
+        for host in held if step.args["has_quorum"] else ():
+            with suppress(AnsibleError):  # the next run releases it
+                work.pipe(MEMBER_SCRIPTS, {**step.args["others"][host], "do": "release"}, at=host)

@@ -1,0 +1,22 @@
+"""Moves copies of the manifests of the control plane out of the manifests directory."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.etcd_restart import keeps_quorum
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+__all__ = ["apply"]
+
+
+def apply(work: StepBase, step: Step) -> Iterator[Part]:
+    """One component after the other, etcd first."""
+    common = {key: value for key, value in step.args.items() if key != "pods"}
+    for each in step.args["pods"]:
+        args = {**common, **each}
+        if each["component"] == "etcd" and not keeps_quorum(work, args.pop("quorum")):
+            args["voter"] = ""
+        yield work.outcome(work.pipe("api.sh certs_health.sh manifest_copy_remove.sh", args), step.title)

@@ -1,0 +1,82 @@
+"""Repair unit_restore: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.pod_needs import COPY_SECRET, with_needs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swaps_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
+    damaged_units,
+    donors,
+    is_local_unit,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+
+__all__: list[str] = []
+
+
+def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    files = damaged_units(node, cluster)
+    paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
+    if local and COPY_SECRET not in cluster.allow:
+        raise Refuse(
+            f"{briefly(local)} of another node may have a password, or settings for that node only", COPY_SECRET
+        )
+    own = [path for path in paths if path.startswith("/etc/")]  # KubeKey has the name of the node in kubeadm's drop-in
+    peers = donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master))
+    args = {
+        "paths": paths,
+        "local": own,
+        "swaps": {name: swaps_of(cluster.node(name), node) for name in peers if own},
+        "cut": [file.path for file in files if file.state == "torn"],
+        "peers": peers,
+        "useless": facts_of(node, KubeletFacts).standalone == "now",
+    }
+    # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
+    return Planned(f"copy {briefly(paths)} from the other nodes", {**args, "unheld": unheld(node, cluster)})
+
+
+def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
+    """A damaged unit also names the wrong files for the kubelet, so what it needs then is not predicted."""
+    names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
+    if node.host is not None:
+        units = (replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in node.host.units)
+        node = replace(node, host=replace(node.host, units=tuple(units)))
+    if any("/kubelet.service" in path for path in args["paths"]):
+        return replace(node, kubelet=None, sections={**node.sections, "kubelet": "its unit would be restored"})
+    return with_needs(node, unit_files=())
+
+
+register(
+    StepKind(
+        "unit_restore",
+        "host",
+        15,
+        _plan_units,
+        _effect_units,
+        answers=("host.unit_damaged",),
+        leads_to=("runtime", "kubelet"),
+        undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
+        doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
+
+Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the name and
+addresses of this node, and needs the consent C(kubelet.copy_secret_file).
+
+A kubelet that was started without its flags is stopped;
+M(kuberevive.cluster.kubelet_start) starts it again.
+""",
+    )
+)

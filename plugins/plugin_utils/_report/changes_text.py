@@ -1,0 +1,71 @@
+"""The wording of what changed: a sentence and a short diff for each file. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import Entry, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import ChangedFile, NodeChanges
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
+
+__all__ = ["as_section", "diff_of"]
+
+_FEW = 3  # packages or files that are named in one sentence
+_ENTRIES = 8  # in a terminal
+_DIFFERENCES = 8  # of one file in a terminal
+
+
+def diff_of(file: ChangedFile, most: int | None = None) -> tuple[str, ...]:
+    """Each line after its sign and its number in the file as it is now."""
+    shown = file.differences[:most]
+    if len(shown) < len(file.differences) and all(each.new is None for each in file.differences):
+        return (f"{counted(file.differences, 'line')} are missing",)
+    digits = len(str(max((each.line for each in shown), default=0)))
+    lines = [
+        f"{sign} {each.line:{digits}}  {text.replace(chr(9), '<tab>')}"
+        for each in shown
+        for sign, text in (("-", each.old), ("+", each.new))
+        if text is not None
+    ]
+    rest = file.differences[len(shown) :]
+    return (*lines, *([f"and {counted(rest, 'more line')} in report.json"] if rest else []))
+
+
+def as_section(nodes: Iterable[NodeChanges], names: NodeNames, is_brief: bool = True) -> Section | None:
+    """One entry for a change, however many nodes have it. A boot alone is not worth a section."""
+    alike: dict[tuple[object, ...], tuple[Entry, list[str]]] = {}
+    for node in nodes:
+        for what, entry in _entries(node, _DIFFERENCES if is_brief else None):
+            alike.setdefault(what, (entry, []))[1].append(node.host)
+    entries = [entry._replace(text=f"{names.short(hosts)}: {entry.text}") for entry, hosts in alike.values()]
+    if is_brief and len(entries) > _ENTRIES:
+        entries.sort(key=lambda entry: not entry.diff)
+        entries[_ENTRIES:] = [Entry(f"and {len(entries) - _ENTRIES} more in report.html")]
+    return Section("What changed (- before, + now; times are UTC):", entries) if entries else None
+
+
+def _entries(node: NodeChanges, most: int | None) -> Iterator[tuple[tuple[object, ...], Entry]]:
+    """Each after what makes it the same as that of another node."""
+    if node.unread:
+        yield (node.unread,), Entry(f"its configuration could not be read: {node.unread}")
+    said = {event.subject: event.text for event in node.events if event.kind == "file"}
+    # A file that was only written again goes with those of which only the time is known.
+    files = [file for file in node.files if file.differences or not file.source]
+    for file in files:
+        what = (
+            f"{said.get(file.path, file.path)} at {file.changed:%Y-%m-%d %H:%M}"
+            if file.changed
+            else f"{file.path} was not changed lately"
+        )
+        diff = diff_of(file, most)
+        yield (file.path, diff), Entry(f"{what}; {file.comparison}{':' * bool(diff)}", diff=diff)
+    compared = {file.path for file in files}
+    for kind in ("file", "package"):
+        if events := [e for e in reversed(node.events) if e.kind == kind and e.subject not in compared]:
+            rest = f", and {counted(events[_FEW:], f'more {kind}')}" if events[_FEW:] else ""
+            text = "; ".join(event.text for event in events[:_FEW]) + rest
+            yield (text,), Entry(f"{events[0].at:%Y-%m-%d %H:%M}: {text}")
+    first = next((event.at for event in node.events if event.kind in ("file", "package")), None)
+    if boots := [event.at for event in node.events if event.kind == "reboot" and first and event.at > first]:
+        yield ("reboot",), Entry(f"booted since then, at {boots[-1]:%Y-%m-%d %H:%M}")

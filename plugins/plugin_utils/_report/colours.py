@@ -1,0 +1,19 @@
+"""The colour that Ansible's own output has for a line of this kind."""
+
+from __future__ import annotations
+
+import os
+
+from ansible import constants as C
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone
+
+__all__ = ["colour_of"]
+
+
+def colour_of(tone: Tone) -> str | None:
+    """None: no colour. Ansible ignores NO_COLOR if its value is not a boolean."""
+    if os.environ.get("NO_COLOR") and not C.ANSIBLE_FORCE_COLOR:
+        return None
+    colours = {"critical": C.COLOR_ERROR, "warning": C.COLOR_WARN, "healthy": C.COLOR_OK, "command": C.COLOR_SKIP}
+    return colours.get(tone)

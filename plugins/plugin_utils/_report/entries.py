@@ -1,0 +1,308 @@
+"""What the reports say: one entry for each problem, repair or reason, however many nodes it is about. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from typing import NamedTuple
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.alike import NodeMessage, Wording
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import packages
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone, has_command
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    Cluster,
+    Finding,
+    Forecast,
+    Judgement,
+    Outcome,
+    Refusal,
+    Step,
+)
+
+__all__ = ["PLAN", "Entry", "Section", "Writer", "by_kind"]
+
+PLAN = "Plan (each node is inspected again first):"
+_FEW = 3  # so many nodes are named in a list of findings; and of more lines that are alike, two are shown
+_MOST = 40  # lines that are alike, even where all are wanted
+_SEVERITIES = ("critical", "warning", "info")
+_SUBJECT = re.compile(r"^\S+: |/\S+|subject=.*")  # what a line is about: a name at its start, a path, a certificate
+
+
+class Entry(NamedTuple):
+    """A problem, a step or a reason, on however many nodes."""
+
+    text: str
+    mark: str = ""  # in the margin
+    tone: Tone = ""
+    details: tuple[str, ...] = ()
+    follows: str = ""
+    command: tuple[str, ...] = ()
+    also: tuple[str, ...] = ()  # the same as text, of the nodes on which it reads differently
+    refs: tuple[str, ...] = ()  # pages of the manual
+    diff: tuple[str, ...] = ()  # shown as it is: indentation may be all that differs
+
+
+class Section(NamedTuple):
+    """Entries of one kind."""
+
+    title: str
+    entries: list[Entry]
+
+
+def by_kind(steps: Iterable[Step]) -> list[list[Step]]:
+    """The steps of each entry of a plan, in the order of their numbers."""
+    kinds: dict[str, list[Step]] = {}
+    for step in steps:
+        kinds.setdefault(step.kind, []).append(step)
+    return list(kinds.values())
+
+
+class Writer:
+    """Finds out what is the same on several nodes."""
+
+    def __init__(self, cluster: Cluster, is_brief: bool = False) -> None:
+        """is_brief: for a terminal, which cannot fold details away."""
+        self.names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
+        self.wording = Wording(cluster)
+        self.allowed = cluster.allow
+        self.is_brief = is_brief
+
+    def _sentences(self, said: Iterable[tuple[str, str]]) -> list[str]:
+        """Each text after the nodes that have it. said: host and text."""
+        found = []
+        for each in self.wording.grouped(NodeMessage(host, tidy(text), None) for host, text in said):
+            found.append(f"{self.names.short(each.hosts)}: {each.text}")
+            if each.others:
+                found.append(f"likewise, with their own names and numbers: {self.names.short(each.others)}")
+        return found
+
+    def _entry(self, before: str, said: Iterable[tuple[str, str]], mark: str = "", tone: Tone = "") -> Entry:
+        first, *others = self._sentences(said)
+        return Entry(f"{before}{first}", mark, tone, also=tuple(others))
+
+    def listed(self, found: Iterable[tuple[str, str]]) -> str:
+        """Each code with its nodes. found: code and host."""
+        hosts: dict[str, dict[str, None]] = {}
+        for code, host in found:
+            hosts.setdefault(code, {})[host] = None
+        return "; ".join(
+            f"{code} on {self.names.short(on) if len(on) <= _FEW + 1 else counted(on, 'node')}"
+            for code, on in hosts.items()
+        )
+
+    def codes(self, findings: Iterable[Finding]) -> str:
+        """The same of findings, the worst first."""
+        return self.listed((f.code, f.host) for f in sorted(findings, key=lambda f: _SEVERITIES.index(f.severity)))
+
+    def problems(self, judgement: Judgement) -> Section:
+        """One entry for a root cause, however many nodes have it."""
+        if not judgement.findings:
+            if judgement.forecast:
+                return Section("No problem is expected to be left.", [])
+            but = ", but vital checks had no result" if judgement.unproven else ""
+            return Section(f"No problems found{but}.", [])
+        roots: dict[tuple[str, str], list[tuple[Finding, tuple[Finding, ...]]]] = {}
+        for root, consequences in with_consequences(judgement.findings):
+            roots.setdefault((root.code, root.severity), []).append((root, consequences))
+        stuck = {(code, refusal.host) for refusal in judgement.refusals for code in refusal.codes}
+        entries = [self._problem(number, each, stuck) for number, each in enumerate(roots.values(), 1)]
+        return Section(f"Problems{' that would be left' if judgement.forecast else ''}, root causes first:", entries)
+
+    def _problem(
+        self, number: int, roots: list[tuple[Finding, tuple[Finding, ...]]], stuck: Collection[tuple[str, str]]
+    ) -> Entry:
+        findings = [root for root, __ in roots]
+        one = findings[0]
+        severity = "" if one.severity == "critical" else f" ({one.severity})"
+        explained = self.codes(each for __, consequences in roots for each in consequences)
+        is_by_hand = any(not f.repair or (f.code, f.host) in stuck for f in findings) and one.severity != "info"
+        said = ((each.host, each.summary) for each in findings)
+        return self._entry(f"{one.code}{severity} on ", said, f"{number:2}", one.severity)._replace(
+            details=self._evidence(findings, is_by_hand),
+            follows=f"explains: {explained}" if explained else "",
+            refs=one.refs if is_by_hand or not self.is_brief else (),
+        )
+
+    def _evidence(self, findings: Collection[Finding], is_by_hand: bool) -> tuple[str, ...]:
+        """That of the first node, and what others have that is of another kind. is_by_hand: the operator decides by it."""
+        said = [(each.host, dict.fromkeys(map(tidy, each.evidence))) for each in findings]
+        hosts: dict[str, list[str]] = {}
+        for host, lines in said:
+            for line in lines:
+                hosts.setdefault(line, []).append(host)
+        known: set[str] = set()
+        shown: dict[str, list[str]] = {}
+        for host, lines in said:
+            kinds = {line: self.wording.outline(host, line) for line in lines}
+            shown |= {line: hosts[line] for line, kind in kinds.items() if kind not in known or has_command(line)}
+            known.update(kinds.values())
+        return self._details(shown, {each.host for each in findings}, is_whole=is_by_hand)
+
+    def _details(
+        self, lines: dict[str, list[str]], every: Collection[str] = (), is_whole: bool = False
+    ) -> tuple[str, ...]:
+        """lines: with the nodes that have each. In brief, two stand for many that differ only in what they are about.
+
+        every: the nodes of the entry; a line that all of them have needs no names.
+        """
+        shapes = {line: _SUBJECT.sub("", self.wording.outline(on[0], line)) for line, on in lines.items()}
+        alike: dict[str, list[str]] = {}
+        for line, shape in shapes.items():
+            alike.setdefault(shape, []).append(line)
+        found = []
+        for line, on in lines.items():
+            same = alike[shapes[line]]
+            is_many = len(same) > (_FEW if self.is_brief and not is_whole and not has_command(line) else _MOST)
+            if not is_many or line in same[:2]:
+                found.append(line if len(on) == len(every) else f"{self.names.example(on)}: {line}")
+            if is_many and line == same[1]:
+                hosts = dict.fromkeys(host for each in same[2:] for host in lines[each])
+                where = "" if len(hosts) == len(every) else f" of {self.names.short(hosts)}"
+                found.append(f"{len(same) - 2} more such lines{where} are in report.json")
+        return tuple(found)
+
+    def could_not_tell(self, judgement: Judgement) -> Section | None:
+        """One entry for a reason, however many checks had no result because of it; one for all that problems explain."""
+        reported = {finding.id for finding in judgement.findings}
+        own = [each for each in judgement.unknown if each.cause not in reported]
+        said = [NodeMessage(host, o.lacks or tidy(o.why), o) for o in own for host in (o.on or (o.host,))]
+        entries = []
+        for reason in self.wording.grouped(said):
+            vital = {each.code: each.vital for each in reason.items if each.vital}
+            hosts, lacks = self.names.short(reason.hosts), reason.items[0].lacks
+            text = f"no {lacks} on {hosts}: install {packages(lacks)}" if lacks else f"{hosts}: {reason.text}"
+            if reason.others:
+                text += f" (likewise on {self.names.short(reason.others)})"
+            unknown = () if judgement.critical else tuple(vital.values())
+            entries.append(Entry(text, " *", "warning", unknown) if vital else Entry(text))
+        entries.sort(key=lambda entry: not entry.mark)
+        what = " (*: the cluster cannot be called healthy without it)" if entries and entries[0].mark else ""
+        if explained := [each for each in judgement.unknown if each.cause in reported]:
+            if not entries:
+                return Section(_because(explained), [])
+            entries.append(Entry(_because(explained).rstrip(".")))
+        return Section(f"Could not tell{what}:", entries) if entries else None
+
+    def plan(self, title: str, steps: Iterable[Step], inside: Collection[str]) -> Section | None:
+        """One entry for a repair, in the order in which they are made."""
+
+        def words(step: Step) -> str:
+            consent = f" [consent given: {step.consent}]" if step.consent else ""
+            return f"{step.title}{consent}{' (excluded by --limit)' if inside and step.host not in inside else ''}"
+
+        entries = [
+            self._entry("", ((step.host, words(step)) for step in same), f"{number:2}" if title == PLAN else "")
+            for number, same in enumerate(by_kind(steps), 1)
+        ]
+        return Section(title, entries) if entries else None
+
+    def refused(self, refusals: Collection[Refusal], again: Collection[str]) -> Section | None:
+        """One entry for a repair, with what a consent to it means and the command that gives it, if there is one."""
+        entries = []
+        for same in _by_repair(refusals):
+            entry = self._entry(_codes(same), ((each.host, each.reason) for each in same), tone="warning")
+            entries.append(self._asking(entry._replace(diff=self._diffs(same)), names_in(same[0].consent), again))
+        return Section("Refused:", entries) if entries else None
+
+    def _diffs(self, refusals: Collection[Refusal]) -> tuple[str, ...]:
+        """Each once, below the nodes that have it if they differ."""
+        hosts: dict[tuple[str, ...], list[str]] = {}
+        for each in (each for each in refusals if each.diff):
+            hosts.setdefault(each.diff, []).append(each.host)
+        if len(hosts) == 1:
+            return next(iter(hosts))
+        lines = [line for diff, on in list(hosts.items())[:_FEW] for line in (f"on {self.names.short(on)}:", *diff)]
+        return (*lines, "those of the other nodes are in report.json") if len(hosts) > _FEW else tuple(lines)
+
+    def _asking(self, entry: Entry, consents: Collection[str], again: Collection[str]) -> Entry:
+        if not consents:
+            return entry
+        means = " ".join(f"The consent {name} means: {what}." for name in consents if (what := meaning(name)))
+        words = rerun.allowing(again, {*self.allowed, *consents})
+        return entry._replace(follows=f"{means} To allow it:".lstrip(), command=words)
+
+    def undecided(self, refusals: Collection[Refusal]) -> Section | None:
+        """Repairs that are not possible now, and may be after the steps before them."""
+        entries = [
+            self._entry(_codes(same), ((each.host, each.reason) for each in same)) for same in _by_repair(refusals)
+        ]
+        return Section("Not possible yet; the run decides after the steps before them:", entries) if entries else None
+
+    def forecast(self, expected: Forecast) -> list[Section]:
+        """What --check expects the steps to clear, and what it cannot know."""
+        found = []
+        if expected.cleared:
+            found.append(Section("Expected to be cleared:", [Entry(self.codes(expected.cleared))]))
+        entries = [Entry(f"whether these go away: {self.codes(expected.awaited)}")] if expected.awaited else []
+        if expected.unknown:
+            entries.append(Entry(f"the result of {counted(expected.unknown, 'check')} of what is not running now"))
+        return [*found, Section("Only the run can show:", entries)] if entries else found
+
+    def done(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
+        """One entry for a repair, however many nodes it was made on; if it was not made, the reason, and the command that allows it."""
+        kinds: dict[tuple[str, str], list[StepReport]] = {}
+        for each in done:
+            kinds.setdefault((each.kind, each.state), []).append(each)
+        entries = []
+        for (__, state), same in kinds.items():
+            said = ((each.host, f"{each.title}: {each.why}" if each.undone else each.title) for each in same)
+            before = "on " if state == "would" else f"{state} on "
+            entry = self._entry(before, said, tone="critical" if same[0].undone else "")
+            consents = dict.fromkeys(each.consent for each in same if each.consent)
+            entries.append(self._asking(entry._replace(details=self.changes(same)), consents, again))
+        return entries
+
+    def changes(self, done: Iterable[StepReport]) -> tuple[str, ...]:
+        """What these steps say that they have changed."""
+        lines: dict[str, list[str]] = {}
+        for each in done:
+            for line in (*each.lines, *(() if self.is_brief else each.diff)):
+                lines.setdefault(tidy(line), []).append(each.host)
+        return self._details(lines)
+
+    def backups(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
+        """Where they are, and the command that undoes the run if it would undo anything."""
+        backups: dict[str, list[str]] = {}
+        for each in done:
+            if each.backup:
+                backups.setdefault(each.backup, []).append(each.host)
+        entries = [Entry(f"backups on {self.names.short(hosts)}: {path}") for path, hosts in backups.items()]
+        undoable = [each for each in done if each.undoable and each.backup]
+        if undoable:
+            whole = all(each.undoable for each in done if each.state == "done")
+            which = (
+                "this" if whole else f"the renewal of certificates on {self.names.short([s.host for s in undoable])}"
+            )
+            words = rerun.another(again, "rollback", kuberevive_run=undoable[0].backup.rpartition("/")[2])
+            entries.append(Entry(f"to undo {which}:", command=words))
+        return entries
+
+
+def _because(unknown: Collection[Outcome]) -> str:
+    causes = sorted({each.cause.partition("@")[0] for each in unknown})
+    return f"{counted(unknown, 'check')} had no result because of {', '.join(causes)}."
+
+
+def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
+    """Those of one kind, or with one reason, together; without the reasons that only lead to another one of the same node."""
+    reasons: dict[tuple[str, str], list[str]] = {}
+    for each in refusals:
+        reasons.setdefault((each.host, each.consent), []).append(each.reason)
+    first: dict[tuple[str, str], str] = {}  # the kind under which a reason is listed
+    repairs: dict[tuple[str, str], list[Refusal]] = {}
+    for each in refusals:
+        if not any(each.reason.endswith(f": {other}") for other in reasons[each.host, each.consent]):
+            kind = first.setdefault((each.reason, each.consent), each.kind)
+            repairs.setdefault((kind, each.consent), []).append(each)
+    return list(repairs.values())
+
+
+def _codes(refusals: Iterable[Refusal]) -> str:
+    return f"{', '.join(dict.fromkeys(code for each in refusals for code in each.codes))} on "

@@ -1,0 +1,60 @@
+"""Leftovers of runs that were killed on this machine, reported once by the next run.
+
+Ansible removes its temporary directory when it ends, also after Ctrl-C. If it is still there and its process is not, the run was
+killed: the terminal was closed, or the machine went down.
+"""
+
+from __future__ import annotations
+
+import platform
+import shutil
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from ansible import constants
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Line
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, is_running, this_machine
+
+__all__ = ["left_behind"]
+
+
+def left_behind() -> list[Line]:
+    """What the operator should know of runs that were killed. Removes their notes."""
+    lines: list[Line] = []
+    own = Path(constants.DEFAULT_LOCAL_TMP)
+    for directory in sorted(own.parent.glob("ansible-local-*/kuberevive")):
+        with suppress(OSError):
+            if directory.parent != own and _was_killed(directory):
+                (directory / "machine").unlink()  # of several runs that start together, only one gets past this
+                lines += _recap(RunStore(directory))
+                shutil.rmtree(directory.parent)
+    return lines
+
+
+def _was_killed(directory: Path) -> bool:
+    try:
+        machine = (directory / "machine").read_text(encoding="utf-8")
+    except OSError:
+        return False  # it has repaired nothing, or is another user's
+    process = RunStore(directory).process
+    if machine.partition("/")[0] != platform.node() or not process:
+        return False
+    return machine != this_machine() or not is_running(process)
+
+
+def _recap(store: RunStore) -> Iterator[Line]:
+    """Empty if it was killed before its first repair."""
+    done, unfinished = [s for s in store.steps() if s.state != "would"], list(store.unfinished())
+    if not done and not unfinished:
+        return
+    yield from event("", "", f"An earlier run ({store.run_id}) was killed. What it did:", tone="warning")
+    for report in done:
+        yield from event("", f"  {report.host}", f"{report.state}: {report.title}")
+    for step in unfinished:
+        yield from event("", f"  {step.host}", f"interrupted: {step.title}", tone="warning")
+    yield from event(
+        "", "", f"Backups are in /var/lib/kuberevive/{store.run_id} on these nodes. Every node is inspected again now."
+    )

@@ -1,0 +1,158 @@
+"""What the operator does next, the first thing first. Every run that ends with exit code 2 has at least one. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
+    grouped,
+    not_attempted,
+    packages,
+    skipped,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
+
+__all__ = ["NextStep", "next_steps"]
+
+_REPAIR = "Run the planned repairs."
+
+
+class NextStep(NamedTuple):
+    """A whole sentence, and the words of a command."""
+
+    text: str
+    command: tuple[str, ...]
+
+
+def next_steps(
+    judgement: Judgement,
+    cluster: Cluster,
+    done: Collection[StepReport] = (),
+    inside: Collection[str] = (),
+    again: Collection[str] = rerun.DEFAULT,
+) -> list[NextStep]:
+    """One for each kind of root cause that the planned repairs leave. The arguments: see report_text.as_text."""
+    names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
+    planned = not_attempted(judgement, done)
+    found = []
+    if any(not inside or step.host in inside for step in planned) or any(each.state == "would" for each in done):
+        found.append(NextStep(_REPAIR, tuple(again)))
+    elif planned:
+        hosts = names.short(list(dict.fromkeys(step.host for step in planned)))
+        words = tuple(word for word in again if not word.startswith(("-l ", "-l=")))
+        found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words))
+    covered = {(code, step.host) for step in (*planned, *skipped(judgement, done)) for code in step.codes}
+    if planned:  # after them, these may be possible
+        covered |= {(c, r.host) for r in (*judgement.refusals, *judgement.undecided) if r.later for c in r.codes}
+    stopped = _stopped(judgement, done)
+    groups = _root_causes(judgement, cluster, covered, stopped)
+    for same in groups:
+        hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
+        found.append(_for_problem(same[0], hosts, stopped, cluster, again))
+        found += _last_resort(same, stopped, cluster, again)
+    told = covered | {(each.code, each.host) for same in groups for tree in same for each in tree}
+    left = {(each.code, each.host) for each in judgement.findings}
+    refusals = set(judgement.refusals)
+    others = {no.kind: no for key, no in stopped.items() if key not in told and (key in left or no in refusals)}
+    found += [_for_refusal(no, cluster, again) for no in others.values()]
+    if not judgement.critical:
+        found += _for_unknown(judgement, names, again)
+    if not found and skipped(judgement, done):
+        found.append(NextStep(_REPAIR, tuple(again)))
+    return list(dict.fromkeys(found))
+
+
+Stopped = dict[tuple[str, str], Refusal]  # by code and host
+
+
+def _stopped(judgement: Judgement, done: Collection[StepReport]) -> Stopped:
+    """Refusals of the plan, and steps that have failed or were refused on their node."""
+    undone = [
+        Refusal(s.kind, s.host, s.codes, f'"{s.title}" did not succeed: {s.why}', s.consent) for s in done if s.undone
+    ]
+    return {
+        (code, each.host): each for each in (*judgement.undecided, *undone, *judgement.refusals) for code in each.codes
+    }
+
+
+def _root_causes(
+    judgement: Judgement, cluster: Cluster, covered: Collection[tuple[str, str]], stopped: Stopped
+) -> list[list[tuple[Finding, ...]]]:
+    """Each with its consequences, those of one code together. First what is critical, and of that what a consent repairs."""
+    trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
+    groups: dict[tuple[bool, bool, str, str], list[tuple[Finding, ...]]] = {}
+    for tree in trees:
+        consent = _consent(tree, stopped)
+        is_critical = any(each.severity == "critical" for each in tree)
+        is_harmless = tree[0].severity == "info" or tree[0].settling
+        if consent or not ((tree[0].code, tree[0].host) in covered or (is_harmless and not is_critical)):
+            groups.setdefault((not is_critical, not consent, tree[0].code, consent), []).append(tree)
+    return [groups[key] for key in sorted(groups, key=lambda key: key[:2])]
+
+
+def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
+    """That of the root cause; of a consequence only if the root cause has no repair."""
+    asking = tree[:1] if tree[0].repair else tree
+    return next((no.consent for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), "")
+
+
+def _for_problem(
+    tree: Sequence[Finding], hosts: str, stopped: Stopped, cluster: Cluster, again: Collection[str]
+) -> NextStep:
+    root = tree[0]
+    what = f"{root.code} on {hosts}"
+    if consent := _consent(tree, stopped):
+        return _asking(what, consent, cluster, again)
+    no = stopped.get((root.code, root.host))
+    advice = advice_for(root, cluster)
+    if root.settling and (no is None or no.later) and not advice.is_exact:
+        return NextStep(f"The cluster is still starting ({what}). Wait two minutes, then run:", tuple(again))
+    text = tidy(no.reason) if no is not None and not advice.is_exact else advice.text
+    return NextStep(
+        f"Solve this by hand: {what}: {text}. Then run again. Begin on {root.host} with:", (advice.command,)
+    )
+
+
+def _last_resort(
+    trees: Sequence[Sequence[Finding]], stopped: Stopped, cluster: Cluster, again: Collection[str]
+) -> list[NextStep]:
+    """A consent that repairs a consequence, if the repair of the root cause is refused."""
+    asking = (no for tree in trees for f in tree if (no := stopped.get((f.code, f.host))) and no.consent)
+    if _consent(trees[0], stopped) or (first := next(asking, None)) is None:
+        return []
+    text, command = _for_refusal(first, cluster, again)
+    return [NextStep(f"If that is not possible, r{text[1:]}", command)]
+
+
+def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextStep:
+    """Of a problem that stays when its root cause is repaired."""
+    what = f"{', '.join(no.codes)} on {no.host}"
+    if no.consent:
+        return _asking(what, no.consent, cluster, again)
+    return NextStep(f"Solve this by hand: {what}: {tidy(no.reason)}. Then run:", tuple(again))
+
+
+def _asking(what: str, consent: str, cluster: Cluster, again: Collection[str]) -> NextStep:
+    text = f"Read why the repair of {what} needs your consent. If you agree, run:"
+    return NextStep(text, rerun.allowing(again, {*cluster.allow, *names_in(consent)}))
+
+
+def _for_unknown(judgement: Judgement, names: NodeNames, again: Collection[str]) -> Iterator[NextStep]:
+    """Why the cluster is not proven healthy."""
+    for same in grouped(judgement.unproven, lambda each: each.lacks):
+        hosts = names.short(list(dict.fromkeys(host for each in same for host in each.on or (each.host,))))
+        if lacks := same[0].lacks:
+            yield NextStep(f"Install {packages(lacks)} on {hosts}, then run:", tuple(again))
+        else:
+            text = f"Remove the reason why {same[0].code} has no result on {same[0].host}: {tidy(same[0].why)}."
+            slower = rerun.with_values(again, {"kuberevive_time_factor": "3"})
+            yield NextStep(f"{text} If the node or its API server is only slow, give them more time:", slower)

@@ -1,0 +1,56 @@
+"""What changed on each node with a problem, as a timeline. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import NamedTuple
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.changes_text import diff_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import NodeChanges
+
+__all__ = ["Moment", "Past", "pasts"]
+
+_DIFFERENCES = 60  # of one file
+
+
+class Moment(NamedTuple):
+    """One point of a timeline."""
+
+    when: str
+    kind: str  # as of an Event; empty: it has no time
+    text: str
+    diff: tuple[str, ...] = ()
+
+
+class Past(NamedTuple):
+    """The timeline of the nodes on which the same has happened, with the times of the first of them."""
+
+    nodes: str
+    moments: list[Moment]
+
+
+def pasts(nodes: Iterable[NodeChanges], names: NodeNames) -> list[Past]:
+    """Without nodes of which there is nothing to say."""
+    alike: dict[tuple[object, ...], tuple[list[Moment], list[str]]] = {}
+    for node in nodes:
+        if moments := list(_moments(node)):
+            alike.setdefault(tuple(moment[1:] for moment in moments), (moments, []))[1].append(node.host)
+    return [
+        Past(names.short(hosts) + (f" (times of {hosts[0]})" if hosts[1:] else ""), moments)
+        for moments, hosts in alike.values()
+    ]
+
+
+def _moments(node: NodeChanges) -> Iterator[Moment]:
+    if node.unread:
+        yield Moment("unknown", "", f"its configuration could not be read: {node.unread}")
+    for file in (each for each in node.files if each.changed is None):
+        yield Moment("earlier", "", f"{file.path}, {file.comparison}", diff_of(file, _DIFFERENCES))
+    files = {file.path: file for file in node.files if file.changed}
+    for event in node.events:
+        when = f"{event.at:%Y-%m-%d %H:%M:%S}"
+        if edited := files.get(event.subject):
+            yield Moment(when, event.kind, f"{event.text}; {edited.comparison}", diff_of(edited, _DIFFERENCES))
+        else:
+            yield Moment(when, event.kind, event.text)

@@ -1,0 +1,158 @@
+"""The cluster at a glance: each layer of each node, the versions, and the members of etcd. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import NamedTuple
+from urllib.parse import urlsplit
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import layers_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import tag_of, versions
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Judgement, Node, facts_of
+
+__all__ = ["EtcdRow", "NodeRow", "Overview", "VersionRow", "overview"]
+
+_STATES = ("critical", "warning", "unknown", "info", "ok", "none")  # the first that a layer has is shown
+_OF_OUTCOME = {"ok": "ok", "could_not_tell": "unknown", "not_applicable": "none", "found": "none"}
+_OF_MASTERS = ("etcd", "apiserver", "rbac")
+_EACH = 12  # up to so many workers get a row each; more share a row if nothing in it differs
+
+
+class NodeRow(NamedTuple):
+    """A node, or workers that look the same."""
+
+    nodes: str
+    role: str
+    states: tuple[str, ...]  # of each layer; none: the node does not have it
+
+
+class VersionRow(NamedTuple):
+    """Nodes with the same versions. Empty: unknown."""
+
+    nodes: str
+    kubelet: str
+    apiserver: str
+    runtime: str
+
+
+class EtcdRow(NamedTuple):
+    """A member."""
+
+    name: str
+    node: str  # empty: no host of the inventory is known to run it
+    role: str  # leader | follower | learner, or what is wrong
+    state: str  # as of a layer
+    version: str = ""
+    size: str = ""
+    revision: str = ""
+
+
+@dataclass(frozen=True)
+class Overview:
+    """The three tables."""
+
+    nodes: list[NodeRow]
+    versions: list[VersionRow]
+    etcd: list[EtcdRow]
+    layers: tuple[str, ...] = LAYERS
+
+
+def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overview:
+    """Of what was observed, never of a prediction."""
+    layers = layers_of()
+    states: dict[tuple[str, str], set[str]] = {}
+    for outcome in judgement.outcomes:
+        states.setdefault((outcome.host, layers.get(outcome.code, "host")), set()).add(_OF_OUTCOME[outcome.state])
+    for finding in judgement.findings:
+        states.setdefault((finding.host, layers.get(finding.code, "host")), set()).add(finding.severity)
+    # Roles belong to the cluster: one control plane node reports them for all that were inspected.
+    shared = [states[node.name, "rbac"] for node in cluster.masters if (node.name, "rbac") in states]
+    for own in shared:
+        own.update(*shared)
+    every = sorted((*cluster.hosts, *cluster.unseen), key=lambda node: not node.is_master)
+    is_crowd = sum(not node.is_master for node in every) > _EACH
+    inspected = {node.name for node in cluster.hosts if node.reachable and not node.distribution}
+    same: dict[NodeRow, list[str]] = {}
+    for node in every:
+        unasked = {"none"} if node.name in inspected else {"unknown"}
+        cells = tuple(
+            min(states.get((node.name, layer)) or (unasked if _has(node, layer) else {"none"}), key=_STATES.index)
+            for layer in LAYERS
+        )
+        row = NodeRow(
+            "" if is_crowd and node.groups == ("workers",) else node.name,
+            "control plane" if node.is_master else "etcd" if node.is_etcd_only else "worker",
+            cells,
+        )
+        same.setdefault(row, []).append(node.name)
+    rows = [row._replace(nodes=names.short(hosts)) for row, hosts in same.items()]
+    return Overview(rows, _versions(every, cluster, names), list(_members(cluster)))
+
+
+def _versions(nodes: list[Node], cluster: Cluster, names: NodeNames) -> list[VersionRow]:
+    same: dict[tuple[str, str, str], list[str]] = {}
+    for node in nodes:
+        kubelet = kubelet_version(node, cluster).removeprefix("v")
+        apiserver = _apiserver_version(node) if node.is_master else "–"
+        same.setdefault((kubelet, apiserver, node.runtime.kind if node.runtime else ""), []).append(node.name)
+    return [VersionRow(names.short(hosts), *found) for found, hosts in same.items()]
+
+
+def _has(node: Node, layer: str) -> bool:
+    if node.is_etcd_only:
+        return layer in ("host", "pki", "etcd")
+    return node.is_master or layer not in _OF_MASTERS
+
+
+def _apiserver_version(node: Node) -> str:
+    """As it says itself, else by its image."""
+    if node.rbac and node.rbac.version:
+        return node.rbac.version
+    image = versions(node).get("kube-apiserver") if node.kubelet else None
+    return tag_of(image).removeprefix("v") if image else ""
+
+
+def _members(cluster: Cluster) -> Iterator[EtcdRow]:
+    """Those of the control plane nodes, then those that only a member list has."""
+    listed: dict[str, Member] = {}
+    claimed: set[str] = set()
+    for node in cluster.etcd_hosts:
+        facts = node.etcd
+        if facts is None:
+            yield EtcdRow("", node.name, "not inspected", "unknown")
+            claimed |= {node.name, node.login}
+        elif facts.present:
+            yield _member(node)
+            claimed |= {facts.name, *facts.peer_urls}
+            listed |= {member.id: member for member in facts.members}
+    for member in listed.values():
+        if not {member.name, *member.peer_urls, *map(_host_of, member.peer_urls)} & (claimed - {""}):
+            yield EtcdRow(member.name or " ".join(member.peer_urls), "", "only in the member list", "warning")
+
+
+def _host_of(url: str) -> str:
+    try:
+        return urlsplit(url).hostname or ""
+    except ValueError:
+        return ""
+
+
+def _member(node: Node) -> EtcdRow:
+    facts = facts_of(node, EtcdFacts)
+    status = facts.status
+    if status is None:
+        role, state = ("does not answer", "critical") if facts.listening is False else ("could not be asked", "unknown")
+        if not facts.data_there and not facts.data_unreadable:
+            role, state = "has no data", "critical"
+        size = human(facts.db_size) if facts.db_size else ""
+        return EtcdRow(facts.name, node.name, role, state, size=size, revision=str(facts.db_revision or ""))
+    role = "learner" if status.learner else "leader" if status.leader == status.member_id else "follower"
+    size = f"{human(status.db_size or facts.db_size)} of {human(facts.quota)}"
+    role, state = (role, "ok") if status.leader else ("has no leader", "critical")
+    return EtcdRow(facts.name, node.name, role, state, status.version, size, str(status.revision))

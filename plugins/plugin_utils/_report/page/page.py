@@ -1,0 +1,205 @@
+"""The report as a page (report.html) and as Markdown (report.md), for those who were not there. Pure but for the templates."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import textwrap
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from markupsafe import Markup
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import walk
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import PLAN, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.changes import Past, pasts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.expiries import Expiries, expiries
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.overview import Overview, overview
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.timeline import Timeline, timeline
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
+    end,
+    not_attempted,
+    repairs_title,
+    tone,
+    verdict,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import command, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import what_changed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement
+
+__all__ = ["Page", "as_html", "as_markdown", "page_of"]
+
+_TEMPLATES = Path(__file__).parent / "templates"
+_MOST = 1500  # findings that are listed one by one; report.json has all of them
+_MANUAL = "https://github.com/kuberevive/kuberevive/blob/HEAD/"  # the repository of galaxy.yml
+
+
+@dataclass
+class Effect:
+    """A problem on however many nodes, and what follows from it."""
+
+    code: str
+    severity: str
+    hosts: list[str] = field(default_factory=list)
+    nodes: str = ""  # the same in short
+    effects: dict[str, Effect] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class Page:
+    """Everything that both forms show."""
+
+    run: str
+    made: str  # time, UTC
+    tone: str  # critical | warning | healthy
+    verdict: str
+    ending: str  # why the exit code is 2, or empty
+    to_do: list[tuple[str, str]]  # a sentence, and a command or nothing
+    cluster: Overview
+    problems: Section
+    changes: list[Past]
+    forecast: list[Section]  # at the end of --check
+    unknown: Section | None
+    plan: Section | None
+    undecided: Section | None
+    refused: Section | None
+    done: Section | None  # None: the run has only inspected the nodes
+    causes: list[Effect]
+    findings: list[Finding]
+    playbooks: dict[str, str]  # kind of repair -> how the operator calls the playbook that has it
+    left_out: int  # findings that are not listed
+    timeline: Timeline | None
+    certificates: Expiries | None
+    logs: str  # the file beside the page with the logs from before the first repair, or empty
+
+
+def page_of(
+    judgement: Judgement,
+    cluster: Cluster,
+    *,
+    run_id: str,
+    would: int = 0,
+    done: Collection[StepReport] | None = None,
+    waits: Collection[Wait] = (),
+    inside: Collection[str] = (),
+    again: Collection[str] = rerun.DEFAULT,
+    logs: str = "",
+    observed: tuple[Judgement, Cluster] | None = None,
+) -> Page:
+    """done: what the steps of a run did, at its end; None: before it. The rest: see report_text.as_text.
+
+    observed: the cluster as it is, if the first two are a prediction.
+    """
+    writer = Writer(cluster)
+    refused = writer.refused(judgement.refusals, again)
+    plan = writer.plan(PLAN, judgement.steps if done is None else not_attempted(judgement, done), inside)
+    repairs = None
+    if done is not None:
+        repairs = Section(repairs_title(done), [*writer.done(done, again), *writer.backups(done, again)])
+    observed = observed or (judgement, cluster)
+    try:
+        rows = calendar(observed[1], ()).rows
+    except (TypeError, ValueError, OverflowError):  # kuberevive_renew_within is no number: a warning of its own says so
+        rows = ()
+    kinds = {finding.repair for finding in judgement.findings if rerun.playbook_for(finding.repair)}
+    words = verdict(judgement, cluster).removeprefix("Verdict: ")
+    return Page(
+        run=run_id,
+        made=f"{cluster.now:%Y-%m-%d %H:%M} UTC",
+        tone=tone(judgement),
+        verdict=words[0].upper() + words[1:],
+        ending=end(judgement, would, done or (), repairs=done is not None)[1]
+        .partition(" The report above")[0]
+        .replace(" above)", " below)"),
+        to_do=[(text, _shell(words)) for text, words in next_steps(judgement, cluster, done or (), inside, again)],
+        cluster=overview(*observed, writer.names),
+        problems=writer.problems(judgement),
+        changes=pasts(what_changed(*observed), writer.names),
+        forecast=writer.forecast(judgement.forecast) if judgement.forecast else [],
+        unknown=writer.could_not_tell(judgement),
+        plan=plan,
+        undecided=writer.undecided(judgement.undecided),
+        refused=refused,
+        done=repairs,
+        causes=_causes(judgement.findings, writer),
+        findings=[finding for __, finding in walk(judgement.findings)][:_MOST],
+        playbooks={kind: rerun.mention(Path(rerun.playbook_for(kind)).stem, again) for kind in kinds},
+        left_out=max(0, len(judgement.findings) - _MOST),
+        timeline=timeline(done or (), waits),
+        certificates=expiries(rows, cluster.now, writer.names) if rows else None,
+        logs=logs,
+    )
+
+
+def _causes(findings: Collection[Finding], writer: Writer) -> list[Effect]:
+    """Findings of one code with the same cause are one entry."""
+    roots: dict[str, Effect] = {}
+    levels: list[Effect] = []
+    entries: list[Effect] = []
+    for depth, finding in walk(findings):
+        del levels[depth:]
+        beside = levels[-1].effects if levels else roots
+        if finding.code not in beside:
+            beside[finding.code] = Effect(finding.code, finding.severity)
+            entries.append(beside[finding.code])
+        beside[finding.code].hosts.append(finding.host)
+        levels.append(beside[finding.code])
+    for entry in entries:
+        entry.nodes = writer.names.short(list(dict.fromkeys(entry.hosts)))
+    return list(roots.values())
+
+
+def _shell(words: Iterable[str]) -> str:
+    return textwrap.dedent("\n".join(line.text for line in command(words)))
+
+
+def as_html(page: Page) -> str:
+    """One file without any reference to another: text from the nodes is never markup, and nothing but our own script runs."""
+    script = (_TEMPLATES / "report.js").read_text(encoding="utf-8")
+    digest = base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()
+    return (
+        _environment(True)
+        .get_template("report.html.j2")
+        .render(page=page, manual=_MANUAL, script=script, digest=digest)
+    )
+
+
+def as_markdown(page: Page) -> str:
+    """For a ticket or a chat: the first entries of each section."""
+    return _environment(False).get_template("report.md.j2").render(page=page).strip() + "\n"
+
+
+@cache
+def _environment(is_html: bool) -> Environment:
+    made = Environment(
+        loader=FileSystemLoader(_TEMPLATES),
+        autoescape=is_html,
+        undefined=StrictUndefined,
+        trim_blocks=True,
+        lstrip_blocks=True,
+        finalize=_printable,
+    )
+    made.filters.update(code=_code, shell=_shell, tidy=tidy)
+    return made
+
+
+def _printable(value: Any) -> Any:
+    """Control characters and those that turn the direction of a text are none of ours."""
+    if not isinstance(value, str) or isinstance(value, Markup) or value.isprintable():
+        return value
+    return "\n".join(plain(line) for line in value.split("\n"))
+
+
+def _code(text: str) -> str:
+    """Markdown in which no character has a meaning: a code span in one line."""
+    inner = plain(text).replace("`", "'")
+    return f"`{inner}`"

@@ -1,0 +1,25 @@
+"""One entry for each thing that happens on a node, while the run goes on. Pure."""
+
+from __future__ import annotations
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Line, Tone, filled, width
+
+__all__ = ["event", "layer_of"]
+
+_MARGIN = 13  # the longest layer, and a space
+
+
+def layer_of(kind: str) -> str:
+    """The layer that a kind of repair belongs to."""
+    if kind == "config_revert":  # it runs in the phase of whichever component it repairs
+        return "config"
+    return KINDS[kind].phase.partition("_")[0] if kind in KINDS else ""
+
+
+def event(layer: str, host: str, text: str, seconds: float = 0, tone: Tone = "") -> list[Line]:
+    """What happened, on which node and how long it took. layer, host: empty if it concerns none."""
+    took = f" ({seconds:.1f} s)" if seconds >= 1 else ""
+    first, rest = (layer.ljust(_MARGIN), " " * (_MARGIN + 2)) if layer else ("", "  ")
+    lines = filled(f"{host}: {text}{took}" if host else f"{text}{took}", width(), first, rest)
+    return [Line(line, tone) for line in lines]

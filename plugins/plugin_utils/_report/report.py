@@ -1,0 +1,297 @@
+"""A run's final state and exit reason, and report.json. Pure but for save() and put()."""
+
+from __future__ import annotations
+
+import json
+import os
+from collections.abc import Callable, Collection, Iterable
+from pathlib import Path
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import what_changed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import playbook_for
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.coverage import coverage
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    Cluster,
+    Judgement,
+    Node,
+    Outcome,
+    Refusal,
+    Step,
+)
+
+__all__ = [
+    "NOT_ATTEMPTED",
+    "SKIPPED",
+    "cannot_settle",
+    "end",
+    "ending",
+    "grouped",
+    "nodes",
+    "not_attempted",
+    "packages",
+    "put",
+    "repairs_title",
+    "save",
+    "skipped",
+    "tone",
+    "verdict",
+]
+
+NOT_ATTEMPTED = "Not attempted, and left for another run:"
+SKIPPED = "Skipped, because another repair of their node did not succeed:"
+_NOT_PROVEN = "not proven healthy"
+_NAMED = 5  # so many are named in one sentence
+
+
+def cannot_settle(judgement: Judgement) -> bool:
+    """Whether waiting is futile: a critical finding neither resolves by itself nor is caused by one that does."""
+    settling = {f.id for f in judgement.findings if f.settling}
+    return any(
+        f.severity == "critical" and not f.settling and f.cause not in settling and f.code not in NO_OBSTACLE
+        for f in judgement.findings
+    )
+
+
+def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), repairs: bool = False) -> tuple[str, str]:
+    """The cluster's final state (see docs/report.md), and in one sentence why rc is 2; no sentence: rc 0.
+
+    would: steps that --check predicted; done: what steps did; repairs: at the end of a run that repairs what it can.
+    """
+    state, sentence = _end(judgement, would, done, repairs)
+    return state, plain(sentence)
+
+
+def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
+    if judgement.critical:
+        causes = _root_causes(judgement)
+        return (
+            "broken",
+            f"{counted(judgement.critical, 'critical finding')}: {causes}. The report above gives the details.",
+        )
+    if would:
+        return (
+            "predicted",
+            f"--check: a run would make {counted(range(would), 'repair')} (listed above); nothing was changed.",
+        )
+    left = {(f.code, f.host) for f in judgement.findings}
+    undone = [s for s in done if s.undone and any((c, s.host) in left for c in s.codes)]
+    if undone:
+        steps = _some([f"{s.host}: {s.msg or s.title}" for s in undone])
+        what = counted(
+            undone,
+            "repair failed or was refused, and its problem is",
+            "repairs failed or were refused, and their problems are",
+        )
+        return "undone", f"{what} still there: {steps}"
+    unrenewed = [r for r in judgement.refusals if repairs and _is_renewal(r)]
+    if unrenewed:  # otherwise a job would stay silent until they expire
+        reasons = _some([f"{r.host}: {r.reason}" for r in unrenewed])
+        return "undone", f"certificates that expire soon could not be renewed: {reasons}"
+    if judgement.unproven:
+        what = counted(judgement.unproven, "vital check")
+        return (
+            "not_proven",
+            f"{_NOT_PROVEN}: {what} without a result{_briefly(judgement.unproven)}. The report above gives the reasons.",
+        )
+    return "healthy", ""
+
+
+def _is_renewal(refusal: Refusal) -> bool:
+    return refusal.kind == "certs_renew" or any(code.endswith("_cert_near_expiry") for code in refusal.codes)
+
+
+def not_attempted(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+    """What is still planned at the end of a run: its node was unreachable at its turn, it was found too late, or the playbook lacks it.
+
+    Not on a node where a repair has failed or was refused: that has to be resolved first.
+    """
+    stopped = {step.host for step in done if step.undone}
+    return [step for step in _untried(judgement, done) if step.host not in stopped]
+
+
+def skipped(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+    """What is still planned on the nodes where a repair has failed or was refused."""
+    stopped = {step.host for step in done if step.undone}
+    return [step for step in _untried(judgement, done) if step.host in stopped]
+
+
+def _untried(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+    tried = {(step.kind, step.host) for step in done}
+    return [step for step in judgement.steps if (step.kind, step.host) not in tried]
+
+
+def ending(judgement: Judgement, would: int, done: Collection[StepReport] = ()) -> str:
+    """Why the run ends with rc 2, in one sentence; empty: rc 0."""
+    return end(judgement, would, done)[1]
+
+
+def save(
+    directory: Path,
+    judgement: Judgement,
+    cluster: Cluster,
+    *,
+    would: int,
+    done: Collection[StepReport],
+    run_id: str,
+    repairs: bool = False,
+) -> str:
+    """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
+    state, ending = end(judgement, would, done, repairs)
+    data = {
+        "schema": 1,
+        "run": run_id,
+        "judged_at": cluster.now.isoformat(),
+        "verdict": verdict(judgement, cluster),
+        "state": state,
+        "ending": ending,
+        "nodes": nodes(cluster.hosts),
+        "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
+        "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
+        "changes": to_plain(what_changed(judgement, cluster)),
+        "could_not_tell": to_plain(judgement.unknown),
+        "steps": to_plain(judgement.steps),
+        "refused": [{**to_plain(r), "means": _means(r.consent)} for r in judgement.refusals],
+        "undecided": to_plain(judgement.undecided),
+        "expected": to_plain(judgement.forecast),
+        "done": to_plain(list(done)),
+    }
+    return put(directory, "report.json", json.dumps(data, indent=2, sort_keys=True) + "\n")
+
+
+def _means(consent: str) -> str:
+    return ". ".join(filter(None, map(meaning, names_in(consent))))
+
+
+def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:
+    """How the look at each node went, for a report in JSON."""
+    return [
+        {"name": n.name, "groups": list(n.groups), "reachable": n.reachable, "why": n.why, "sections": n.sections}
+        for n in looked_at
+    ]
+
+
+def put(directory: Path, name: str, text: str) -> str:
+    """Write a file of that name into the directory (atomically) and return its path."""
+    directory.mkdir(parents=True, exist_ok=True)
+    path = directory / name
+    temporary = path.with_name(f".{name}.{os.getpid()}")
+    with temporary.open("w", encoding="utf-8", newline="") as file:
+        file.write(text)
+    temporary.replace(path)
+    return str(path)
+
+
+# What to do if a tool is missing: the package that most distributions have it in.
+_PACKAGES = {
+    "base64": "coreutils",
+    "ip": "iproute2 (iproute)",
+    "journalctl": "systemd",
+    "systemctl": "systemd",
+    "timeout": "coreutils",
+}
+
+
+def packages(tools: str) -> str:
+    """The packages that have these tools ("a and b")."""
+    return " and ".join(_PACKAGES.get(tool, tool) for tool in tools.split(" and "))
+
+
+def grouped(outcomes: Collection[Outcome], key: Callable[[Outcome], str]) -> list[list[Outcome]]:
+    """Those with the same key together."""
+    groups: dict[str, list[Outcome]] = {}
+    for outcome in outcomes:
+        groups.setdefault(key(outcome), []).append(outcome)
+    return list(groups.values())
+
+
+def _briefly(unproven: Collection[Outcome]) -> str:
+    """Which tools are missing, and where."""
+    tools = [
+        f"no {group[0].lacks} on {_some([host for o in group for host in o.on], ', ')}"
+        for group in grouped([o for o in unproven if o.lacks], lambda o: o.lacks)
+    ]
+    return f" ({'; '.join(tools)})" if tools else ""
+
+
+def _root_causes(judgement: Judgement) -> str:
+    """The codes of what is critical or has critical consequences, and on which nodes."""
+    hosts: dict[str, list[str]] = {}
+    for root, consequences in with_consequences(judgement.findings):
+        if any(finding.severity == "critical" for finding in (root, *consequences)):
+            hosts.setdefault(root.code, []).append(root.host)
+    return _some([f"{code} on {_some(on, ', ')}" for code, on in hosts.items()])
+
+
+def _some(group: Iterable[str], between: str = "; ") -> str:
+    """The first ones, and how many more there are."""
+    each = list(dict.fromkeys(group))
+    rest = f"{between}and {len(each) - _NAMED} more" if len(each) > _NAMED else ""
+    return between.join(each[:_NAMED]) + rest
+
+
+def repairs_title(done: Collection[StepReport]) -> str:
+    """The heading above what the steps of a run did."""
+    if not done:
+        return "No repair was made."
+    return "A run would make these repairs:" if all(step.state == "would" for step in done) else "Repairs in this run:"
+
+
+def tone(judgement: Judgement) -> Tone:
+    """That of the verdict."""
+    if judgement.critical:
+        return "critical"
+    return "warning" if judgement.findings or judgement.unproven or judgement.forecast else "healthy"
+
+
+def verdict(judgement: Judgement, cluster: Cluster) -> str:
+    """The last line of the report."""
+    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}"
+
+
+def _verdict(judgement: Judgement, cluster: Cluster) -> str:
+    critical = len(judgement.critical)
+    warnings = counted([f for f in judgement.findings if f.severity == "warning"], "warning")
+    seen = _seen(cluster)
+    unknown = f", {counted(judgement.unknown, 'unknown result')}" if judgement.unknown else ""
+    vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
+    if judgement.forecast:
+        left = f"{critical} critical, {warnings}" if judgement.findings else "no problem"
+        return f"{left} left after a run{f', and {vital}' if vital and not critical else ''} ({seen}; nothing was changed)."
+    if not judgement.findings:
+        if vital:
+            return f"{_NOT_PROVEN}, {vital} ({seen})."
+        return f"healthy ({seen}{unknown}{_untested(cluster)})."
+    if vital and not critical:
+        return f"{warnings}, and {_NOT_PROVEN}: {vital} ({seen})."
+    return f"{critical} critical, {warnings} ({seen}{unknown})."
+
+
+def _seen(cluster: Cluster) -> str:
+    """How many of the cluster's nodes were inspected, and which were not."""
+    count, down = coverage(cluster), expected_down(cluster.settings)
+    parts = [f"{count.inspected} of {count.total} nodes inspected"]
+    if skipped := [name for name in count.skipped if name not in down]:
+        parts.append(f"not {briefly(skipped)}")
+    if down:
+        parts.append(f"{briefly(sorted(down))} expected down")
+    if count.more:
+        some = f"{count.more} of " if count.nameless else ""
+        parts.append(f"{some}{briefly(count.unlisted)} not in the groups masters and workers")
+    return ", ".join(parts)
+
+
+def _untested(cluster: Cluster) -> str:
+    """What only canary pods show, unless all of them did."""
+    canaries = cluster.pod_canaries.values()
+    if not canaries or any(each.untried for each in canaries):
+        return "; new pods and DNS not tested"
+    return "" if all(each.resolved for each in canaries) else "; DNS not tested"

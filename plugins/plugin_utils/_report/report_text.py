@@ -1,0 +1,163 @@
+"""The report for a terminal: whole sentences, each of them once. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.changes_text import as_section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import PLAN, Entry, Section, Writer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.manual import see
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
+    NOT_ATTEMPTED,
+    SKIPPED,
+    end,
+    not_attempted,
+    repairs_title,
+    skipped,
+    tone,
+    verdict,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_full import in_full
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import (
+    WIDTH,
+    Line,
+    Paint,
+    command,
+    filled,
+    printed,
+    wrapped,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import NodeChanges, what_changed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
+
+__all__ = ["as_text"]
+
+
+def as_text(
+    judgement: Judgement,
+    cluster: Cluster,
+    *,
+    show: str,
+    inside: Collection[str] = (),
+    done: Collection[StepReport] = (),
+    again: Collection[str] = rerun.DEFAULT,
+    full: bool = False,
+    paint: Paint | None = None,
+    columns: int = WIDTH,
+    told: Told | None = None,
+    is_last: bool = True,
+) -> str:
+    """show: plan (findings and steps) | diagnosis (the same, and the command that repairs it) | end (what was done and what is left).
+
+    inside: the hosts of --limit.
+    again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
+    full: every finding of every node, with all its evidence.
+    told: what the plan of this run has printed. is_last: no report follows, so this one has the verdict.
+    """
+    writer = Writer(cluster, is_brief=True)
+    if full:
+        every = in_full(judgement, cluster, done if show == "end" else None, inside, again)
+        lines = [line if line.tone == "command" else Line(tidy(line.text), line.tone) for line in every]
+        if changes := as_section(what_changed(judgement, cluster), writer.names, is_brief=False):
+            lines += _lines(changes, columns)
+    else:
+        sections = (
+            _at_the_end(writer, judgement, done, inside, again, told)
+            if show == "end"
+            else _before(writer, judgement, what_changed(judgement, cluster), inside, again)
+        )
+        lines = [line for each in sections if each for line in _lines(each, columns)]
+    has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
+    would = sum(step.state == "would" for step in done)
+    if show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]:
+        first = next_steps(judgement, cluster, done, inside, again)[:1]
+        lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
+    if is_last:
+        lines += [Line(""), Line(verdict(judgement, cluster), tone(judgement))]
+    if has_plan:
+        return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
+    return printed([*lines, Line("")], paint)
+
+
+def _before(
+    writer: Writer, judgement: Judgement, changes: list[NodeChanges], inside: Collection[str], again: Collection[str]
+) -> Iterator[Section | None]:
+    yield writer.problems(judgement)
+    yield as_section(changes, writer.names)
+    yield writer.could_not_tell(judgement)
+    yield writer.plan(PLAN, judgement.steps, inside)
+    yield writer.undecided(judgement.undecided)
+    yield writer.refused(judgement.refusals, again)
+
+
+def _at_the_end(
+    writer: Writer,
+    judgement: Judgement,
+    done: Collection[StepReport],
+    inside: Collection[str],
+    again: Collection[str],
+    told: Told | None,
+) -> Iterator[Section | None]:
+    earlier = told or Told()
+    yield from _repairs(writer, done, again, earlier)
+    if judgement.forecast:
+        yield from writer.forecast(judgement.forecast)
+    trees = with_consequences(judgement.findings)
+    old = [(root, *more) for root, more in trees if earlier.has(root) and all(f.id in earlier.ids for f in more)]
+    known = {id(finding) for each in old for finding in each}
+    new = replace(judgement, findings=tuple(f for f in judgement.findings if id(f) not in known))
+    if new.findings or not (old or judgement.forecast or (told and not done)):
+        yield writer.problems(new)
+    if old:
+        title = "Would be left" if judgement.forecast else "Still there"
+        yield Section(f"{title}, as described above:", [Entry(writer.codes(each[0] for each in old))])
+    yield writer.could_not_tell(replace(judgement, unknown=tuple(o for o in judgement.unknown if not earlier.has(o))))
+    left = not_attempted(judgement, done)
+    steps = writer.plan(NOT_ATTEMPTED, [step for step in left if not earlier.has(step)], inside)
+    if numbers := earlier.numbers(left, writer.names):
+        steps = Section(NOT_ATTEMPTED, [Entry(numbers), *(steps.entries if steps else ())])
+    yield steps
+    yield writer.plan(SKIPPED, skipped(judgement, done), inside)
+    # After repairs, the plan has left the screen, and a decision needs its reason beside its command.
+    has_repaired = any(step.state != "would" for step in done)
+    refusals = [each for each in judgement.refusals if not earlier.has(each) or (each.consent and has_repaired)]
+    yield writer.refused(refusals, again)
+
+
+def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str], told: Told) -> Iterator[Section]:
+    """A step of the plan that went well is not named again: only what it has changed."""
+    title = repairs_title(done)
+    if not done:
+        yield Section(title, [])
+    elif all(step.state == "would" for step in done):
+        numbers = told.numbers(done, writer.names)
+        more = writer.done([step for step in done if not told.has(step)], again)
+        yield Section(title, [Entry(f"{numbers}{', and also' * bool(more)}"), *more] if numbers else more)
+    else:
+        well = [step for step in done if not step.undone and step.lines and told.plan]
+        changes = [Entry(line) for line in writer.changes(well)]
+        others = writer.done([step for step in done if step.undone or not (step.lines and told.plan)], again)
+        yield Section(title, [*changes, *others, *writer.backups(done, again)])
+
+
+def _lines(section: Section, columns: int) -> Iterator[Line]:
+    yield Line("")
+    yield from map(Line, filled(section.title, columns))
+    for entry in section.entries:
+        yield from wrapped(entry.text, entry.tone, first=entry.mark, columns=columns)
+        for text in entry.also:
+            yield from wrapped(text, entry.tone, columns=columns)
+        for detail in entry.details:
+            yield from wrapped(detail, "detail", first="   -", columns=columns)
+        yield from (Line(f"       {line}") for line in entry.diff)
+        yield from wrapped(entry.follows, columns=columns)
+        if entry.refs:
+            yield from wrapped(see(entry.refs), "detail", columns=columns)
+        yield from command(entry.command, columns)

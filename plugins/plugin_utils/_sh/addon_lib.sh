@@ -1,0 +1,43 @@
+# shellcheck shell=sh
+# For repairs of add-ons, by default in kube-system. Needs admin.sh. The backups stay on the node.
+# Optional: precheck
+
+KR_CACHE=/run/kuberevive/kubectl
+[ -z "${KR_ARG_PRECHECK:-}" ] || KR_CACHE=/dev/null # it writes nothing on the node
+kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" --cache-dir="$KR_CACHE"; }
+
+# kr_addon_keep NAME WORD…: backs up those of the objects that exist, as kubectl names them, into KR_KEPT_MAP.
+kr_addon_keep() {
+  KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  KR_KEPT_MAP=$KR_BACKUP/addon-$1.json
+  kr_map=$1
+  shift
+  kr_kubectl get "$@" --ignore-not-found -o json >"$KR_KEPT_MAP" && [ -s "$KR_KEPT_MAP" ] ||
+    kr_refuse no_backup "the objects of $kr_map could not be backed up"
+  kr_flush "$KR_KEPT_MAP"
+  printf '@backup %s\n' "$KR_BACKUP"
+}
+
+# kr_addon_before MARK: the backup that was made before that file was written (kr_mark_unfinished).
+kr_addon_before() { echo "${1%/*}/addon-${1##*/unfinished-}.json"; }
+
+# kr_addon_put_back MARK: the objects in that backup.
+kr_addon_put_back() {
+  grep -v '^ *"resourceVersion":' "$(kr_addon_before "$1")" | kr_kubectl replace -f - >/dev/null && rm -f "$1"
+}
+
+kr_proxy_runs() { kr_kubectl get pods -l k8s-app=kube-proxy --no-headers | grep -q ' Running '; }
+
+# kr_proxy_restart MARK: all pods at once. Their rules stay, and a rolling restart would stop at a node that is off.
+kr_proxy_restart() {
+  kr_kubectl delete pods -l k8s-app=kube-proxy --wait=false >/dev/null ||
+    kr_fail "delete its pods: kubectl -n kube-system delete pods -l k8s-app=kube-proxy"
+  rm -f "$1"
+  kr_did "deleted the pods of kube-proxy"
+  kr_wait 120 "a new pod of kube-proxy" kr_proxy_runs ||
+    kr_fail "no new pod of kube-proxy runs: kubectl -n kube-system describe daemonset kube-proxy"
+}
+
+kr_admin
+[ -n "$KR_CONF" ] || kr_refuse no_kubeconfig "there is no kubeconfig with administrator rights on this node"
+kr_have kubectl || kr_refuse no_kubectl "there is no kubectl on this node"

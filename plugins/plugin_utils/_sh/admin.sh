@@ -1,0 +1,70 @@
+# shellcheck shell=sh
+# Connects to this node's own kube-apiserver as an administrator: with the first admin kubeconfig allowed, else with a
+# certificate of group system:masters kept, with its key, only in this shell's memory, signed by the cluster's CA.
+# KR_ARG_CONF_DIR, KR_ARG_CA_KEY (empty: the CA's key is not here). Needs api.sh and x509.sh, and what they need.
+# Optional: admin_conf ca ca_key cert conf_dir key
+KR_CONF=
+
+# kr_with SECONDS METHOD PATH [curl word…]: the answer in KR_BODY, its code in KR_CODE.
+kr_with() {
+  kr_secs_each=$1 kr_method=$2 kr_path=$3
+  shift 3
+  KR_BODY=$(kr_as "$KR_CONF" "$KR_ARG_CA" "$kr_secs_each" "$KR_URL$kr_path" -X "$kr_method" "$@")
+  KR_CODE=$(printf '%s\n' "$KR_BODY" | sed -n 's/^@code=//p' | tail -n 1)
+}
+
+# kr_answered: the last answer for the operator, cut to what fits.
+kr_answered() {
+  printf 'HTTP %s %s' "$KR_CODE" "$(printf '%s\n' "$KR_BODY" | grep -v '^@code=' | tr -s '\n\t ' ' ' | cut -c1-300)"
+}
+
+# kr_absent PATH: true only if the API server says 404 for that name, false if the object exists. Anything else fails
+# the step: an object that could not be read is not missing.
+kr_absent() {
+  kr_with 8 GET "$1?pretty=0"
+  case $KR_CODE in
+    404) return 0 ;;
+    200) return 1 ;;
+    *) kr_fail "it is unknown whether ${1##*/v1/} exists, because it could not be read: $(kr_answered)" ;;
+  esac
+}
+
+KR_EVERYTHING='"spec":{"resourceAttributes":{"group":"*","resource":"*","verb":"*"}}'
+# kr_may: the current user may create bindings (every user may review their own permissions).
+kr_may() {
+  kr_with 8 POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews -H 'Content-Type: application/json' --data \
+    "{\"apiVersion\":\"authorization.k8s.io/v1\",\"kind\":\"SelfSubjectAccessReview\",$KR_EVERYTHING}"
+  case $KR_CODE$KR_BODY in 201*'"allowed":true'* | 201*'"allowed": true'*) return 0 ;; *) return 1 ;; esac
+}
+
+# kr_admin: chooses a credential; if all are rejected, reports the first rejection.
+kr_admin() {
+  kr_no=
+  # shellcheck disable=SC2016 # said when asked
+  kr_try 'kr_health "$KR_ARG_CA" 8 "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"' # the CA to trust is now known
+  for KR_CONF in "${KR_ARG_ADMIN_CONF:-$KR_ARG_CONF_DIR/admin.conf}" "$KR_ARG_CONF_DIR/super-admin.conf"; do
+    [ -s "$KR_CONF" ] || continue
+    kr_may && return 0
+    [ -z "${KR_NSS:-}" ] && kr_nss && kr_may && return 0
+    kr_no="$kr_no; $KR_CONF: HTTP $KR_CODE, no administrator rights"
+  done
+  KR_CONF=
+  kr_no="no kubeconfig on this node has the rights for it$kr_no, and"
+  [ -n "$KR_ARG_CA_KEY" ] && kr_have openssl ||
+    kr_refuse no_admin "$kr_no the CA key that could sign a certificate of system:masters is missing"
+  ! kr_nss || kr_refuse no_admin "$kr_no this curl (NSS) cannot use a key that only exists in memory"
+  kr_signer=$(kr_ca_of_key "$KR_ARG_CA" "$KR_ARG_CA_KEY") ||
+    kr_refuse no_admin "$kr_no $KR_ARG_CA_KEY does not match $KR_ARG_CA"
+  # shellcheck disable=SC2034 # kr_as takes these for the user of an empty KR_CONF
+  KR_USER_OF='' KR_USER_CRT='' KR_USER_SECRET=$(openssl genrsa 2048 2>/dev/null)
+  # shellcheck disable=SC2034 # the same
+  KR_USER_PEM=$(printf '%s\n' "$kr_signer" | {
+    exec 3<&0
+    printf '%s\n' "$KR_USER_SECRET" |
+      openssl req -new -key /dev/stdin -subj /O=system:masters/CN=kuberevive 2>/dev/null |
+      kr_x509 -req -CA /dev/fd/3 -CAkey "$KR_ARG_CA_KEY" -set_serial "0x$(openssl rand -hex 8)" -days 1 2>/dev/null
+  })
+  [ -n "$KR_USER_PEM" ] || kr_fail "openssl could not sign a certificate of system:masters with $KR_ARG_CA_KEY"
+  kr_may || kr_fail "a certificate of system:masters, signed with $KR_ARG_CA_KEY, is rejected, too: $(kr_answered)"
+  kr_note "no kubeconfig has administrator rights; used a certificate of system:masters that only exists in memory"
+}

@@ -1,0 +1,328 @@
+# shellcheck shell=sh
+# How a node's own apiserver and processes are asked; the probe and the steps share it. Needs process.sh, kubeconfig.sh,
+# kr_have and kr_limit.
+# The apiserver's certificate is always verified. A key goes through a pipe, never into an argument or a file.
+# The node's own kube-apiserver: the URL has KR_ARG_ADDRESS and KR_ARG_PORT, as it advertises itself. The
+# connection goes to KR_ARG_AT (empty: the same address), where it listens on this node: what it advertises may be
+# a virtual IP that another master holds, or an address of a NAT. KR_ARG_CA is verified against first, see
+# kr_trust for KR_ARG_TLS and KR_ARG_CONF_DIR.
+# Optional: address admin_conf at ca cert conf_dir key port tls
+
+# kr_ports: into KR_PORTS where processes on this node accept connections, as " PORT=PLACES ": any, a loopback address
+# (four, six) or another one. Into KR_FAR the servers to which this node has connections, as " ADDRESS:PORT ", both as
+# the kernel writes them (IPv4 alone).
+KR_PORTS='' KR_FAR=''
+kr_ports() {
+  KR_PORTS=" $(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '
+    function number(hex,   i, n) {
+      for (i = 1; i <= length(hex); i++) n = n * 16 + index("0123456789ABCDEF", substr(hex, i, 1)) - 1
+      return n
+    }
+    $4 == "0A" {
+      n = split($2, a, ":")
+      if (a[1] ~ /^0+$/) where = "any"
+      else if (a[1] == "0100007F" || a[1] == "7F000001") where = "four"
+      else if (a[1] ~ /^0+(01000000|00000001)$/) where = "six"
+      else where = "other"
+      at[a[n]] = at[a[n]] where
+    }
+    $4 == "01" {
+      sub(/^0+FFFF0000/, "", $3)
+      if (length($3) == 13 && substr($3, 10) < "8000") far[$3]
+    }
+    END {
+      for (port in at) printf "%d=%s ", number(port), at[port]
+      printf "| "
+      for (server in far) printf "%s ", server
+    }')"
+  KR_FAR=${KR_PORTS#*"|"} KR_PORTS=${KR_PORTS%%"|"*}
+}
+
+# kr_listens PORT: something on this node accepts connections there. The probe reads them once, a step each time.
+kr_listens() {
+  [ -n "${KR_ONCE:-}" ] || kr_ports
+  case $KR_PORTS in *" $1="*) ;; *) return 1 ;; esac
+}
+
+# kr_listens_at PORT [ADDRESS]: into KR_AT where this node's processes accept connections there: a loopback address
+# if they do everywhere, else ADDRESS, else a loopback address alone; empty if it is another one. False: nowhere.
+kr_listens_at() {
+  KR_AT=
+  kr_listens "$1" || return 1
+  KR_AT=${KR_PORTS#*" $1="}
+  case ${KR_AT%% *}:${2:-} in
+    *any*) KR_AT=127.0.0.1 ;;
+    *other*:?* | *:127.* | *:::1) KR_AT=$2 ;;
+    *:?*) KR_AT=''; return 1 ;; # a load balancer may have that port of the loopback address
+    *four*) KR_AT=127.0.0.1 ;;
+    *six*) KR_AT=::1 ;;
+    *) KR_AT= ;;
+  esac
+}
+
+# kr_unit_log UNIT LINES: the end of its journal since this node's start, each line with its time.
+kr_unit_log() { kr_log_end 4 "$1.service" "$2" "$(kr_newest 1; echo "$KR_SINCE")" | cut -c1-2000; }
+
+# kr_unit_state UNIT
+kr_unit_state() {
+  kr_limit 3 systemctl show --no-pager -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState -p Result \
+    -p NRestarts -p Restart -p DropInPaths "$1.service"
+}
+
+# kr_since NAME: into KR_SINCE the epoch second at which this node's own newest process of that name (see process.sh)
+# began; false if none runs.
+kr_since() {
+  KR_SINCE=
+  kr_find_own "$1" || return 1
+  kr_newest "$KR_PIDS"
+}
+
+# kr_is_new SECONDS: whether that was less than so many seconds ago.
+kr_is_new() {
+  read -r kr_up _ </proc/uptime
+  [ $((KR_BOOT + ${kr_up%.*} - KR_SINCE)) -lt "$1" ]
+}
+
+# kr_newest PIDS: the same of the newest of these processes.
+kr_newest() {
+  KR_SINCE=
+  for kr_since_pid in $1; do
+    { read -r kr_since_line <"/proc/$kr_since_pid/stat"; } 2>/dev/null || continue
+    kr_ticks "${kr_since_line##*) }"
+    [ -z "$KR_TICKS" ] || [ "$KR_TICKS" -le "${KR_SINCE:--1}" ] || KR_SINCE=$KR_TICKS
+  done
+  [ -n "$KR_SINCE" ] || return 1
+  [ -n "${KR_BOOT:-}" ] || KR_BOOT=$(sed -n 's/^btime //p' /proc/stat)
+  KR_SINCE=$((KR_BOOT + KR_SINCE / 100)) # of Linux's hundredths, whatever its clock ticks in
+}
+
+# kr_ticks FIELDS: into KR_TICKS when a process started, of its stat behind the name; empty: it has ended.
+kr_ticks() {
+  # shellcheck disable=SC2086 # fields
+  set -- $1
+  KR_TICKS=
+  [ "$1" = Z ] || KR_TICKS=${20}
+}
+
+# kr_started NAME: kr_since, printed.
+kr_started() { kr_since "$1" && echo "$KR_SINCE"; }
+
+# kr_host ADDRESS: as written in a URL.
+kr_host() { case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac; }
+
+# kr_pod_logs COMPONENT: paths of the logs of that container of a static pod in kube-system, newest first; a log's name
+# is the number of restarts. (A name has no underscore, and the UID of a pod that the API made is longer.)
+kr_pod_logs() {
+  set -- /var/log/pods/kube-system_"$1"-*_????????????????????????????????/"$1"/*.log
+  if [ $# -gt 1 ]; then
+    # shellcheck disable=SC2012 # names made by kubelet, by time
+    ls -1t "$@" 2>/dev/null
+  elif [ -e "$1" ]; then printf '%s\n' "$1"; fi
+}
+
+# kr_pod_log COMPONENT: the newest of them, into KR_LOG.
+kr_pod_log() {
+  KR_LOG=$(kr_pod_logs "$1")
+  KR_LOG=${KR_LOG%%"$NL"*}
+}
+
+# kr_own_url: into KR_URL the node's own kube-apiserver.
+kr_own_url() {
+  case $KR_ARG_ADDRESS in
+    *:*) KR_URL=https://[$KR_ARG_ADDRESS]:$KR_ARG_PORT ;;
+    *) KR_URL=https://$KR_ARG_ADDRESS:$KR_ARG_PORT ;;
+  esac
+}
+[ -z "${KR_ARG_ADDRESS:-}" ] || kr_own_url
+
+# kr_get CA SECONDS URL… [curl word…]: each answer's body, then a line @code=NNN (000: none) and curl's message.
+kr_get() {
+  kr_ca=$1 kr_max=$2
+  shift 2
+  # shellcheck disable=SC2153 # the caller's
+  [ -z "${KR_TRUST:-}" ] || [ "$kr_ca" != "$KR_ARG_CA" ] || kr_ca=$KR_TRUST
+  case ${KR_ARG_AT:-} in
+    '' | "$KR_ARG_ADDRESS") ;;
+    *) case $KR_ARG_ADDRESS in
+        *:*) set -- --connect-to "[$KR_ARG_ADDRESS]:$KR_ARG_PORT:$(kr_host "$KR_ARG_AT"):$KR_ARG_PORT" "$@" ;;
+        *) set -- --resolve "$KR_ARG_ADDRESS:$KR_ARG_PORT:$KR_ARG_AT" "$@" ;; # older than 7.49 has no --connect-to
+      esac ;;
+  esac
+  case $kr_ca in
+    conf:*)
+      kr_conf_word "${kr_ca#conf:}" certificate-authority-data | base64 -d 2>/dev/null |
+        kr_curl "$kr_max" --cacert /proc/self/fd/0 "$@" ;;
+    system) kr_curl "$kr_max" "$@" ;;
+    *) kr_curl "$kr_max" --cacert "$kr_ca" "$@" ;;
+  esac
+}
+
+kr_curl() {
+  kr_secs_each=$1
+  shift
+  kr_limit $((kr_secs_each * 3)) curl -sSg --noproxy '*' --connect-timeout $((2 * KR_FACTOR)) \
+    --max-time $((kr_secs_each * KR_FACTOR)) -w '\n@code=%{http_code}\n' "$@" 2>&1
+}
+
+# kr_unverified ANSWER: curl says there that what was shown does not verify; 35: a CA of the same name has another key.
+kr_unverified() {
+  case $1 in *'curl: ('*) ;; *) return 1 ;; esac # each pattern goes through all of a long answer
+  case $1 in
+    *'curl: (60)'* | *'curl: (51)'* | *'curl: (77)'* | *'curl: (83)'*) return 0 ;;
+    *'curl: (35)'*'asn1 enc'* | *'curl: (35)'*signature*) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+# kr_try WORDS: what they say, in KR_SAID; once more, in the same words, if the own kube-apiserver shows a
+# certificate of another CA (kr_trust) or this curl showed none of its own (kr_nss).
+kr_try() {
+  KR_SAID=$(eval "$1")
+  if kr_unverified "$KR_SAID" && kr_trust; then KR_SAID=$(eval "$1"); fi
+  case $KR_SAID in *@code=40[13]*) [ -n "${KR_NSS:-}" ] || ! kr_nss || KR_SAID=$(eval "$1") ;; esac
+}
+
+# kr_nss: whether this curl was built with NSS, as in CentOS 7: it reads certificate and key from regular files only,
+# and silently sends anonymous requests if they come through a pipe. Into KR_NSS, yes or no.
+kr_nss() {
+  if [ -z "${KR_NSS:-}" ]; then
+    case $(kr_limit 3 curl -V 2>/dev/null) in *' NSS/'*) KR_NSS=yes ;; *) KR_NSS=no ;; esac
+  fi
+  [ "$KR_NSS" = yes ]
+}
+
+# kr_trust: finds the CA of the local kube-apiserver, if it is not KR_ARG_CA: the certificate's
+# own file with what that holds of its chain, the CA of admin.conf, the system's CAs. In KR_TRUST; if the
+# certificate lacks the advertised address, a name that it has goes into KR_ARG_ADDRESS and KR_URL. What
+# still does not verify is not trusted.
+kr_trust() {
+  [ -z "${KR_TRUST:-}" ] || return 1 # once is enough
+  kr_t_conf=${KR_ARG_ADMIN_CONF:-${KR_ARG_CONF_DIR:-}/admin.conf}
+  kr_t_ca=$(kr_conf_word "$kr_t_conf" certificate-authority)
+  if [ -n "$kr_t_ca" ]; then kr_t_ca=$(kr_beside "$kr_t_conf" "$kr_t_ca"); else kr_t_ca=conf:$kr_t_conf; fi
+  kr_t_name=$KR_ARG_ADDRESS kr_t_said=@code=000
+  KR_ARG_AT=${KR_ARG_AT:-$KR_ARG_ADDRESS} # by another name it is still the same process that is asked
+  kr_t_names="kubernetes.default.svc $(kr_names_in "${KR_ARG_TLS:-}")"
+  for KR_TRUST in "$KR_ARG_CA" "${KR_ARG_TLS:-}" "$kr_t_ca" system; do
+    [ "$KR_TRUST" = system ] || [ -s "${KR_TRUST#conf:}" ] || continue
+    for KR_ARG_ADDRESS in "$kr_t_name" $kr_t_names; do
+      kr_own_url
+      kr_t_said=$(kr_get "$KR_ARG_CA" 3 "$KR_URL/livez")
+      kr_unverified "$kr_t_said" || break 2
+      case $kr_t_said in
+        *'(51)'* | *'does not match'* | *'no alternative certificate'*) ;;
+        *) break ;; # no other name helps
+      esac
+    done
+  done
+  case $kr_t_said in *@code=000*) KR_TRUST='' KR_ARG_ADDRESS=$kr_t_name; kr_own_url; return 1 ;; esac
+}
+
+# kr_names_in CERT: some names that it is for.
+kr_names_in() {
+  [ -s "$1" ] && kr_have openssl || return 0
+  kr_limit 3 openssl x509 -in "$1" -noout -text 2>/dev/null | sed -n '/Subject Alternative Name/{n;p;}' | tr ',' '\n' |
+    sed -n -e 's/^ *DNS:\*/kubernetes/p' -e 's/^ *DNS://p' -e 's/^ *IP Address://p' | head -n 3
+}
+
+# kr_health CA SECONDS CERT KEY URL…: kr_get; if anonymous requests are rejected, with this
+# certificate (kube-apiserver's own as kubelets' client: every version lets it see the paths of
+# its health), behind a line @anonymous=no.
+kr_health() {
+  kr_ca=$1 kr_max=$2 kr_crt=$3 kr_own=$4
+  shift 4
+  kr_first=$(kr_get "$kr_ca" "$kr_max" "$@")
+  case $kr_first in
+    *@code=401*)
+      echo @anonymous=no
+      kr_get "$kr_ca" "$kr_max" "$@" --cert "$kr_crt" --key "$kr_own" ;;
+    *) printf '%s\n' "$kr_first" ;;
+  esac
+}
+
+# kr_aim URL[|ADDRESS]: another master's kube-apiserver into the place of this node's own; behind the bar where it is
+# asked, for what it advertises may be one virtual IP for all. Only in a subshell.
+kr_aim() {
+  KR_URL=${1%%|*} KR_ARG_AT=${1#"${1%%|*}"}
+  kr_h=${KR_URL#https://}
+  KR_ARG_AT=${KR_ARG_AT#|} KR_ARG_PORT=${kr_h##*:} KR_ARG_ADDRESS=${kr_h%:*}
+  KR_ARG_ADDRESS=${KR_ARG_ADDRESS#[} KR_ARG_ADDRESS=${KR_ARG_ADDRESS%]}
+}
+
+# kr_ready_at SECONDS URL: that kube-apiserver says that it is ready. KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: as in
+# kr_health. One that forbids anonymous health requests (403) is asked again with this certificate.
+# shellcheck disable=SC2153 # the caller's
+kr_ready_at() {
+  kr_each=$1 kr_whom=$2
+  # shellcheck disable=SC2016 # said when asked
+  if [ "$2" = "${KR_URL:-}" ]; then
+    kr_try 'kr_health "$KR_ARG_CA" "$kr_each" "$KR_ARG_CERT" "$KR_ARG_KEY" "$KR_URL/readyz"'
+    kr_whom=$KR_URL # kr_trust may have changed the name
+  else KR_SAID=$(kr_health "$KR_ARG_CA" "$kr_each" "$KR_ARG_CERT" "$KR_ARG_KEY" "$2/readyz"); fi
+  case $KR_SAID in
+    *@code=403*)
+      KR_SAID=$(kr_get "$KR_ARG_CA" "$kr_each" "$kr_whom/readyz" --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY") ;;
+  esac
+  printf '%s\n' "$KR_SAID" | grep -qx '@code=200'
+}
+
+# kr_newer NAME SECOND: a process of that name (kr_started) runs that began later; the
+# kernel's time of boot varies by a second.
+kr_newer() { kr_since "$1" && [ "$KR_SINCE" -gt "$(($2 + 1))" ]; }
+
+# kr_user KUBECONFIG: into KR_USER_… its user's credentials: files, or certificate and key themselves. The key
+# stays in this shell. For several questions in a row; kr_as alone reads it each time.
+kr_user() {
+  KR_USER_OF=$1 KR_USER_CRT='' KR_USER_KEY='' KR_USER_PEM='' KR_USER_SECRET=''
+  kr_ifs=$IFS
+  IFS=$KR_SEP
+  set -f
+  # shellcheck disable=SC2046 # four words
+  set -- "$1" $(kr_conf_word "$1" login)
+  set +f
+  IFS=$kr_ifs
+  if [ -n "${2:-}" ]; then KR_USER_CRT=$(kr_beside "$1" "$2") KR_USER_KEY=$(kr_beside "$1" "$3")
+  elif [ -n "${4:-}" ]; then
+    KR_USER_PEM=$(printf '%s\n' "$4" | base64 -d 2>/dev/null)
+    KR_USER_SECRET=$(printf '%s\n' "$5" | base64 -d 2>/dev/null)
+  fi
+}
+
+# kr_as KUBECONFIG CA SECONDS URL [curl word…]: kr_get with the kubeconfig's client certificate. If there is none (a
+# token, a plugin, a form that is not understood) or this curl could not use it (kr_nss), with kube-apiserver's own as
+# kubelets' client, which is in files.
+kr_as() {
+  kr_conf=$1
+  shift
+  [ "$kr_conf" = "${KR_USER_OF:-}" ] || { kr_user "$kr_conf"; KR_USER_OF=; }
+  if [ -n "$KR_USER_CRT" ]; then kr_get "$@" --cert "$KR_USER_CRT" --key "$KR_USER_KEY"; return; fi
+  if [ -z "$KR_USER_PEM" ] || [ "${KR_NSS:-}" = yes ]; then
+    if [ -s "${KR_ARG_CERT:-}" ] && [ -s "${KR_ARG_KEY:-}" ]; then kr_get "$@" --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY"
+    elif [ -z "$KR_USER_PEM" ]; then printf 'curl: (58) no client certificate can be read in %s\n@code=000\n' "$kr_conf"
+    else printf 'curl: (58) this curl (NSS) cannot use the key that is in a kubeconfig\n@code=000\n'; fi
+    return
+  fi
+  printf '%s\n' "$KR_USER_PEM" | {
+    exec 3<&0
+    printf '%s\n' "$KR_USER_SECRET" | {
+      exec 4<&0
+      kr_get "$@" --cert /proc/self/fd/3 --key /proc/self/fd/4
+    }
+  }
+}
+
+# kr_root RESOURCE: path below which its group's preferred version is served, at KR_URL with KR_CONF (empty: nowhere).
+# False, with the reason instead, if the API server did not say.
+kr_root() {
+  case $1 in
+    *.*) ;;
+    *) echo /api/v1; return ;;
+  esac
+  # shellcheck disable=SC2153 # the caller's
+  kr_group=$(kr_as "$KR_CONF" "$KR_ARG_CA" 10 "$KR_URL/apis/${1#*.}?pretty=0")
+  case $kr_group in *@code=404) return 0 ;; esac
+  printf '%s\n' "$kr_group" | sed -n 's|.*"preferredVersion":{"groupVersion":"\([^"]*\)".*|/apis/\1|p' |
+    grep . && return
+  echo "its API group could not be read (HTTP ${kr_group##*@code=})"
+  return 1
+}

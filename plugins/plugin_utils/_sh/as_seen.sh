@@ -1,0 +1,21 @@
+# shellcheck shell=sh
+# Precedes each script of a step on its own node, which was inspected KR_ARG_SEEN_AGO seconds ago. The step began
+# KR_ARG_BEGAN_AGO seconds ago. KR_ARG_IS_FIRST: this is its first script.
+# Optional: began_ago is_first seen_ago
+
+# kr_same_boot: refuses if the node has booted since. By the start of its first process, which also tells the restart of
+# a container, and does not depend on the clock.
+kr_same_boot() {
+  { read -r kr_first </proc/1/stat; } 2>/dev/null || return 0
+  kr_tick
+  # shellcheck disable=SC2086 # its fields
+  set -- ${kr_first##*) }
+  kr_up=$((KR_TICK - ${20:-0} / 100 + 1))
+  [ "$kr_up" -lt 0 ] || [ "$kr_up" -ge "$KR_ARG_SEEN_AGO" ] ||
+    kr_refuse rebooted "this node has rebooted since it was inspected: run again"
+}
+
+[ -z "$KR_ARG_IS_FIRST" ] || kr_same_boot
+kr_arrived=$(date +%s)
+# Without the first two seconds: the script took some time to get here.
+kr_mind_changes $((kr_arrived - KR_ARG_SEEN_AGO + 2)) $((kr_arrived - KR_ARG_BEGAN_AGO))

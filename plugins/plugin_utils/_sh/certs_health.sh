@@ -1,0 +1,62 @@
+# shellcheck shell=sh
+# For the renewal in a working cluster: what must be healthy before a master's certificates are changed, and what must
+# serve the new ones afterwards.
+# KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _AT: this node's kube-apiserver, if any. KR_ARG_PEERS:
+# https://ADDRESS:PORT of the other masters', behind a bar where else it is asked: what they advertise may be one
+# virtual IP for all. KR_ARG_VOTERS: client URLs of etcd's members, KR_ARG_VOTER_CA, _CERT, _KEY. KR_ARG_SHOWN: rows
+# ADDRESS:PORT|PATH. Needs api.sh.
+# Optional: address peers shown voter_ca voter_cert voter_key voters
+
+# kr_reads_at URL: a linearizable read, which only a voter with a quorum answers.
+kr_reads_at() {
+  kr_get "$KR_ARG_VOTER_CA" 5 --cert "$KR_ARG_VOTER_CERT" --key "$KR_ARG_VOTER_KEY" \
+    -d '{"key":"AA==","limit":"1"}' "$1/v3/kv/range" |
+    grep -qx '@code=200'
+}
+
+# kr_peer_ready SECONDS URL[|ADDRESS]: asked as if it were this node's own.
+# shellcheck disable=SC2030,SC2031,SC2034 # for this question only, and for api.sh
+kr_peer_ready() { (KR_TRUST=''; kr_aim "$2"; kr_ready_at "$1" "$KR_URL"); }
+
+# shellcheck disable=SC2031 # this node's own
+kr_own_ready() { kr_ready_at 5 "$KR_URL"; }
+
+# kr_why_not: curl's message of the last answer, if any.
+kr_why_not() { printf '%s\n' "${KR_SAID:-}" | sed -n 's/^curl: / (/;/^ (/{s/$/)/p;q;}'; }
+
+# kr_all_healthy SECONDS [URL-OF-ANOTHER-APISERVER…]: the first that is not, in KR_UNHEALTHY.
+# shellcheck disable=SC2031 # this node's own
+kr_all_healthy() {
+  kr_secs_each=$1
+  shift
+  KR_UNHEALTHY="kube-apiserver at $KR_URL on this node is not ready"
+  [ -z "$KR_ARG_ADDRESS" ] || kr_wait "$kr_secs_each" "kube-apiserver on this node to be ready" kr_own_ready ||
+    { KR_UNHEALTHY=$KR_UNHEALTHY$(kr_why_not); return 1; }
+  for kr_u in "$@"; do
+    KR_UNHEALTHY="kube-apiserver at ${kr_u%%|*} is not ready"
+    kr_wait "$kr_secs_each" "kube-apiserver at $kr_u to be ready" kr_peer_ready 5 "$kr_u" || return 1
+  done
+  for kr_u in $KR_ARG_VOTERS; do
+    KR_UNHEALTHY="etcd at $kr_u does not reach a quorum"
+    kr_wait "$kr_secs_each" "etcd at $kr_u to reach a quorum" kr_reads_at "$kr_u" || return 1
+  done
+  KR_UNHEALTHY=
+}
+
+# kr_gate: before anything is touched.
+kr_gate() {
+  # shellcheck disable=SC2086 # a list of URLs
+  kr_all_healthy 60 $KR_ARG_PEERS ||
+    kr_refuse unhealthy "$KR_UNHEALTHY, and nothing is changed while another component is unhealthy: repair it first"
+}
+
+# kr_taken: every process serves its new certificate within 100 s (kube-apiserver reads the file once a minute), and
+# everything is healthy; otherwise the reason is in KR_UNHEALTHY.
+kr_taken() {
+  KR_UNHEALTHY=
+  for kr_row in $KR_ARG_SHOWN; do
+    kr_wait 100 "${kr_row%%|*} to serve ${kr_row#*|}" kr_shows "${kr_row%%|*}" "${kr_row#*|}" ||
+      { KR_UNHEALTHY="the process at ${kr_row%%|*} does not serve the new ${kr_row#*|}"; return 1; }
+  done
+  kr_all_healthy 30
+}

@@ -1,0 +1,10 @@
+# shellcheck shell=sh
+# What every runtime with a CRI can be asked, at KR_ARG_SOCKET. The files in runtime/ use it.
+# Optional: socket
+
+kr_cri() { kr_limit 40 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@" </dev/null; }
+kr_cri_answers() { kr_have crictl && kr_cri version >/dev/null 2>&1; }
+kr_cri_running() { kr_cri ps -q --name "^$1\$" --state Running --label io.kubernetes.pod.namespace=kube-system; }
+kr_cri_stop() { kr_cri stop -t 30 "$1" >/dev/null; }
+kr_cri_containers() { kr_cri pods -q && kr_cri ps -aq; }
+kr_cri_images() { kr_cri images | awk 'NR > 1 { print $1 ":" $2 }'; }

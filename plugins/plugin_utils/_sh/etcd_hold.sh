@@ -1,0 +1,206 @@
+# shellcheck shell=sh
+# Keeps an etcd member and its API server from starting, and lets them start again. Works on the member's own node,
+# needs unit_hold.sh and image_pin.sh.
+# KR_ARG_WHY: what the member was judged to be, and by what. KR_ARG_DATA_DIR, KR_ARG_MANIFEST,
+# KR_ARG_APISERVER_MANIFEST (where they belong), KR_ARG_HELD_DIR; instead of a manifest KR_ARG_UNIT and
+# KR_ARG_APISERVER_UNIT. KR_ARG_APISERVER_GRACE: seconds in which that may finish its requests.
+# Writes only: etcd's own manifest and data.
+# Optional: apiserver_grace apiserver_manifest apiserver_unit data_dir held_dir manifest unit why
+kr_ignore_changes # it decides by the present content of its files
+
+KR_MARK=$KR_ARG_HELD_DIR/etcd-readd
+KR_NOTE=$KR_ARG_HELD_DIR/etcd-why
+KR_HELD_ETCD=$KR_ARG_HELD_DIR/${KR_ARG_MANIFEST##*/}
+KR_HELD_API=
+KR_UNIT=${KR_ARG_UNIT:-} KR_API_UNIT=${KR_ARG_APISERVER_UNIT:-}
+[ -n "$KR_ARG_APISERVER_MANIFEST" ] && KR_HELD_API=$KR_ARG_HELD_DIR/${KR_ARG_APISERVER_MANIFEST##*/}
+
+# kr_etcd_of_data: of this node's etcds (there may be one for events) the one on this data, by
+# whatever path its pod knows that.
+kr_etcd_of_data() {
+  for kr_pid in $(kr_own_pids etcd); do
+    kr_data_flag=$({ tr '\000' '\n' <"/proc/$kr_pid/cmdline"; } 2>/dev/null | awk '
+      /^--?data-dir$/ { getline; flag = $0 }
+      /^--?data-dir=/ { flag = substr($0, index($0, "=") + 1) }
+      END { print flag }')
+    # shellcheck disable=SC3013 # every shell of a node has -ef
+    if [ "$kr_data_flag" = "$KR_ARG_DATA_DIR" ] || [ "/proc/$kr_pid/root$kr_data_flag" -ef "$KR_ARG_DATA_DIR" ]; then
+      echo "$kr_pid"
+    fi
+  done
+}
+
+kr_etcd_pids() { if [ -n "$KR_UNIT" ]; then kr_unit_pid "$KR_UNIT"; else kr_etcd_of_data; fi; }
+kr_api_pids() {
+  if [ -n "$KR_API_UNIT" ]; then kr_unit_pid "$KR_API_UNIT"
+  elif [ -n "$KR_HELD_API" ]; then kr_own_pids kube-apiserver static; fi
+}
+# No answer does not mean that it exited.
+kr_none() { kr_found=$("$1") && [ -z "$kr_found" ]; }
+kr_some() { [ -n "$("$1")" ]; }
+
+# kr_end FUNCTION NAME SECONDS: an apiserver whose etcd is gone does not end on SIGTERM.
+kr_end() {
+  kr_list=$("$1")
+  [ -n "$kr_list" ] || return 0
+  # shellcheck disable=SC2086 # a list of pids
+  kill $kr_list 2>/dev/null
+  if ! kr_wait "$3" "$2 to exit" kr_none "$1"; then
+    # shellcheck disable=SC2046 # a list of pids
+    kill -9 $("$1") 2>/dev/null
+    kr_wait 10 "$2 to be gone" kr_none "$1" || kr_fail "$2 does not exit, not even after KILL"
+  fi
+  kr_did "stopped $2"
+}
+
+# kr_reason UNIT: the last line of its journal.
+kr_reason() { kr_limit 5 journalctl -u "$1" -n 1 -o cat --no-pager 2>/dev/null | cut -c1-300; }
+
+kr_kubelet_state() { kr_limit 10 systemctl is-active kubelet 2>/dev/null || :; }
+
+kr_kubelet_stop() {
+  KR_WAS=$(kr_kubelet_state)
+  case $KR_WAS in
+    active | activating | reloading)
+      kr_limit 90 systemctl stop kubelet || kr_fail "the kubelet could not be stopped within $KR_WITHIN s"
+      kr_did "stopped the kubelet" ;;
+  esac
+}
+
+kr_kubelet_start() {
+  case $(kr_kubelet_state) in active | activating | reloading) return 0 ;; esac
+  kr_limit 30 systemctl reset-failed kubelet 2>/dev/null
+  kr_limit 90 systemctl start kubelet || kr_fail "the kubelet could not be started: $(kr_reason kubelet)"
+  kr_did "started the kubelet"
+}
+
+# kr_move_manifest HOME HELD
+kr_move_manifest() {
+  [ -n "$1" ] && [ -e "$1" ] || return 0
+  kr_backup "$1"
+  kr_pin "$1"
+  [ -e "$2" ] && kr_move_away "$2"
+  mv "$1" "$2" || kr_fail "could not move $1 to $KR_ARG_HELD_DIR"
+  kr_journal "held $1 $2"
+  kr_did "moved $1 to $2"
+}
+
+# kr_back_manifest HELD HOME: by rename, so that kubelet never sees half a file.
+kr_back_manifest() {
+  [ -n "$1" ] && [ -e "$1" ] || return 0
+  if [ -e "$2" ]; then kr_unpin "$1"; kr_move_away "$1"; return 0; fi
+  mv "$1" "$2" || kr_fail "could not move $1 back to $2"
+  kr_journal "unheld $2"
+  kr_did "restored $2"
+  kr_unpin "$2"
+}
+
+# kr_member_note WHY [SECONDS]: the evidence is lost with the hold (kubelet deletes the log), so it is written down
+# beside the data's state. It counts as long as the data has that size and is no newer than now, plus these seconds.
+kr_member_note() {
+  [ -n "$1" ] || return 0
+  kr_wals=$(find "$KR_ARG_DATA_DIR/member/wal" -name '*.wal' 2>/dev/null | wc -l)
+  kr_bytes=$(stat -c %s "$KR_ARG_DATA_DIR/member/snap/db" 2>/dev/null) || kr_bytes=0
+  printf '%s %d %d %d %s\n' "${1%% *}" "$kr_wals" "$kr_bytes" "$(($(date +%s) + ${2:-0}))" "${1#* }" |
+    kr_put "$KR_NOTE" 600 root:root || exit 4
+}
+
+kr_hold() {
+  mkdir -p "$KR_ARG_HELD_DIR" && chmod 700 "$KR_ARG_HELD_DIR" || kr_refuse no_room "could not create $KR_ARG_HELD_DIR"
+  [ -n "$KR_UNIT" ] || kr_movable
+  if kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" || kr_startable "$KR_API_UNIT" "$KR_ARG_APISERVER_MANIFEST" ||
+    kr_some kr_etcd_pids || kr_some kr_api_pids; then
+    if [ -z "$KR_UNIT" ] || [ -n "$KR_ARG_APISERVER_MANIFEST" ]; then kr_kubelet_stop; fi
+    ! kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" || rm -f "$KR_NOTE" # it may have run since that was written
+    # In case the power is cut before etcd has exited. Without room for that, the hold matters more.
+    (KR_NO_JOURNAL=1 && kr_member_note "${KR_ARG_WHY:-}" 60) >/dev/null 2>&1
+    if [ -n "$KR_UNIT" ]; then kr_unit_hold "$KR_UNIT"
+    else kr_move_manifest "$KR_ARG_MANIFEST" "$KR_HELD_ETCD"; fi
+    if [ -n "$KR_API_UNIT" ]; then kr_unit_hold "$KR_API_UNIT"
+    else kr_move_manifest "$KR_ARG_APISERVER_MANIFEST" "$KR_HELD_API"; fi
+    KR_HOLDING=1
+    kr_end kr_api_pids kube-apiserver "${KR_ARG_APISERVER_GRACE:-15}"
+    kr_end kr_etcd_pids etcd 15
+    kr_member_note "${KR_ARG_WHY:-}"
+    KR_HOLDING=
+  fi
+  [ -n "$KR_UNIT" ] || [ -s "$KR_HELD_ETCD" ] ||
+    kr_fail "there is no etcd manifest: neither $KR_ARG_MANIFEST nor $KR_HELD_ETCD"
+}
+
+# kr_startable UNIT MANIFEST: nothing keeps it from being started.
+kr_startable() {
+  if [ -n "$1" ]; then [ ! -e "$(kr_hold_file "$1")" ]; else [ -n "$2" ] && [ -e "$2" ]; fi
+}
+
+# kr_movable: whether the manifest can be moved away by a rename, and is the only one.
+kr_movable() {
+  [ "$(stat -L -c %d "$KR_ARG_HELD_DIR")" = "$(stat -L -c %d "${KR_ARG_MANIFEST%/*}")" ] ||
+    kr_refuse other_disk "$KR_ARG_HELD_DIR and ${KR_ARG_MANIFEST%/*} are on different file systems"
+  for kr_f in "${KR_ARG_MANIFEST%/*}"/*; do
+    [ -f "$kr_f" ] && [ "$kr_f" != "$KR_ARG_MANIFEST" ] || continue
+    grep -q -- '--initial-advertise-peer-urls' "$kr_f" 2>/dev/null || continue
+    kr_refuse two_manifests \
+      "the kubelet also reads $kr_f, and would start etcd from it: move it out of ${kr_f%/*} first"
+  done
+}
+
+# kr_in_one_piece: member/ is moved away by a rename, and etcd recreates it. A mount point cannot be renamed; one below
+# it would go along, and come back over the new data with the next reboot.
+kr_in_one_piece() {
+  for kr_at in member member/wal member/snap; do
+    kr_at=$KR_ARG_DATA_DIR/$kr_at
+    [ ! -L "$kr_at" ] ||
+      kr_refuse linked "$kr_at is a link to $(readlink "$kr_at"): the new data would be on another disk"
+  done
+  kr_at=$(awk -v at="$(readlink -f "$KR_ARG_DATA_DIR")/member/" '
+    { gsub(/\\040/, " ", $2) } index($2 "/", at) == 1 { print $2; exit }' /proc/self/mounts)
+  [ -z "$kr_at" ] || {
+    kr_whole="put the whole of $KR_ARG_DATA_DIR on that disk, or nothing of it"
+    kr_refuse mounted "$kr_at is a mount point, so the old data cannot be moved away: $kr_whole"
+  }
+}
+
+# kr_left: what this node has when etcd is restored from a single source, and as what it was judged: for etcd_undo.sh.
+kr_left() {
+  if [ -e "$KR_ARG_DATA_DIR/member" ]; then kr_journal "left $KR_RUN data ${KR_ARG_WHY:-}"
+  else kr_journal "left $KR_RUN nothing ${KR_ARG_WHY:-}"; fi
+}
+
+# kr_member_move_away: the data directory's member/ is moved away, always by a rename.
+kr_member_move_away() {
+  kr_old=$KR_ARG_DATA_DIR/member
+  kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for the record of what is moved"
+  # For sha256sum -c in its new place. Of a failing disk there may be none, which is no reason to keep using its data.
+  kr_sums "$kr_old" >"$kr_v/etcd-member.sha256" || kr_note "not all checksums of $kr_old could be saved"
+  if kr_one_disk "$kr_old" "$kr_v"; then
+    kr_move_away "$kr_old"
+  else
+    KR_MOVED_TO=$KR_ARG_DATA_DIR/member.kuberevive-$KR_RUN-$(date +%s)
+    mv "$kr_old" "$KR_MOVED_TO" || kr_fail "could not move $kr_old to $KR_MOVED_TO"
+    kr_journal "aside $kr_old $KR_MOVED_TO"
+  fi
+  kr_did "moved $kr_old to $KR_MOVED_TO"
+}
+
+# kr_back UNIT HELD HOME
+kr_back() {
+  if [ -n "$1" ]; then kr_unit_release "$1"; else kr_back_manifest "$2" "$3"; fi
+}
+
+kr_tidy() {
+  rm -f "$KR_MARK" "$KR_NOTE" "$KR_ARG_HELD_DIR/etcd-damaged"
+  rmdir "$KR_ARG_HELD_DIR" 2>/dev/null || :
+}
+
+# Whatever happens, a kubelet that ran runs again: with the manifests held it cannot hurt the cluster. And a hold that
+# is ended by a signal once etcd is gone still says what it was made for.
+KR_WAS='' KR_HOLDING=''
+kr_again() {
+  if [ -n "$KR_HOLDING" ] && kr_none kr_etcd_pids; then (kr_member_note "${KR_ARG_WHY:-}"); fi
+  case $KR_WAS in active | activating | reloading) ;; *) return 0 ;; esac
+  case $(kr_kubelet_state) in active | activating | reloading) return 0 ;; esac
+  kr_limit 30 systemctl start --no-block kubelet && kr_did "started the kubelet again"
+}
+trap kr_again EXIT
+kr_trap_signals

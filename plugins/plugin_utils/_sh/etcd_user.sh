@@ -1,0 +1,36 @@
+# shellcheck shell=sh
+# For an etcd that runs as a user of its own: KR_ARG_USER, else the user of KR_ARG_UNIT. KR_ARG_DATA_DIR.
+# Optional: data_dir unit user wal_dir
+
+# kr_not_of_etcd: the name of something else in the data directory. Fails if there is nothing.
+kr_not_of_etcd() {
+  for kr_f in "$KR_ARG_DATA_DIR"/*; do
+    [ -e "$kr_f" ] || [ -L "$kr_f" ] || continue
+    case ${kr_f##*/} in
+      member | lost+found | kuberevive* | member.kuberevive*) ;;
+      *) [ "$kr_f" = "${KR_ARG_WAL_DIR:-}" ] || { printf '%s\n' "${kr_f##*/}"; return 0; } ;;
+    esac
+  done
+  return 1
+}
+
+# kr_etcd_uid: fails for root, and for a name that this node does not know.
+kr_etcd_uid() {
+  kr_user=${KR_ARG_USER:-}
+  [ -n "$kr_user" ] || [ -z "${KR_ARG_UNIT:-}" ] ||
+    kr_user=$(kr_limit 10 systemctl show --no-pager -p User "$KR_ARG_UNIT.service" | sed -n 's/^User=//p')
+  case $kr_user in *[!0-9]*) kr_user=$(kr_limit 10 id -u "$kr_user" 2>/dev/null) ;; esac
+  [ "${kr_user:-0}" != 0 ] && echo "$kr_user"
+}
+
+# kr_give_data_dir UID: the directory itself, which is root's on a new disk or if the kubelet has created it. Not one
+# that others may write to, or that has anything else in it.
+kr_give_data_dir() {
+  (umask 022 && mkdir -p "$KR_ARG_DATA_DIR") || kr_fail "could not create $KR_ARG_DATA_DIR"
+  kr_before=$(stat -L -c '%u, mode %a' "$KR_ARG_DATA_DIR")
+  case $kr_before in "$1,"* | *7 | *7?) return 0 ;; esac
+  ! kr_not_of_etcd >/dev/null || return 0
+  chmod 700 "$KR_ARG_DATA_DIR/" && chown "$1" "$KR_ARG_DATA_DIR/" ||
+    kr_fail "$KR_ARG_DATA_DIR could not be given to $1"
+  kr_did "gave the directory $KR_ARG_DATA_DIR to user $1, as whom etcd runs (before: user $kr_before)"
+}

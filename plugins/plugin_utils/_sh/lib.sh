@@ -1,0 +1,412 @@
+# shellcheck shell=sh
+# Helpers for every repair. The action prepends: KR_RUN (run id), KR_STEP (kind@host) and KR_ARG_<NAME> values.
+# Lines for the action: @changed | @did TEXT | @backup PATH | @refused CODE TEXT | @value KEY VALUE | @done
+# Optional: may_reset precheck
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
+LC_ALL=C
+export PATH LC_ALL
+umask 077
+# shellcheck disable=SC2034 # also for the files that are shared with the probe
+NL='
+'
+# The best first. One per line, because some scripts split words only there.
+KR_BACKUP_ROOTS='/var/lib/kuberevive
+/run/kuberevive
+/dev/shm/kuberevive'
+KR_BACKUP=
+KR_FULL=
+# Of the directory of a run (docs/compatibility.md). Raise it with a change that the code before would misread.
+KR_FORMAT=1
+
+kr_have() { command -v "$1" >/dev/null 2>&1; }
+kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; } # what was begun is finished, see kr_as_seen
+kr_note() { printf '@did %s\n' "$1"; }
+kr_value() { printf '@value %s %s\n' "$1" "$2"; }
+
+# kr_refuse CODE TEXT: nothing was changed by this step; the reason goes to the operator.
+kr_refuse() {
+  printf '@refused %s %s\n' "$1" "$2"
+  kr_journal "refused: $1"
+  exit 3
+}
+
+# kr_no_obstacle: all before it has only read, and found no reason to refuse. A precheck (precheck.py) ends here.
+kr_no_obstacle() { [ -z "${KR_ARG_PRECHECK:-}" ] || { echo @done; exit 0; }; }
+
+# kr_fail TEXT: the step did not do its work.
+kr_fail() {
+  printf '@failed %s\n' "$1"
+  kr_journal "failed: $1"
+  exit 4
+}
+
+# kr_x509 WORD…: openssl x509. Without an empty list of CAs it reads all of the system's first, which takes nine tenths
+# of its time.
+kr_x509() { SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null openssl x509 "$@"; }
+
+# kr_served ADDRESS:PORT: the certificate that is shown there.
+kr_served() {
+  (
+    SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null
+    export SSL_CERT_FILE SSL_CERT_DIR
+    echo | kr_limit 5 openssl s_client -connect "$1" 2>/dev/null | openssl x509 2>/dev/null
+  )
+}
+
+# kr_shows ADDRESS:PORT PATH: what is served is what is on disk.
+kr_shows() {
+  kr_shown_there=$(kr_served "$1")
+  [ -n "$kr_shown_there" ] && [ "$kr_shown_there" = "$(kr_x509 -in "$2" 2>/dev/null </dev/null)" ]
+}
+
+# kr_alone NAME SECONDS [GAUGE]: nobody else does this on the node until this sh ends, also not what a run that
+# was killed has left at work. control_plane: whatever changes static pods, units, certificates,
+# encryption or holds of a control plane.
+kr_alone() {
+  kr_have flock && mkdir -p /run/kuberevive 2>/dev/null && true 2>/dev/null >>"/run/kuberevive/$1.lock" || return 0
+  exec 9>>"/run/kuberevive/$1.lock"
+  # busybox's flock has no -w.
+  kr_wait_on "${3:-:}" 0 "$2" "the other run" flock -n 9 || kr_refuse busy \
+    "another run is making the same repair on this node and did not finish within $KR_WAITED s: wait until it has ended"
+  { read -r kr_self _ </proc/self/stat && echo "$kr_self" >"/run/kuberevive/$1.lock"; } 2>/dev/null || : # for the probe
+}
+
+# kr_trap_signals: beside a trap on EXIT. A dash that a signal ends (SSH was lost) would not run that one.
+kr_trap_signals() { trap 'exit 143' HUP INT TERM PIPE; }
+
+# kr_backup_dir: the run's directory for what was overwritten; another place when the disk is full.
+kr_backup_dir() {
+  if [ -n "$KR_BACKUP" ]; then echo "$KR_BACKUP"; return 0; fi # found once is good for the step
+  for kr_root in $KR_BACKUP_ROOTS; do
+    kr_dir=$kr_root/$KR_RUN
+    case $KR_FULL in *" $kr_dir "*) continue ;; esac
+    mkdir -p "$kr_root" 2>/dev/null
+    kr_private "$kr_root" || continue
+    if mkdir -p "$kr_dir" 2>/dev/null && chmod 700 "$kr_root" "$kr_dir" &&
+      kr_stamp "$kr_dir" && kr_takes "$kr_dir"; then
+      echo "$kr_dir"
+      return 0
+    fi
+  done
+  return 1
+}
+
+# kr_stamp DIR: says which format this directory of a run has.
+kr_stamp() { [ -s "$1/format" ] || echo "$KR_FORMAT" 2>/dev/null >"$1/format"; }
+
+# kr_too_new RUN: why this code cannot read its directories. Fails if it can. Those of 0.1.0 and 1.0.0 name no format,
+# and a power cut may have left the file empty, or full of NUL bytes.
+kr_too_new() {
+  for kr_stamped in $(kr_places "$1"); do
+    kr_stamp_is=$(tr -cd 0-9 2>/dev/null <"$kr_stamped/format" | cut -c1-9)
+    [ "${kr_stamp_is:-1}" -gt "$KR_FORMAT" ] || continue
+    echo "$kr_stamped has format $kr_stamp_is, but this Kuberevive reads up to format $KR_FORMAT: use the newer" \
+      "version that made this run"
+    return 0
+  done
+  return 1
+}
+
+# kr_takes DIR: the journal, and a byte: a full disk makes empty files all the same. That one has lost its name before
+# it is written, so that nothing stays of it and steps at work in parallel do not meet in it. (Of ":" a failed
+# redirection would end the shell.)
+kr_takes() {
+  # shellcheck disable=SC2094 # nobody reads it
+  true 2>/dev/null >>"$1/journal" && { rm -f "$1/.byte" && printf x; } 2>/dev/null >"$1/.byte"
+}
+
+# kr_private DIR: it is our own. In /dev/shm any user could have made it before, or a link in its place.
+kr_private() { [ ! -L "$1" ] && [ -d "$1" ] && [ "$(stat -c %u "$1" 2>/dev/null)" = "$(id -u)" ]; }
+
+# kr_places RUN: its directories, one per line.
+kr_places() {
+  for kr_root in $KR_BACKUP_ROOTS; do
+    [ ! -d "$kr_root/$1" ] || ! kr_private "$kr_root" || echo "$kr_root/$1"
+  done
+}
+
+kr_journal() {
+  [ -z "${KR_NO_JOURNAL:-}${KR_ARG_PRECHECK:-}" ] || return 0
+  KR_BACKUP=$(kr_backup_dir) || return 0
+  printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_BACKUP/journal" 2>/dev/null || :
+}
+
+# kr_sha256 <DATA: its hash. OpenSSL uses the instructions that processors have for it, and is several times faster.
+kr_sha256() {
+  if kr_have openssl; then kr_digest=$(openssl dgst -sha256 -r); else kr_digest=$(sha256sum); fi &&
+    echo "${kr_digest%% *}"
+}
+
+# kr_sums DIRECTORY: of the data of an etcd member, as sha256sum -c reads them there. Fails if a file cannot be read.
+kr_sums() {
+  kr_kib=$(kr_limit 60 du -sk "$1/" 2>/dev/null | cut -f1)
+  kr_bulk "checksums of the etcd data" $((${kr_kib:-0} * 1024)) kr_sums_in "$1" 2>/dev/null
+}
+kr_sums_in() {
+  cd "$1" || return
+  if kr_have openssl; then set -- openssl dgst -sha256 -r; else set -- sha256sum; fi
+  kr_digest=$(find . -type f ! -name '*.tmp' -exec "$@" {} +)
+  set -- "$?"
+  printf '%s\n' "$kr_digest" | sed -n 's/^\([0-9a-f]*\) [ *]/\1  /p'
+  return "$1"
+}
+
+# kr_print PATH: what is there, in one word.
+kr_print() {
+  if [ -L "$1" ]; then printf 'link:%s\n' "$(readlink "$1")"
+  elif [ -f "$1" ]; then sha256sum <"$1" | cut -c1-64
+  elif [ -e "$1" ]; then echo other
+  else echo missing; fi
+}
+
+# kr_wrote PATH: it is as this run wants it; an undo sees by that whether somebody has changed it since.
+kr_wrote() {
+  kr_journal "put $1"
+  [ -z "$KR_BACKUP" ] || printf '%s\t%s\n' "$(kr_print "$1")" "$1" >>"$KR_BACKUP/written" 2>/dev/null || :
+}
+
+# kr_kept PATH [RUN]: the path of its backup in this run, or in RUN.
+kr_kept() {
+  for kr_root in $(kr_places "${2:-$KR_RUN}"); do
+    kr_k=$kr_root/files$1
+    if [ -e "$kr_k" ] || [ -L "$kr_k" ]; then echo "$kr_k"; return 0; fi
+  done
+  return 1
+}
+
+# kr_flush FILE…: those that exist outlast a power cut. Not by sync: an old one takes no paths, and waits for every
+# file system, even a dead one.
+kr_flush() {
+  for kr_flushed in "$@"; do
+    [ ! -f "$kr_flushed" ] || dd if=/dev/null of="$kr_flushed" conv=notrunc,fsync 2>/dev/null || sync "$kr_flushed"
+  done
+}
+
+# kr_flush_tree PATH: the same with all that is below it.
+kr_flush_tree() {
+  sync -f "$1" 2>/dev/null || find "$1" -type f -exec dd if=/dev/null 'of={}' conv=notrunc,fsync \; 2>/dev/null
+}
+
+# kr_is_written PATH: by this run.
+kr_is_written() {
+  for kr_root in $(kr_places "$KR_RUN"); do
+    [ ! -f "$kr_root/written" ] || ! cut -f2- "$kr_root/written" | grep -qxF -- "$1" || return 0
+  done
+  return 1
+}
+
+# kr_keep PATH: a whole copy or none, in the first place that has room for it; on the disk before PATH is changed.
+# If the run has written it without a copy, it has created it, and an undo removes it.
+kr_keep() {
+  [ -e "$1" ] || [ -L "$1" ] || return 0
+  kr_kept "$1" >/dev/null && return 0 # the first version of this run is the one to keep
+  while kr_v=$(kr_backup_dir); do
+    KR_BACKUP=$kr_v
+    kr_k=$kr_v/files$1
+    if mkdir -p "${kr_k%/*}" && cp -a "$1" "$kr_k.part" && mv "$kr_k.part" "$kr_k"; then
+      [ -f "$1" ] && sha256sum "$1" >>"$kr_v/sha256" 2>/dev/null
+      if kr_is_written "$1"; then kr_journal "created $1"; else kr_journal "backup $1"; fi
+      if [ -L "$kr_k" ]; then :; elif [ -d "$kr_k" ]; then kr_flush_tree "$kr_k"; else kr_flush "$kr_k"; fi
+      kr_flush "$kr_v/journal"
+      return 0
+    fi
+    rm -rf "$kr_k.part"
+    KR_FULL="$KR_FULL $kr_v " KR_BACKUP=
+  done
+  kr_refuse no_room "no space for a backup of $1 on this node: free some space first"
+}
+
+# kr_append NAME TEXT: a line of its own in that file of the run, in the first place that has room for it.
+kr_append() {
+  while KR_BACKUP=$(kr_backup_dir); do
+    ! { printf '\n%s\n' "$2" >>"$KR_BACKUP/$1"; } 2>/dev/null || return 0
+    KR_FULL="$KR_FULL $KR_BACKUP " KR_BACKUP=
+  done
+  return 1
+}
+
+# kr_mark_unfinished NAME: before a change that hides the finding of a repair, although more must follow. The probe
+# reports the file KR_UNFINISHED until it is removed. It outlasts a power cut, unless a full disk has forced it into
+# memory with the backups.
+kr_mark_unfinished() {
+  KR_BACKUP=$(kr_backup_dir) && KR_UNFINISHED=$KR_BACKUP/unfinished-$1 && true 2>/dev/null >"$KR_UNFINISHED" ||
+    kr_refuse no_room "there is no space on this node to record the repair: free some space first"
+  kr_flush "$KR_UNFINISHED"
+}
+
+# kr_mind_changes FROM TO: epoch seconds between the inspection and this step.
+kr_mind_changes() { KR_UNSEEN="$1 $2"; }
+kr_ignore_changes() { KR_UNSEEN=''; }
+
+# kr_as_seen PATH: refuses if anything but this run has changed the file in that time: the step was planned for its
+# earlier content. An empty file has nothing to lose, and the kubelet creates those that a pod mounts.
+kr_as_seen() {
+  [ -n "${KR_UNSEEN:-}" ] && [ -f "$1" ] && [ -s "$1" ] && kr_touched=$(stat -L -c %Z "$1") || return 0
+  [ "$kr_touched" -ge "${KR_UNSEEN% *}" ] && [ "$kr_touched" -le "${KR_UNSEEN#* }" ] || return 0
+  for kr_root in $(kr_places "$KR_RUN"); do
+    ! grep -qsF -e "$1" -e "$(readlink -f "$1")" "$kr_root/journal" || return 0
+  done
+  kr_refuse changed "$1 was changed after it was inspected: run again"
+}
+
+# kr_backup PATH…: copy a file before it is overwritten, with its hash in the list; of a link also what it leads to.
+kr_backup() {
+  KR_BACKUP=$(kr_backup_dir) ||
+    kr_refuse no_room "there is no place on this node for a backup: free some space first"
+  for kr_b in "$@"; do kr_as_seen "$kr_b"; done
+  for kr_b in "$@"; do
+    kr_keep "$kr_b"
+    [ ! -L "$kr_b" ] || kr_keep "$(readlink -f "$kr_b")"
+  done
+  printf '@backup %s\n' "$KR_BACKUP"
+}
+
+# kr_df PATH FIELD: of its file system, in KiB: 2 size, 4 free; 6 where it is mounted (that may hold blanks).
+kr_df() {
+  kr_limit 20 df -Pk "$1" 2>/dev/null | awk -v field="$2" '
+    NR == 2 { if (field < 6) { print $field; exit } sub(/^.*[0-9]%[ \t]+/, ""); print }'
+}
+
+# kr_one_disk PATH PATH: the second may become the first's new place by a rename (a bind mount of
+# the same disk is in its way).
+kr_one_disk() {
+  kr_disk=$(stat -L -c %d "$1" 2>/dev/null) && [ "$kr_disk" = "$(stat -L -c %d "$2" 2>/dev/null)" ] &&
+    kr_disk=$(kr_df "$1" 6) && [ -n "$kr_disk" ] && [ "$kr_disk" = "$(kr_df "$2" 6)" ]
+}
+
+# kr_unescaped PATH: as the kernel's tables write it, with octal numbers for blanks.
+kr_unescaped() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
+
+# kr_mib KIB
+kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
+
+# kr_room DIR KIB STAY WHAT [OR]: refuses if less than STAY KiB would be left of its file system (empty: as much
+# again, or a tenth of the disk if that is less: below a tenth kubelet evicts pods). OR: what else would help.
+kr_room() {
+  kr_all=$(kr_df "$1" 2) kr_idle=$(kr_df "$1" 4)
+  [ -n "$kr_all" ] && [ -n "$kr_idle" ] ||
+    kr_refuse no_room "the free space of $1 could not be determined, and $4 needs $(kr_mib "$2") there"
+  kr_stay=${3:-$((kr_all / 10 < $2 ? kr_all / 10 : $2))}
+  [ $((kr_idle - $2)) -lt "$kr_stay" ] || return 0
+  kr_stay="$(kr_mib "$kr_stay") must stay free: free $(kr_mib $(($2 + kr_stay - kr_idle))) more${5:+, $5}"
+  kr_idle="$(kr_mib "$kr_idle") of $(kr_mib "$kr_all")"
+  kr_refuse no_room "$4 needs $(kr_mib "$2") in $1, where $kr_idle are free and $kr_stay"
+}
+
+# kr_carry FROM TO: from one file system to another, whole or not at all.
+kr_carry() {
+  kr_size=$(kr_limit 60 du -sk "$1" 2>/dev/null | cut -f1)
+  [ -n "$kr_size" ] ||
+    kr_refuse no_room "the size of $1 could not be determined, so it is not moved to another file system"
+  [ "$kr_size" -le 10240 ] || kr_room "${2%/*}" "$kr_size" "" "moving $1 to another file system"
+  kr_bulk "copy of $1" $((kr_size * 1024)) cp -a "$1" "$2.part" && mv "$2.part" "$2" || { rm -rf "$2.part"; return 1; }
+  kr_flush_tree "$2"
+  rm -rf "$1"
+}
+
+# kr_move_away PATH: move a file or directory away (same file system if possible). Says where in KR_MOVED_TO.
+kr_move_away() {
+  kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
+  KR_MOVED_TO=$kr_v/files$1
+  [ -e "$KR_MOVED_TO" ] && KR_MOVED_TO=$kr_v/files$1.$(date +%s)
+  mkdir -p "${KR_MOVED_TO%/*}" || kr_fail "could not create ${KR_MOVED_TO%/*}"
+  if [ -L "$1" ] || kr_one_disk "$1" "${KR_MOVED_TO%/*}"; then mv "$1" "$KR_MOVED_TO"
+  else kr_carry "$1" "$KR_MOVED_TO"; fi ||
+    kr_fail "could not move $1 to $KR_MOVED_TO"
+  [ -f "$KR_MOVED_TO" ] && sha256sum "$KR_MOVED_TO" >>"$kr_v/sha256" 2>/dev/null
+  kr_journal "aside $1 $KR_MOVED_TO"
+  printf '@backup %s\n' "$kr_v"
+}
+
+# kr_put PATH MODE OWNER <content: atomically, on the same file system, never half a file. Of a link the file behind it
+# is written, and the link stays: whoever made it goes on with that file. A directory that kubelet watches gets its
+# temporary file outside (kr_put_via).
+kr_put() { kr_put_via "${1%/*}" "$@"; }
+
+# kr_put_manifest PATH MODE OWNER <content: made ready outside the directory that kubelet watches; if that is mounted
+# by itself, inside (the name begins with a dot, and kubelet ignores those): it has to appear in one step.
+kr_put_manifest() {
+  kr_made=${1%/*}
+  ! kr_one_disk "$kr_made" "${kr_made%/*}/" || kr_made=${kr_made%/*}
+  kr_put_via "$kr_made" "$@"
+}
+
+# kr_put_via TMPDIR PATH MODE OWNER: the temporary file is made in TMPDIR (must be on PATH's file system).
+kr_put_via() {
+  kr_stage "$@"
+  kr_unstage
+}
+
+# kr_stage TMPDIR PATH MODE OWNER <content: all of it is on the disk, but not yet in its place (kr_unstage).
+kr_stage() {
+  KR_STAGED_FOR=$2 KR_STAGED=$1/.kuberevive.$$
+  [ ! -L "$2" ] || kr_stage_behind "$2"
+  if ! cat >"$KR_STAGED" || ! chmod "$3" "$KR_STAGED" || ! chown "$4" "$KR_STAGED"; then
+    rm -f "$KR_STAGED"
+    kr_fail "could not write $KR_STAGED_FOR: no space, or the file system is read-only"
+  fi
+  kr_flush "$KR_STAGED"
+}
+
+# kr_stage_behind LINK: not if it leads nowhere (a disk may be missing), nor to what an agent rewrites at any time
+# (into memory, or by swapping ..data).
+kr_stage_behind() {
+  KR_STAGED_FOR=$(readlink -f "$1") && [ -d "${KR_STAGED_FOR%/*}/" ] ||
+    kr_fail "$1 is a link to $(readlink "$1"), which does not exist: restore it first"
+  case $KR_STAGED_FOR in
+    /run/* | /var/run/* | /dev/shm/* | */..*)
+      kr_fail "$1 is a link to $KR_STAGED_FOR, which another program writes: repair it there" ;;
+  esac
+  KR_STAGED=${KR_STAGED_FOR%/*}/.kuberevive.$$
+}
+
+# kr_show_change OLD NEW: the lines that differ, of files in which repairs change single lines. What may be a secret,
+# and what a manifest gives to its containers, stays here.
+kr_show_change() {
+  case $1 in
+    /etc/fstab | /etc/hosts | /etc/sysctl.d/* | */manifests/*.yaml | */kuberevive-held/*.yaml) ;;
+    *) return 0 ;;
+  esac
+  kr_have diff || return 0
+  kr_lines=$(diff -U0 "$1" "$2" 2>/dev/null | sed -e 1,2d -e '/^@@/d' |
+    grep -viE 'value|pass|secret|token|authorization|credential|key-data' | head -n 20 | cut -c1-200)
+  [ -z "$kr_lines" ] || printf '%s\n' "$1" "$kr_lines" | sed 's/^/@diff /'
+}
+
+kr_unstage() {
+  kr_show_change "$KR_STAGED_FOR" "$KR_STAGED"
+  if ! mv -f "$KR_STAGED" "$KR_STAGED_FOR"; then
+    rm -f "$KR_STAGED"
+    kr_fail "could not replace $KR_STAGED_FOR"
+  fi
+  # A renamed file keeps the SELinux label that it got under its temporary name.
+  ! kr_have restorecon || restorecon "$KR_STAGED_FOR" >/dev/null 2>&1 </dev/null ||
+    kr_note "the SELinux label of $KR_STAGED_FOR could not be restored: run restorecon"
+  kr_wrote "$KR_STAGED_FOR"
+}
+
+# kr_urge_kubelet SECONDS PURPOSE NAME COMMAND…: restarts the kubelet if by then the command has not seen a new process
+# of that static pod. One that has reached no API server since its start replaces no pod whose manifest has changed.
+# Only with KR_ARG_MAY_RESET: the kubelet can start again, and starts no lost etcd member.
+kr_urge_kubelet() {
+  [ -n "${KR_ARG_MAY_RESET:-}" ] || return 0
+  kr_patience=$1 kr_purpose=$2 kr_urged=$3
+  shift 3
+  ! kr_wait "$kr_patience" "the kubelet to start a new $kr_urged" "$@" || return 0
+  kr_journal "restart kubelet"
+  KR_URGED=$kr_urged
+  kr_limit 60 systemctl restart kubelet </dev/null && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
+}
+
+# kr_urge_back: the same after the earlier manifest was put back, if the kubelet needed it for the new one.
+kr_urge_back() { [ -z "${KR_URGED:-}" ] || kr_urge_kubelet 0 "return to the earlier" "$KR_URGED" false; }
+
+kr_reload_units() {
+  kr_limit 60 systemctl daemon-reload </dev/null >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed"
+}
+
+# kr_reload_for PATHS: the same, if one of them is a unit or a drop-in.
+kr_reload_for() { case $1 in */systemd/*) kr_reload_units ;; esac; }
+
+# kr_images_in MANIFEST…
+kr_images_in() { sed -n "s/^ *\(-  *\)\{0,1\}image: *[\"']\{0,1\}\([^\"' ]*\).*/\2/p" "$@" 2>/dev/null; }

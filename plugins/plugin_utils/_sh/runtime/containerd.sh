@@ -1,0 +1,84 @@
+# shellcheck shell=sh disable=SC2034 # the scripts read what these functions set
+# containerd. The functions are explained in other.sh.
+# Optional: socket
+
+# ctr does not read the configuration of the CRI plugin.
+CONTAINERD_SNAPSHOTTER=$(sed -n "s/^[[:space:]]*snapshotter *= *[\"']\([a-z][a-z-]*\).*/\1/p" \
+  /etc/containerd/config.toml 2>/dev/null | head -n 1)
+export CONTAINERD_SNAPSHOTTER="${CONTAINERD_SNAPSHOTTER:-overlayfs}"
+KR_IN_KUBE_SYSTEM='labels."io.kubernetes.pod.namespace"=="kube-system"'
+
+# kr_ctr SECONDS ARGUMENT…: in the namespace of Kubernetes.
+kr_ctr() {
+  kr_most=$1
+  shift
+  kr_limit "$kr_most" ctr -a "${KR_ARG_SOCKET:-/run/containerd/containerd.sock}" -n k8s.io "$@" </dev/null
+}
+kr_ctr_tasks() { kr_ctr 40 tasks ls 2>/dev/null | awk '$3 == "RUNNING" { print $1 }'; }
+kr_ctr_ended() { ! kr_rt_runs "$1"; }
+
+kr_rt_answers() { if kr_have ctr; then kr_ctr 10 version; else kr_runtime_active; fi; }
+# It also answers if it could not load its CRI plugin.
+kr_rt_serves_kubelet() { ! kr_have ctr || kr_ctr 10 plugins ls | grep -qE '^io\.containerd\.grpc\.v1 +cri .* ok *$'; }
+kr_rt_before_start() { :; }
+
+kr_rt_find_client() { if kr_cri_answers; then KR_CLIENT=crictl; else kr_have ctr && KR_CLIENT=ctr; fi; }
+kr_rt_running() {
+  if [ "$KR_CLIENT" = crictl ]; then kr_cri_running "$1"; return; fi
+  kr_ctr 40 containers ls -q "labels.\"io.kubernetes.container.name\"==\"$1\",$KR_IN_KUBE_SYSTEM" 2>/dev/null |
+    grep -Fx -e "$(kr_ctr_tasks)"
+}
+kr_rt_stop() {
+  if [ "$KR_CLIENT" = crictl ]; then kr_cri_stop "$1"; return; fi
+  kr_ctr 40 tasks kill -s TERM "$1" >/dev/null 2>&1
+  kr_wait 30 "the container to exit after TERM" kr_ctr_ended "$1" || kr_ctr 40 tasks kill -s KILL "$1" >/dev/null 2>&1
+}
+kr_rt_containers() { kr_ctr 30 containers ls -q; }
+kr_rt_start() { kr_ctr 60 run -d --null-io "$1" "$2"; }
+kr_rt_runs() { kr_ctr_tasks | grep -qxF -e "$1"; }
+kr_rt_run() { kr_ctr 30 run --rm "$@"; }
+kr_rt_discard() { { kr_ctr 30 tasks rm -f "$1"; kr_ctr 30 containers rm "$1"; } >/dev/null 2>&1 || :; }
+
+kr_rt_images() { kr_ctr 20 images ls -q; }
+kr_rt_system_images() { kr_ctr 20 containers ls "$KR_IN_KUBE_SYSTEM" | awk 'NR > 1 { print $2 }'; }
+kr_rt_used_images() { kr_ctr 20 containers ls 2>/dev/null | awk 'NR > 1 { print $2 }'; }
+kr_rt_has() { kr_ctr 20 images ls -q "name==$1" 2>/dev/null | grep -q .; }
+# The CRI plugin gives each image its ID as one more name.
+kr_rt_id() { kr_rt_names "$1" | grep '^sha256:' | head -n 1; }
+kr_rt_names() {
+  kr_ctr 20 images ls 2>/dev/null | awk -v name="$1" '
+    { digest[$1] = $3 }
+    END { if (name in digest) for (each in digest) if (digest[each] == digest[name]) print each }'
+}
+kr_rt_export() { kr_ctr 86400 images export "$2" "$1"; }
+kr_rt_import() { kr_ctr 86400 images import "$1"; }
+kr_rt_tag() { kr_ctr 20 images tag "$1" "$2"; }
+kr_rt_extract() {
+  kr_ctr 60 images mount "$1" "$2" >/dev/null 2>&1 || return 1
+  "$3"
+  kr_ctr 60 images unmount --rm "$2" >/dev/null 2>&1 || umount "$2"
+}
+kr_rt_users() {
+  kr_listed=$(kr_ctr 30 containers ls 2>/dev/null) && kr_tasks=$(kr_ctr 30 tasks ls 2>/dev/null) || return 1
+  KR_USERS=$(printf '%s\n' "$kr_listed" | awk -v names=" $(kr_rt_names "$1" | tr '\n' ' ')" \
+    'index(names, " " $2 " ") { print $1 }')
+  KR_OWN_USERS=$KR_USERS
+  KR_BUSY_USERS=$(printf '%s\n' "$kr_tasks" | awk '/RUNNING/ { print $1 }' | grep -Fx -e "$KR_USERS") || :
+}
+# Their records stay: the CRI plugin does not start with a sandbox whose container is gone.
+kr_rt_remove_users() { false; }
+kr_rt_remove() {
+  for kr_holder in $KR_USERS; do kr_ctr 30 snapshots rm "$kr_holder"; done
+  # shellcheck disable=SC2046 # names without blanks
+  kr_ctr 120 images rm --sync $(kr_rt_names "$1")
+}
+kr_rt_keep() { kr_ctr 20 images label "$1" io.cri-containerd.pinned=pinned; }
+kr_rt_pin() {
+  kr_labels=$(kr_ctr 10 images ls "name==$1") || return 1
+  case $kr_labels in *io.cri-containerd.pinned=pinned*) return 0 ;; esac
+  kr_ctr 10 images label "$1" io.cri-containerd.pinned=pinned kuberevive.held=yes
+}
+kr_rt_unpin() {
+  kr_ctr 10 images ls "name==$1" | grep -qF kuberevive.held=yes || return 0
+  kr_ctr 10 images label "$1" io.cri-containerd.pinned= kuberevive.held=
+}

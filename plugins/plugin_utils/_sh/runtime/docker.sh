@@ -1,0 +1,75 @@
+# shellcheck shell=sh disable=SC2034 # the scripts read what these functions set
+# Docker. The functions are explained in other.sh.
+# Optional: socket
+
+# kr_docker SECONDS ARGUMENT…: Kubernetes may talk to Docker through another socket (cri-dockerd); then Docker's own
+# default is right.
+kr_docker() {
+  kr_most=$1
+  shift
+  case ${KR_ARG_SOCKET:-} in */docker.sock) set -- -H "unix://$KR_ARG_SOCKET" "$@" ;; esac
+  kr_limit "$kr_most" docker "$@" </dev/null
+}
+
+kr_rt_answers() { kr_docker 10 version --format '{{.Server.Version}}'; }
+kr_rt_serves_kubelet() { :; }
+# It does not start while its socket or its containerd has failed too often.
+kr_rt_before_start() { kr_limit 10 systemctl reset-failed docker.socket containerd.service 2>/dev/null; }
+
+kr_rt_find_client() { kr_have docker && KR_CLIENT=docker; }
+kr_rt_running() {
+  kr_docker 40 ps -q --no-trunc -f "name=^k8s_$1_" -f label=io.kubernetes.pod.namespace=kube-system -f status=running
+}
+kr_rt_stop() { kr_docker 40 stop -t 30 "$1" >/dev/null; }
+kr_rt_containers() { kr_docker 30 ps -aq --no-trunc; }
+kr_rt_start() { kr_docker 60 run -d --network none --name "$2" "$1"; }
+kr_rt_runs() { [ -n "$(kr_docker 20 ps -q --filter "name=^/$1\$" 2>/dev/null)" ]; }
+kr_rt_run() { kr_docker 30 run --rm --network none --name "$2" --entrypoint "$3" "$1" "$4"; }
+kr_rt_discard() { kr_docker 30 rm -f "$1" >/dev/null 2>&1 || :; }
+
+kr_rt_images() { kr_docker 20 images --format '{{.Repository}}:{{.Tag}}'; }
+kr_rt_system_images() { kr_docker_images_of --filter label=io.kubernetes.pod.namespace=kube-system; }
+kr_rt_used_images() { kr_docker_images_of -a; }
+# The kubelet names images by their ID.
+kr_docker_images_of() {
+  for kr_image_id in $(kr_docker 20 ps "$@" --format '{{.Image}}' | sort -u); do
+    kr_docker 20 image inspect --format '{{range .RepoTags}}{{println .}}{{end}}' "$kr_image_id"
+  done
+}
+# inspect fails if a layer is damaged.
+kr_rt_has() { { kr_docker 20 images -q "$1" | grep . || kr_docker 20 image inspect "$1"; } >/dev/null 2>&1; }
+kr_rt_id() { kr_docker 20 images -q --no-trunc "$1" 2>/dev/null | grep '^sha256:' | head -n 1; }
+kr_rt_names() {
+  kr_docker 20 images --no-trunc --format '{{.ID}} {{.Repository}}:{{.Tag}}' | sed -n "/<none>/d; s/^$2 //p"
+}
+kr_rt_export() { kr_docker 86400 save -o "$2" "$1"; }
+kr_rt_import() { kr_docker 86400 load -i "$1"; }
+kr_rt_tag() { kr_docker 20 tag "$1" "$2"; }
+kr_rt_extract() {
+  kr_unstarted=$(kr_docker 60 create "$1" none 2>/dev/null) || return 1
+  for kr_bin in usr/local/bin usr/bin; do
+    mkdir -p "$2/$kr_bin"
+    kr_docker 60 cp "$kr_unstarted:/$kr_bin/." "$2/$kr_bin" >/dev/null 2>&1
+  done
+  kr_docker 60 rm "$kr_unstarted" >/dev/null 2>&1
+  "$3"
+}
+kr_rt_users() {
+  # From one list: the kubelet keeps creating containers that exit at once.
+  kr_listed=$(kr_docker 30 ps -a --filter "ancestor=$2" \
+    --format '{{.ID}} {{.Label "io.kubernetes.pod.name"}}{{.Label "kuberevive.held"}}') &&
+    KR_USERS=$(printf '%s\n' "$kr_listed" | awk '{ print $1 }') &&
+    KR_OWN_USERS=$(printf '%s\n' "$kr_listed" | awk 'NF > 1 { print $1 }') &&
+    KR_BUSY_USERS=$(kr_docker 30 ps -q --filter "ancestor=$2")
+}
+# shellcheck disable=SC2086 # IDs without blanks
+kr_rt_remove_users() { [ -n "$KR_USERS" ] && { kr_docker 120 rm $KR_USERS 2>/dev/null || :; }; }
+kr_rt_remove() { kr_docker 120 rmi -f "$2"; }
+kr_rt_keep() { :; }
+# It has no pins, but keeps the image of a container, also of one that never starts.
+kr_rt_pin() {
+  kr_docker 10 image inspect "$1" || return 1
+  [ -n "$(kr_docker_pins "$1")" ] || kr_docker 10 create --network none --label "kuberevive.held=$1" "$1" held
+}
+kr_rt_unpin() { for kr_holder in $(kr_docker_pins "$1"); do kr_docker 10 rm -v "$kr_holder"; done; }
+kr_docker_pins() { kr_docker 10 ps -aq --filter "label=kuberevive.held=$1"; }

@@ -1,0 +1,23 @@
+# shellcheck shell=sh
+# How files with secrets leave the node: encrypted to the run's throw-away certificate (KR_ARG_CERT, PEM). They go
+# through pipes only: into no argument, no file, and not readable into what is printed.
+# Requires: cert
+
+kr_seal_pack() {
+  printf '%s\n' "$1" | head -n 40 | while IFS= read -r kr_f; do
+    printf '@file %s\n' "$kr_f"
+    base64 <"$kr_f"
+  done
+}
+
+# kr_seal FILES: each in a line, at most 40.
+kr_seal() {
+  kr_have openssl ||
+    kr_refuse no_openssl "there is no openssl on this node to encrypt its secrets for the transfer: install it"
+  kr_sealed=$(printf '%s\n' "$KR_ARG_CERT" | {
+    exec 3<&0
+    kr_seal_pack "$1" | kr_limit 30 openssl cms -encrypt -binary -aes256 -outform DER /dev/fd/3 | base64 | tr -d '\n'
+  })
+  [ -n "$kr_sealed" ] || kr_fail "openssl could not encrypt the files for the transfer"
+  kr_value sealed "$kr_sealed"
+}

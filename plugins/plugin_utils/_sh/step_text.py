@@ -1,0 +1,58 @@
+"""Puts the text together that a node runs for one part of a repair."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Mapping
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import declared
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_step, read_script
+
+__all__ = ["SHARED", "assignments", "joined", "runtime_files", "unguarded"]
+
+SHARED = ("lib.sh", "waiting.sh", "process.sh", "kubeconfig.sh", "unit_log.sh")  # every script gets them
+
+
+def assignments(args: Mapping[str, Any]) -> list[str]:
+    """As KR_ARG_<NAME>. A list has one entry per line, and false is empty."""
+    return [f"KR_ARG_{key.upper()}={shlex.quote(_flat(value))}" for key, value in args.items()]
+
+
+def joined(scripts: str, head: list[str], runtime: str = "") -> str:
+    """The shared functions, and the scripts as one function that watchdog.sh runs with a time limit.
+
+    runtime: that of the node, for scripts that have this argument.
+    """
+    body = _texts(*_needed(scripts, runtime))
+    step = ["kr_step() {", "kr_find_programs", *body, "echo @done", "}"]
+    return "\n".join([*head, *_texts(*SHARED), *step, *_texts("watchdog.sh")])
+
+
+def unguarded(scripts: str, head: list[str], runtime: str = "") -> str:
+    """The same without the watchdog, which only passes on text: for scripts that only read, and print binary data."""
+    return "\n".join([*head, *_texts(*SHARED), "kr_find_programs", *_texts(*_needed(scripts, runtime))])
+
+
+def runtime_files(runtime: str) -> tuple[str, ...]:
+    """The functions kr_rt_… for that container runtime: see runtime/other.sh."""
+    own = f"runtime/{runtime}.sh"
+    return "crictl.sh", own if runtime.isalpha() and of_step(own).exists() else "runtime/other.sh"
+
+
+def _needed(scripts: str, runtime: str) -> tuple[str, ...]:
+    names = scripts.split()
+    is_used = any("runtime" in group for name in names for group in declared(name))
+    return (*(runtime_files(runtime) if is_used else ()), *names)
+
+
+def _texts(*names: str) -> list[str]:
+    return [read_script(of_step(name)) for name in names]
+
+
+def _flat(value: Any) -> str:
+    if isinstance(value, list | tuple):
+        return "\n".join(str(v) for v in value)
+    if isinstance(value, bool):
+        return "true" if value else ""
+    return "" if value is None else str(value)

@@ -1,0 +1,162 @@
+# shellcheck shell=sh
+# How a repair waits: as long as there is progress, and for a limited time without. All SECONDS are multiplied by
+# KR_FACTOR (kuberevive_time_factor).
+: "${KR_FACTOR:=1}"
+KR_STALL=60 # seconds for which kr_bulk lets a command move no data
+
+# kr_limit SECONDS COMMAND…
+kr_limit() {
+  KR_WITHIN=$(($1 * KR_FACTOR))
+  shift
+  if kr_have timeout; then timeout "$KR_WITHIN" "$@"; else "$@"; fi
+}
+
+# kr_tick: monotonic seconds, unaffected by clock changes, into KR_TICK.
+kr_tick() {
+  { read -r KR_TICK _ </proc/uptime; } 2>/dev/null || KR_TICK=$(date +%s)
+  KR_TICK=${KR_TICK%.*}
+}
+
+# kr_between_polls: POSIX has no half seconds, but every sleep of a node does.
+kr_between_polls() { sleep 0.5 2>/dev/null || sleep 1; }
+
+# kr_progress [DONE TOTAL TEXT]: the time limit of the step starts anew, here and on the controller (see watchdog.sh).
+# The operator sees the bytes.
+# shellcheck disable=SC2120 # they are optional
+kr_progress() {
+  [ -n "${KR_TIMER:-}" ] || return 0
+  kill -WINCH "$KR_TIMER" 2>/dev/null
+  printf '\n@progress %s\n' "$*" >&8
+}
+
+# kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; reports a timeout. KR_WAITED: the scaled seconds.
+kr_wait() { kr_wait_on : 0 "$@"; }
+
+# kr_wait_on GAUGE BYTES SECONDS TEXT COMMAND…: the same, but the seconds start anew whenever the function GAUGE has put
+# a higher number of bytes into KR_DONE than ever before. BYTES: how many are expected.
+kr_wait_on() {
+  kr_gauge=$1 kr_total=$2 KR_WAITED=$(($3 * KR_FACTOR)) kr_what=$4 kr_best=0 KR_DONE=0
+  shift 4
+  kr_tick
+  kr_until=$((KR_TICK + KR_WAITED))
+  until "$@" >/dev/null 2>&1; do
+    kr_tick
+    "$kr_gauge"
+    if [ "${KR_DONE:-0}" -gt "$kr_best" ]; then
+      kr_best=$KR_DONE kr_until=$((KR_TICK + KR_WAITED))
+      kr_progress "$kr_best" "$kr_total" "$kr_what"
+    fi
+    if [ "$KR_TICK" -ge "$kr_until" ]; then kr_note "waited $KR_WAITED s for: $kr_what"; return 1; fi
+    kr_between_polls
+  done
+}
+
+# kr_wait_unit SECONDS TEXT UNIT COMMAND…: kr_wait for a unit that was just started. Each time it has exited, it is
+# started again after a moment, sooner than systemd would. Fails at its third exit.
+kr_wait_unit() {
+  KR_EXITS=0 kr_unit_seconds=$1 kr_unit_text=$2
+  shift 2
+  kr_wait "$kr_unit_seconds" "$kr_unit_text" kr_is_up_or_out "$@" && [ "$KR_EXITS" -lt 3 ]
+}
+
+kr_is_up_or_out() {
+  kr_watched=$1.service
+  shift
+  "$@" && return 0
+  case $(kr_limit 10 systemctl show --no-pager -p SubState "$kr_watched" </dev/null) in
+    SubState=auto-restart* | SubState=failed) ;;
+    *) return 1 ;;
+  esac
+  # The kubelet exits while a runtime that has just started loads its containers. That is no reason to give up.
+  { [ "$kr_watched" = kubelet.service ] && kr_runtime_is_new; } || KR_EXITS=$((KR_EXITS + 1))
+  [ "$KR_EXITS" -lt 3 ] || return 0
+  sleep "$KR_FACTOR"
+  kr_limit 10 systemctl reset-failed "$kr_watched" </dev/null
+  kr_limit 10 systemctl restart --no-block "$kr_watched" </dev/null
+  return 1
+}
+
+kr_runtime_is_new() {
+  kr_tick
+  kr_limit 10 systemctl show --no-pager -p ActiveEnterTimestampMonotonic containerd.service docker.service \
+    crio.service </dev/null | awk -F = -v since="$((KR_TICK - 60 * KR_FACTOR))" '
+    $2 > 0 && $2 / 1000000 > since { found = 1 } END { exit !found }'
+}
+
+# kr_below PID: its descendants. Processes end while they are listed: cat goes on then, awk on the files would not.
+kr_below() {
+  cat /proc/[0-9]*/stat 2>/dev/null | awk -v top="$1" '
+    { pid = $1; sub(/^.*\) /, ""); parent[pid] = $2 }
+    function under(p) { while (p in parent && p > 1) { p = parent[p]; if (p == top) return 1 } return 0 }
+    END { for (p in parent) if (under(p)) print p }'
+}
+
+# kr_is_running PID: it has not ended (a zombie has).
+kr_is_running() { case $(sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null) in '' | Z*) return 1 ;; esac; }
+
+# kr_bulk TEXT BYTES COMMAND…: runs a command that reads or writes about so many bytes, as long as it does. Returns
+# its exit code, or 124 if it was ended because it had stalled. The command runs in a subshell, without input.
+kr_bulk() { kr_bulk_on kr_moved "$@"; }
+
+# kr_bulk_on GAUGE TEXT BYTES COMMAND…: the same with another gauge, as of kr_wait_on.
+kr_bulk_on() {
+  (shift 3; "$@") &
+  KR_BULK=$!
+  kr_bulk_watch "$@" >/dev/null 2>&1 3>&- 4>&- 9>&- &
+  set -- "$!"
+  wait "$KR_BULK" 2>/dev/null
+  set -- "$1" "$?"
+  # Not TERM: a subshell of bash that has only just begun would run the step's trap on EXIT.
+  if [ "$2" -ne 137 ]; then { kill -KILL "$1"; wait "$1"; } 2>/dev/null; return "$2"; fi
+  wait "$1" && return "$2"
+}
+
+kr_bulk_watch() {
+  trap - EXIT HUP INT TERM PIPE
+  kr_between_polls
+  # Flushing and reading a mapped file move no counter. That is no progress for the guard, which ends it in time.
+  KR_BULK_GAUGE=$1 KR_BULK_BEST=0
+  until kr_wait_on kr_bulk_further "$3" "$KR_STALL" "$2" kr_bulk_ended; do
+    [ "$kr_best" -eq 0 ] || KR_BULK_BEST=$kr_best
+    kr_bulk_is_busy && continue
+    # shellcheck disable=SC2046 # a list of pids
+    kill -KILL $(kr_below "$KR_BULK") "$KR_BULK"
+    exit 124
+  done
+}
+
+kr_bulk_ended() { ! kr_is_running "$KR_BULK"; }
+
+kr_bulk_further() { "$KR_BULK_GAUGE"; [ "${KR_DONE:-0}" -gt "$KR_BULK_BEST" ] || KR_DONE=0; }
+
+# kr_bulk_files PATTERN: these files of each of its processes, from /proc.
+kr_bulk_files() {
+  # shellcheck disable=SC2046 # a list of paths
+  cat $({ echo "$KR_BULK"; kr_below "$KR_BULK"; } | sed "s#.*#/proc/&/$1#") 2>/dev/null
+}
+
+kr_bulk_is_busy() { kr_bulk_files 'task/*/status' | grep -q '^State:.[RD]'; }
+
+# kr_moved: the most that one of its processes has read or written. A process inherits the count of its children when
+# they end, which is where the count of the subshell comes from.
+kr_moved() {
+  KR_DONE=$(kr_bulk_files io | awk '
+    $1 == "rchar:" { n++ }
+    $1 ~ /^(rchar|wchar|read_bytes|write_bytes):/ && $2 + 0 > most[n] + 0 { most[n] = $2 }
+    END { for (i = 2; i <= n; i++) if (most[i] + 0 > now + 0) now = most[i]; printf "%.0f\n", most[1] + now }')
+}
+
+# kr_stalled RC: for a message about a command of kr_bulk.
+kr_stalled() { [ "$1" -ne 124 ] || printf 'it made no progress for %s s' "$((KR_STALL * KR_FACTOR))"; }
+
+# kr_largest FILE…: a gauge; the size of the largest that exists.
+kr_largest() { KR_DONE=$({ echo 0; stat -c %s "$@" 2>/dev/null; } | sort -n | tail -n 1); }
+
+# kr_loaded PID: a gauge of a program that starts; the most memory that it has had, or what it has read from the disk.
+# In steps of 16 MiB, because that of a program that only waits grows a little, too.
+kr_loaded() {
+  KR_DONE=$(cat "/proc/${1:-0}/status" "/proc/${1:-0}/io" 2>/dev/null | awk '
+    $1 == "VmHWM:" { most = $2 * 1024 }
+    $1 == "read_bytes:" && $2 + 0 > most { most = $2 }
+    END { printf "%.0f\n", most - most % 16777216 }')
+}

@@ -1,0 +1,125 @@
+"""Every run that ends with exit code 2 says what to do next."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+import pytest
+from builders.captured import captured, changed
+from builders.pods import with_pods, without_sandbox
+from builders.situations import refusing
+from builders.without import without
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import advice
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome, Refusal, Step
+
+registry.load()
+CODES = sorted({*engine.layers_of(), "host.unreachable", "host.distribution"})
+CLUSTER = captured("current", "healthy")
+AGAIN = " ".join(rerun.DEFAULT)
+
+
+def last_words(judgement: Judgement, show: str = "end", **more: object) -> tuple[str, str]:
+    """The sentence and the command between the heading and the verdict, which are the end of the report."""
+    *__, heading, text, command, gap, verdict = as_text(judgement, CLUSTER, show=show, columns=999, **more).splitlines()
+    assert (heading, gap, verdict[:8]) == ("Next step:", "", "Verdict:")
+    return text.strip(), command.strip()
+
+
+@pytest.mark.parametrize("show", ["diagnosis", "end"])
+def test_every_finding_without_a_repair_ends_with_an_instruction_and_a_command(show: str) -> None:
+    for code in CODES:
+        text, command = last_words(Judgement((Finding(code, "m2", "critical", "it is wrong"),), (), (), ()), show)
+        assert re.fullmatch(rf"Solve this by hand: {code} on m2: \w+ .+\. Then run again\. Begin on m2 with:", text)
+        assert re.match(r"[a-z]+\b", command), code
+        assert command != AGAIN
+
+
+def test_every_finding_whose_repair_does_not_run_ends_with_the_way_on() -> None:
+    for kind, code in ((k.kind, case.code) for k in registry.KINDS.values() for case in k.cases):
+        found = (Finding(code, "m2", "critical", "it is wrong", repair=kind),)
+        asking = Refusal(kind, "m2", (code,), "it loses data", "etcd.quota_raise")
+        assert last_words(Judgement(found, (), (asking,), ()))[1] == f"{AGAIN} -e kuberevive_allow=etcd.quota_raise"
+        refused = replace(asking, reason="install curl", consent="")
+        assert f"{code} on m2: install curl." in last_words(Judgement(found, (), (refused,), ()))[0]
+        step = Step(kind, registry.KINDS[kind].phase, "m2", "mend it", (code,))
+        failed = StepReport(kind, "m2", "mend it", (code,), "failed", msg="mend it: no room")
+        assert '"mend it" did not succeed: no room' in last_words(Judgement(found, (step,), (), ()), done=[failed])[0]
+        assert last_words(Judgement(found, (step,), (), ())) == ("Run the planned repairs.", AGAIN)
+
+
+def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> None:
+    vital = [each for each in engine.CHECKS if each.vital]
+    assert len(vital) > 8
+    for check in vital:
+        unknown = Outcome(check.code, "m2", "could_not_tell", "no answer in 9 s", check.vital)
+        text, command = last_words(Judgement((), (), (), (unknown,)))
+        assert f"{check.code} has no result on m2: no answer in 9 s" in text
+        assert command == f"{AGAIN} -e kuberevive_time_factor=3"
+
+
+def test_a_missing_tool_is_to_be_installed() -> None:
+    cluster = without("curl", "current", "healthy")
+    assert next_steps(judged(cluster), cluster)[0].text.startswith("Install curl on m1")
+
+
+def test_no_advice_is_for_a_finding_that_does_not_exist() -> None:
+    assert [start for start in advice._ADVICE if not any(code.startswith(start) for code in CODES)] == []
+
+
+def test_a_consent_comes_before_what_is_left_for_the_hands() -> None:
+    first, *others = next_steps(judged(refusing()), refusing())
+    assert first.command[-1].startswith("-e kuberevive_allow=")
+    assert any(each.text.startswith("Solve this by hand: pki.ca_expired on m1") for each in others)
+
+
+def test_only_a_cluster_that_is_starting_is_told_to_wait() -> None:
+    judgement = Judgement((Finding("node.not_ready", "w1", "critical", "no lease", settling=True),), (), (), ())
+    booted = changed(CLUSTER, "w1", "kubelet", active_for=20)
+    assert next_steps(judgement, booted)[0].text.startswith("The cluster is still starting")
+
+
+def test_waiting_is_no_advice_if_the_remedy_is_known() -> None:
+    booted = with_pods(without_sandbox('exec: "runc": executable file not found'), active_for=90)
+    assert "on w1: install that program on this node" in next_steps(judged(booted), booted)[0].text
+
+
+def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
+    lost = Finding("etcd.member_data_lost", "m2", "critical", "empty", repair="etcd_member_replace")
+    quorum = Finding("etcd.quorum_lost", "m1", "critical", "1 of 3", cause=lost.id, repair="etcd_quorum_restore")
+    refusals = (
+        Refusal(lost.repair, "m2", (lost.code,), "no quorum"),
+        Refusal(quorum.repair, "m1", (quorum.code,), "it loses data", "etcd.quorum_restore=m1"),
+    )
+    first, last = next_steps(Judgement((lost, quorum), (), refusals, ()), CLUSTER)
+    assert first.text.startswith("Solve this by hand: etcd.member_data_lost on m2: no quorum")
+    assert last.text.startswith("If that is not possible, read why the repair of etcd.quorum_lost on m1 needs")
+    assert last.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
+
+
+def test_a_repair_outside_the_limit_is_to_be_run_without_it() -> None:
+    found = Finding("host.swap_on", "w1", "critical", "swap", repair="swap_off")
+    judgement = Judgement((found,), (Step("swap_off", "host", "w1", "disable swap", (found.code,)),), (), ())
+    assert last_words(judgement, inside=["m1"], again=(*rerun.DEFAULT, "-l m1"))[1] == AGAIN
+
+
+def test_what_a_failed_step_has_kept_from_running_is_named() -> None:
+    found = (Finding("host.swap_on", "w1", "critical", "swap", repair="swap_off"),)
+    step = Step("swap_off", "host", "w1", "disable swap", ("host.swap_on",))
+    failed = StepReport("disk_space", "w1", "free space", ("host.disk_full",), "failed", msg="lost")
+    judgement = Judgement(found, (step,), (), ())
+    text = as_text(judgement, CLUSTER, show="end", done=[failed])
+    assert "Skipped, because another repair of their node did not succeed:\n   w1: disable swap" in text
+    assert last_words(judgement, done=[failed])[1] == AGAIN
+
+
+def test_a_healthy_cluster_has_no_next_step() -> None:
+    assert "Next step" not in as_text(judged(CLUSTER), CLUSTER, show="end")

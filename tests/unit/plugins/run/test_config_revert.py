@@ -1,0 +1,84 @@
+"""config_revert from the finding to the file, and the consent of the repairs that replace a whole file."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from dataclasses import replace
+
+import pytest
+from builders.captured import captured, changed
+from builders.pods import with_pods, without_sandbox
+from builders.work import Work
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History, Peer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import problem_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import config_revert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+
+TABLE = '[plugins."io.containerd.cri.v1.images".registry]\n  password = "%s"\n'
+FIRST, SECOND = TABLE % "hunter2", TABLE % "hunter3"
+
+
+def whole():
+    return captured("current", "healthy").node("w1").runtime.config.content
+
+
+def judgement(real, *allow, has_history=True):
+    """containerd of w1 does not run with that configuration."""
+    seen = real.replace("hunter2", "blanked").replace("hunter3", "blanked")
+    cluster = captured("current", "healthy")
+    config = replace(cluster.node("w1").runtime.config, content=seen, size=len(seen))
+    cluster = changed(cluster, "w1", "runtime", config=config, config_problem=problem_of(config), active="failed")
+    file = ConfigFile(config.path, "toml", "ok", hashlib.sha256(real.encode()).hexdigest(), 0, seen)
+    history = History({"runtime": (file,)}) if has_history else None
+    nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)
+    return judged(replace(cluster, nodes=nodes, allow=frozenset(allow)))
+
+
+def written(step, there):
+    sent = []
+
+    def node(script, args, host):
+        if script == "file_copy":
+            return f"@value piece {base64.b64encode(there.encode()).decode()}\n@done\n"
+        sent.append(base64.b64decode(args["contents_1"][0][1:]).decode())
+        return "@value way 1\n@changed\n@done\n"
+
+    assert [part.changed for part in config_revert.apply(Work(node, "w1"), step)] == [True]
+    return sent[0]
+
+
+@pytest.mark.parametrize(("has_history", "kind"), [(True, "config_revert"), (False, "runtime_config")])
+def test_an_edited_file_is_only_changed_with_a_consent_that_shows_the_lines(has_history, kind):
+    result = judgement(whole() + FIRST + SECOND, has_history=has_history)
+    assert [(each.kind, each.consent) for each in result.refusals] == [(kind, "config.revert")]
+    assert '-   password = "blanked"' in result.refusals[0].diff
+    assert result.steps == ()
+
+
+def test_the_real_file_keeps_its_setting_and_its_secret():
+    real = whole() + FIRST + SECOND
+    (step,) = judgement(real, "config.revert").steps
+    assert "hunter" not in repr(step)
+    assert written(step, real) == whole() + FIRST
+    with pytest.raises(StepRefused, match="was changed after it was inspected"):
+        written(step, real + "# more\n")
+
+
+def test_a_file_that_was_cut_off_is_restored_unasked():
+    result = judgement(whole()[:30])
+    assert [(each.kind, each.consent) for each in result.steps] == [("runtime_config", "")]
+
+
+@pytest.mark.parametrize("is_edited", [True, False])
+def test_an_edit_of_the_runtime_is_offered_back_if_no_pod_starts_since(is_edited):
+    cluster = with_pods(without_sandbox("runc create failed: can't get final child's PID from pipe: EOF"))
+    path, now = cluster.node("w1").runtime.config.path, int(cluster.now.timestamp())
+    text = whole().replace("restrict_oom_score_adj", "restrict_oom_core_adj") if is_edited else whole()
+    own, peers = ConfigFile(path, "toml", "ok", "a", now - 60, text), ConfigFile(path, "toml", "ok", "b", 0, whole())
+    history = History({"runtime": (own,)}, now=now, peers={"runtime": Peer("m1", (peers,))})
+    nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)
+    refusals = judged(replace(cluster, nodes=nodes)).refusals
+    assert [(each.kind, each.consent) for each in refusals] == [("config_revert", "config.revert")] * is_edited

@@ -1,0 +1,128 @@
+"""What a plan and --check tell the operator to expect."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from builders import etcd_nodes
+from builders.captured import FIXTURES, captured, changed
+from builders.situations import refusing
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import PHASES
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run, turns
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node, Refusal
+
+PROFILES = sorted(path.parent.name for path in FIXTURES.glob("*/power-loss"))
+
+
+def checked(cluster: Cluster) -> tuple[Judgement, Cluster]:
+    """As --check of recover-power-loss.yml ends."""
+    observed = judged(cluster)
+    for phase in turns():
+        cluster = predict(cluster, [step for step in judged(cluster).steps if step.phase == phase])
+    return after_check(judged(cluster), observed), cluster
+
+
+@pytest.mark.parametrize("profile", PROFILES)
+def test_what_an_earlier_step_makes_possible_is_a_step_and_not_refused(profile: str) -> None:
+    cluster = captured(profile, "power-loss")
+    now = judged(cluster)
+    assert "etcd_hold" in {refusal.kind for refusal in now.refusals}
+    told = before_run(now, cluster)
+    assert (told.refusals, told.undecided) == ((), ())
+    assert [step.kind for step in told.steps if step.host == "m2" and step.phase != "runtime"] == [
+        *("disk_space", "etcd_hold", "certs_renew", "kubelet_credential", "kubelet_start", "etcd_member_replace")
+    ]
+    assert {step.id for step in now.steps} < {step.id for step in told.steps}
+
+
+def test_the_playbook_visits_the_phases_in_their_order_and_two_of_them_again() -> None:
+    assert tuple(dict.fromkeys(turns())) == PHASES
+    assert [phase for phase in PHASES if turns().count(phase) > 1] == ["etcd_hold", "etcd"]
+
+
+def test_it_stays_refused_if_that_step_is_outside_the_limit() -> None:
+    cluster = captured("current", "power-loss")
+    assert "etcd_hold" in {refusal.kind for refusal in before_run(judged(cluster), cluster, ["m1", "m3"]).refusals}
+
+
+def test_what_no_step_clears_stays_refused_and_every_consent_is_kept(tmp_path: Path) -> None:
+    cluster = changed(refusing(), "w1", "host", ip_forward=False)
+    now = judged(cluster)
+    assert now.steps
+    told = before_run(now, cluster)
+    assert set(told.refusals) == set(now.refusals)
+    saved = json.loads(Path(report.save(tmp_path, told, cluster, would=0, done=(), run_id="r")).read_text("utf-8"))
+    means = {each["consent"]: each["means"] for each in saved["refused"]}
+    assert means["etcd.member_stale_entry"] == "remove an etcd member that belongs to no host of the inventory"
+    assert means[""] == ""
+
+
+def test_what_the_run_decides_later_is_not_called_refused() -> None:
+    later = Refusal("x", "m1", ("a.b",), "etcd does not answer", later=True)
+    judgement = Judgement((Finding("a.b", "m1", "critical", "b"),), (), (), (), undecided=(later,))
+    text = as_text(judgement, captured("current", "healthy"), show="plan")
+    assert "the run decides after the steps before them:\n   a.b on m1: etcd does not answer\n" in text
+    assert "Refused" not in text
+
+
+@pytest.mark.parametrize("profile", PROFILES)
+def test_check_predicts_nothing_critical_for_a_run_that_ends_healthy(profile: str) -> None:
+    judgement, cluster = checked(captured(profile, "power-loss"))
+    assert judgement.findings == ()
+    assert judgement.forecast
+    assert {f.code for f in judgement.forecast.awaited} == {"etcd.member_unreachable", "apiserver.down"}
+    assert {"host.disk_full", "pki.cert_expired", "kubelet.down"} <= {f.code for f in judgement.forecast.cleared}
+    assert report.end(judgement, 17)[0] == "predicted"
+    for full in (False, True):
+        text = as_text(judgement, cluster, show="end", full=full)
+        assert "critical" not in text.lower()
+        assert (
+            text.index("Expected to be cleared:") < text.index("Only the run can show") < text.index("apiserver.down")
+        )
+
+
+def test_check_does_not_leave_a_node_not_ready_whose_kubelet_it_would_start() -> None:
+    cluster = changed(captured("current", "healthy"), "w1", "kubelet", running=False, healthz="", active="inactive")
+    for master in cluster.masters:
+        assert master.controllers
+        old = cluster.now - timedelta(minutes=9)
+        leases = tuple(replace(each, renewed=old) if each.name == "w1" else each for each in master.controllers.leases)
+        cluster = changed(cluster, master.name, "controllers", leases=leases)
+    assert "node.not_ready@w1" in {finding.id for finding in judged(cluster).findings}
+    judgement, _ = checked(cluster)
+    assert judgement.forecast
+    assert (judgement.findings, [f.id for f in judgement.forecast.awaited]) == ((), ["node.not_ready@w1"])
+
+
+def test_check_keeps_what_no_step_repairs_with_its_consequences() -> None:
+    cluster = changed(refusing(), "w1", "host", ip_forward=False)
+    lost = Node("w2", ("workers",), reachable=False, why="no route")
+    judgement, after = checked(replace(cluster, nodes=(*cluster.nodes, lost)))
+    left = {finding.code for finding in judgement.findings}
+    assert left >= {"pki.ca_expired", "kubelet.checkpoint_broken", "kubelet.down", "host.unreachable"}
+    assert "host.ip_forward_off" not in left
+    assert "kubelet.checkpoint_broken" in {refusal.consent for refusal in judgement.refusals}
+    assert report.end(judgement, 1)[0] == "broken"
+    assert f"predicted: {len(judgement.critical)} critical" in report.verdict(judgement, after)
+
+
+def test_members_that_a_restore_leaves_behind_are_planned_after_it() -> None:
+    alone = etcd_nodes.facts(1, linearizable=False, ask_error="etcdserver: request timed out")
+    lost = (etcd_nodes.facts(number, **etcd_nodes.EMPTY) for number in (2, 3))
+    cluster = etcd_nodes.cluster(alone, *lost, allow=("etcd.quorum_restore=m1",))
+    now = judged(cluster)
+    assert "etcd_member_replace" in {refusal.kind for refusal in now.refusals}
+    told = before_run(now, cluster)
+    assert [(r.kind, r.reason) for r in told.refusals if r.kind == "etcd_member_replace"] == []
+    assert [step.id for step in told.steps if step.phase == "etcd"] == [
+        *("etcd_quorum_restore@m1", "etcd_member_replace@m2", "etcd_member_replace@m3")
+    ]

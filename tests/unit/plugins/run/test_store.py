@@ -1,0 +1,47 @@
+"""The notes of a run are read while other workers, and other runs, remove them."""
+
+from __future__ import annotations
+
+import platform
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from ansible import constants
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.interrupted import left_behind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+
+FIRST, SECOND, THIRD = (Step("swap_off", "host", host, "turn swap off", ()) for host in ("m1", "m2", "m3"))
+
+
+def test_a_step_may_end_while_the_unfinished_ones_are_listed(tmp_path: Path) -> None:
+    store = RunStore(tmp_path)
+    with store.running(FIRST), store.running(THIRD):
+        with store.running(SECOND):
+            listed = store.unfinished()
+            assert next(listed) == FIRST
+        assert list(listed) == [THIRD]
+
+
+def test_of_two_runs_that_start_together_one_reports_a_killed_run(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path / "ansible-local-2abcdefgh"))
+    killed = RunStore(tmp_path / "ansible-local-1abcdefgh/kuberevive")
+    run_id = killed.run_id
+    (killed.directory / "machine").write_text(f"{platform.node()}/an earlier boot")
+    steps, reports = RunStore.steps, []
+
+    def overtaken(store: RunStore) -> Iterator[StepReport]:
+        monkeypatch.setattr(RunStore, "steps", steps)
+        reports.append(left_behind())
+        return steps(store)
+
+    monkeypatch.setattr(RunStore, "steps", overtaken)
+    with killed.running(FIRST):
+        reports.append(left_behind())
+    assert sorted(run_id in str(each) for each in reports) == [False, True]
+    assert not killed.directory.exists()
