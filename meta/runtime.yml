@@ -71,6 +71,7 @@ plugin_routing:
     network_plugin: {redirect: kuberevive.cluster.step}
     network_pod: {redirect: kuberevive.cluster.step}
     node_delete: {redirect: kuberevive.cluster.step}
+    node_rebuild: {redirect: kuberevive.cluster.step}
     node_register: {redirect: kuberevive.cluster.step}
     pod_addresses: {redirect: kuberevive.cluster.step}
     pod_tokens: {redirect: kuberevive.cluster.step}

@@ -6,7 +6,18 @@
   vars: &after_power_loss
     kuberevive_etcd_compare: true # however long ago it was
 
-# First of all, because a surviving member that starts again could fill an empty one and form a quorum with it.
+- name: "Rebuild nodes that were reset or installed again"
+  hosts: "{{ groups['kr_rebuild'] | default([]) }}"
+  gather_facts: false
+  tags: [rebuild]
+  tasks:
+    - name: Give the node its files
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.host
+        tasks_from: rebuild
+        rolespec_validate: false
+
+# Before anything is started, because a surviving member that starts again could fill an empty one and form a quorum with it.
 - name: "Keep etcd members without data from starting"
   hosts: "{{ groups['kr_etcd_hold'] | default([]) }}"
   gather_facts: false

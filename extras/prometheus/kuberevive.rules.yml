@@ -308,6 +308,16 @@ groups:
             it reports what is wrong and which playbook repairs it.
 
       # No critical finding, but not everything could be checked: that does not mean healthy.
+      # Two daily runs, and their random delay.
+      - alert: KubereviveBackupOld
+        expr: time() - max by (cluster) (kuberevive_backup_last_proven_timestamp_seconds) > 50 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "The last proven backup of the cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} old"
+          description: >-
+            The job has not run, has failed, or its backups did not pass their trial. playbooks/list-backups.yml lists them, and
+            playbooks/backup.yml makes one and says what is wrong.
+
       - alert: KubereviveJobNotProven
         expr: kuberevive_job_outcome{outcome="unproven"} == 1
         labels: {severity: warning}

@@ -19,7 +19,7 @@ from kr_lab.host import LabError, each, remove_tree, say
 from kr_lab.images import write_image
 from kr_lab.recipes import RECIPES, Plan, Recipe, load_plan, load_recipe, profile_names
 
-__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_extra", "ensure_profile"]
+__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_extra", "ensure_profile", "ensure_program"]
 
 
 def _cache() -> Path:
@@ -256,6 +256,11 @@ def ensure_profile(profile: str) -> Profile:
         layers=plan.layers,
         control_plane={name: _binary(components, name) for name in CONTROL_PLANE},
     )
+
+
+def ensure_program(recipe: str, program: str) -> Path:
+    """A program of that recipe, for this machine."""
+    return _binary([_ensure_component(load_recipe(RECIPES / recipe))], program)
 
 
 def ensure_extra(program: str, image: str, tag: str, recipes: Sequence[str]) -> tuple[Path, Path]:

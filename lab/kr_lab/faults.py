@@ -32,7 +32,7 @@ class Step:
     what: Any
     at: str
     on: tuple[str, ...]
-    left: int = 0  # expire: days until these end; 0: a minute ago
+    left: float = 0  # expire: days until these end; 0: a minute ago
 
 
 @dataclass(frozen=True)
@@ -53,7 +53,7 @@ def _read_step(name: str, raw: dict[str, Any]) -> Step:
     verb = verbs[0]
     if verb == "power" and raw["power"] not in _POWER:
         raise LabError(f"lab/faults/{name}.yml: power is one of {', '.join(_POWER)}, not '{raw['power']}'")
-    return Step(verb, raw[verb], str(raw.get("at", "nodes")), tuple(raw.get("nodes", ())), int(raw.get("left", 0)))
+    return Step(verb, raw[verb], str(raw.get("at", "nodes")), tuple(raw.get("nodes", ())), float(raw.get("left", 0)))
 
 
 def read_fault(path: Path) -> Fault:

@@ -3,11 +3,14 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
 
 from ansible.errors import AnsibleError
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
     Candidate,
     EncryptionFacts,
@@ -18,8 +21,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
     EncryptionClient,
     NotRead,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
     control_plane,
@@ -32,6 +38,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encrypti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = ["ActionModule"]
+
+_START = 90  # seconds for the kubelet to notice a manifest, and for etcd to start
 
 
 class ActionModule(StepBase):
@@ -47,7 +55,7 @@ class ActionModule(StepBase):
         if self._task.args.get("do") == "keys":
             return _unchanged("the keys are fetched along with the records")
         if self._task.delegate_to:  # the connection of the task does not lead to its own host
-            self._there.clear()
+            self.forget_own_connection()
         hosts = [n for name in control_plane(groups_of(variables)) if (n := self.store.node(name))]
         cluster = Cluster(tuple(hosts), datetime.now(timezone.utc))
         masters = cluster.masters
@@ -58,8 +66,15 @@ class ActionModule(StepBase):
             return _unchanged("the result of this run is still current")
         client = EncryptionClient(self)
         try:
+            if self._task.args.get("wait") and self._has_started(cluster):
+                look(self, [n.name for n in hosts], variables)
+                cluster = replace(cluster, nodes=tuple(self.store.node(n.name) or n for n in hosts))
             for node in masters:
                 self._keys(client, node)
+            try:
+                client.fetch(BACKUP, "")
+            except KeyringError as error:
+                client.keyring.unread[BACKUP] = str(error)
             message = ""
             for node in (n for n in cluster.etcd_hosts if n.reachable):
                 proof = _records(client, node, encrypted, cluster)
@@ -80,6 +95,25 @@ class ActionModule(StepBase):
         age = (datetime.now(timezone.utc) - proof.at).total_seconds()
         changed = not self._task.check_mode and any(self.store.steps(since=proof.at))
         return 0 <= age <= float(self._task.args.get("max_age") or 0) and not changed
+
+    def _has_started(self, cluster: Cluster) -> bool:
+        """Waits for members that earlier repairs of this run have made possible. Whether one answers that did not before."""
+        is_due = not self._task.check_mode and any(step.state == "done" for step in self.store.steps())
+        count = etcd_membership.quorum(cluster)
+        if not is_due or not count.possible or etcd_membership.reference(cluster) is not None:
+            return False
+        members = (cluster.node(name) for name in count.good)
+        asked = [
+            EtcdClient(self, peer_args(n)) for n in members if n.etcd and not n.etcd.manifest_held and not n.etcd.closed
+        ]
+
+        def silent() -> str:
+            with suppress(AnsibleError, StepRefused):
+                if any(each.reads([each.args["peer_endpoint"]], 3)[0].ok for each in asked):
+                    return ""
+            return "no etcd member answers"
+
+        return bool(asked) and not wait(_START, silent)
 
     def _keys(self, client: EncryptionClient, node: Node) -> None:
         facts = encryption_of(node)

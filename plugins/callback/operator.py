@@ -34,6 +34,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progres
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.task_results import parts
 
+_OF_ALL_HOSTS = (".cluster_nodes", ".backup")  # actions
 _OURS = "kuberevive.cluster."
 
 
@@ -96,8 +97,8 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         if done.get("state") == "done":
             text = f"done: {done['title']}" if data.get("changed") else done["msg"]
             self._say(layer_of(done["kind"]), host, text, seconds)
-        elif str(task.action).endswith(".cluster_nodes") and data.get("changed"):
-            self._say("", "", data["msg"])  # it is about all hosts
+        elif str(task.action).endswith(_OF_ALL_HOSTS) and data.get("changed"):
+            self._say("", "", data["msg"])
         elif (data.get("changed") and not done) or (str(task.action).endswith(".evidence") and data.get("path")):
             self._say("", host, _sentence(task, data, "changed"))
 
@@ -115,7 +116,8 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             text = f"{done['state']}: {done['msg']}{backup}"
             self._say(layer_of(done["kind"]), host, text, seconds, "critical")
         elif str(task.action) != "ansible.builtin.fail":  # that one sets the exit code after the report
-            self._say("", host, _sentence(task, data, data.get("msg") or "failed"), tone="critical")
+            where = "" if str(task.action).endswith(".backup") else host
+            self._say("", where, _sentence(task, data, data.get("msg") or "failed"), tone="critical")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
         """The reason."""

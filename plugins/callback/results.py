@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import cal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.task_results import parts
 
 _OURS = "kuberevive.cluster."
-_KEPT = ("allow", "due", "lines", "msg", "path", "runs")  # of a result
+_KEPT = ("allow", "backup", "backups", "due", "lines", "msg", "path", "runs")  # of a result
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type information

@@ -16,6 +16,11 @@ description:
   - Only fingerprints, counts and names of records are kept, for M(kuberevive.cluster.judge).
   - If no API server uses encryption at rest, it does nothing and contacts no node.
 options:
+  wait:
+    description: After a repair of this run, waits up to 90 seconds for etcd to start.
+    type: bool
+    default: false
+    version_added: 1.1.0
   host:
     description: Not needed. Accepted for tasks that loop over the control plane nodes; the module contacts them itself.
     type: str

@@ -17,7 +17,7 @@ description:
   - "If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database
     file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the
     highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not
-    offered again."
+    offered again. The backup of the run comes last, with the consent C(backup.restore=TIME)."
   - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if
     the peer certificate of any member is.
   - The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for

@@ -14,10 +14,11 @@ description:
     data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with variables that may
     contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the
     consent C(config.revert).
-  - "On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm
-    upgrade). Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are
-    the newest on the node. Later changes are lost, and the backup of a run has the fault that the run repaired. So this needs the
-    consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them."
+  - "On the only control plane node, it is the newest backup with the same version and address: the one that the run was given,
+    one of an earlier run, or of C(kubeadm upgrade). Without one, kubeadm generates it from C(kubeadm-config); that of etcd from
+    its defaults, if its image and data are the newest on the node. Later changes are lost, and the backup of a run has the fault
+    that the run repaired. So this needs the consent C(kubelet.manifest_generated). Refused if Secrets are encrypted and the
+    manifest would not decrypt them."
   - A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
     consent C(kubelet.manifest_missing).
 options:

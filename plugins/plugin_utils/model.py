@@ -12,6 +12,7 @@ from functools import cached_property, wraps
 from typing import Any, Concatenate, Literal, ParamSpec, TypeVar
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
@@ -77,6 +78,7 @@ class Node:
     )  # layer -> when it was read, if that was before seen_at
     history: History | None = None  # of the second look; None: the node has no problem, or that look has failed
     runs: tuple[str, ...] = ()  # what is set up on the machine: kubelet, kubernetes, control-plane, etcd, standalone
+    is_bare: bool = False  # it answers, but nothing of Kubernetes is set up on it, so it counts as unreachable
     listed_as: tuple[str, ...] = ()  # the roles that the inventory gives it, if the machine has others
 
     def seen(self, layer: str) -> datetime | None:
@@ -124,6 +126,7 @@ class Cluster:
     locked_by: Holder | None = None  # another run that is repairing it
     pod_canaries: dict[str, PodCanary] = field(default_factory=dict)  # by host
     etcd_only: tuple[Node, ...] = ()  # apart from the nodes, so that none is compared with them or gets their files
+    backup: Backup | None = None  # the one that the operator has given this run, with its key
 
     def node(self, name: str) -> Node:
         """The node of that inventory name (KeyError when there is none)."""

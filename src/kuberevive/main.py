@@ -30,6 +30,8 @@ _UNKNOWN_KEY = (
 _MORE = (
     ("runs", "run_info", "runs"),
     ("undo", "run_undo", "lines"),
+    ("backups", "backup", "backups"),
+    ("files", "backup", "path"),
     ("files", "cluster_nodes", "path"),
     ("files", "evidence", "path"),
     ("files", "kubeconfig_fetch", "path"),

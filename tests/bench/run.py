@@ -14,6 +14,7 @@ output    what our callback and the reports cost ÷ a diagnosis of 100 pretended
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in the controller's processor time; needs no lab
 quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py. Only by name: it takes an hour
 bulk      snapshots, copies and a member replacement at 200 MiB and 2 GiB ÷ etcdctl, ssh and a script: see bulk.py
+backup    backup.yml and restore-cluster.yml at 1 GiB ÷ etcdctl, ssh and age, and ÷ a script: see backup.py
 objects   diagnose with 5,000 Nodes, 3,000 ClusterRoles and 20,000 CSRs ÷ with a tenth of them: see many_objects.py
 encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null; peak memory on both sides
 The 100 hosts are aliases of the lab's four nodes, each with an SSH connection of its own. Prints a Markdown table.
@@ -331,6 +332,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "encryption": encryption,
     "objects": objects,
     "bulk": partial(script, "bulk.py"),
+    "backup": partial(script, "backup.py"),
 }
 
 

@@ -154,3 +154,22 @@ tests:
             exp_annotations:
               summary: The metrics of kuberevive-run on 192.0.2.8:9100 are missing
               description: *lost
+
+  # The job "diagnose" only knows of an earlier backup.
+  - name: a backup that is not followed by another
+    interval: 1m
+    input_series:
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="shop"}', values: "3600x3200"}
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="diagnose", cluster="shop"}', values: "60x3200"}
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="fresh"}', values: "0+60x3200"}
+    alert_rule_test:
+      - {alertname: KubereviveBackupOld, eval_time: 50h30m, exp_alerts: []}
+      - alertname: KubereviveBackupOld
+        eval_time: 52h
+        exp_alerts:
+          - exp_labels: {cluster: shop, severity: warning}
+            exp_annotations:
+              summary: The last proven backup of the cluster shop is 2d 3h 0m 0s old
+              description: >-
+                The job has not run, has failed, or its backups did not pass their trial. playbooks/list-backups.yml lists them, and
+                playbooks/backup.yml makes one and says what is wrong.

@@ -8,6 +8,7 @@ import sys
 import time
 
 from scenarios import unattended
+from scenarios.backups import RUNNING, make_key
 from scenarios.client import CLIENT, keep, served
 from scenarios.interrupts import interrupt, kill_at_random
 from scenarios.leaks import disguises, encryption_keys, tokens, watched
@@ -50,6 +51,18 @@ def create(story: Story) -> None:
     (story.out / "data.json").write_text(lab("snapshot-data", "--name", story.lab), encoding="utf-8")
     if story.layout != "kubeadm":
         _is_left_alone(story)
+    if story.backup is not None:
+        _back_up(story)
+
+
+def _back_up(story: Story) -> None:
+    for fault in story.backup or ():
+        lab("break", "--name", story.lab, fault)
+    make_key(story)
+    run = play(story, "backup", "backup", debug=story.debug)
+    if run.rc:
+        raise SystemExit(f"scenario {story.name}: no proven backup was made:\n{_tail(run)}")
+    (story.out / "running.txt").write_text(ask(story, "w1", RUNNING), encoding="utf-8")
 
 
 def _is_left_alone(story: Story) -> None:

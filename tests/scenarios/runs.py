@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from scenarios.backups import backup_settings, backup_time
 from scenarios.nodes import node_address
 from scenarios.story import ROOT, Story
 
@@ -99,8 +100,12 @@ def command(
 ) -> list[str]:
     """What the operator types; the report goes into the folder."""
     addresses = {name: node_address(story, name) for name in story.moved}
-    allow = [name.format_map(addresses) for name in story.allow]
-    settings = {"kuberevive_report_dir": str(folder), "kuberevive_allow": allow, **story.settings}
+    allow = [name.format_map({**addresses, "backup": backup_time(story)}) for name in story.allow]
+    settings = {
+        "kuberevive_report_dir": str(folder),
+        "kuberevive_allow": [each for each in allow if each != "backup.restore="],
+    }
+    settings |= {**backup_settings(story), **story.settings}
     argv = [str(ROOT / ".venv/bin/ansible-playbook"), "-i", str(inventory or story.inventory)]
     return [*argv, f"playbooks/{playbook}.yml", "-e", json.dumps(settings), *(_TALKATIVE if debug else ()), *arguments]
 

@@ -41,6 +41,7 @@ class Story:
     topology: str = "3+1"  # masters and workers
     database: int = 0  # MiB that etcd is filled to
     user: str = "root"  # whom the operator logs in as: root, ops or opspw
+    backup: tuple[str, ...] | None = None  # faults after which backup.yml runs, before it breaks; all runs get the key
     breaks: tuple[dict[str, Any], ...] = ()
     off: tuple[str, ...] = ()  # nodes that lose their power at the end and stay off
     moved: tuple[
@@ -48,7 +49,7 @@ class Story:
     ] = ()  # nodes that a fault gave another address: the operator has written it into the inventory
     settle: int = 15  # seconds the broken cluster gets before it is looked at
     playbook: str = "recover-power-loss"
-    allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved
+    allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved; {backup} the time of the backup
     settings: dict[str, Any] = field(default_factory=dict)  # other variables that the operator sets
     finds: frozenset[tuple[str, str]] = frozenset()  # root causes: exactly these
     evidence: dict[str, str] = field(default_factory=dict)  # finding code -> words that its evidence has
@@ -180,6 +181,7 @@ def read_story(path: Path) -> Story:
         raw[pairs] = frozenset((word, host) for word, hosts in raw.get(pairs, {}).items() for host in hosts)
     for parts in ("breaks", "off", "moved", "allow", "follows", "also", "beside", "changes", "shows"):
         raw[parts] = tuple(raw.get(parts, ()))
+    raw["backup"] = tuple(raw["backup"]) if "backup" in raw else None
     raw["prove"] = tuple((str(p["at"]), str(p["sh"])) for p in raw.get("prove", ()))
     raw["interrupt"] = tuple((str(p["at"]), str(p["when"])) for p in raw.get("interrupt", ()))
     raw["meanwhile"] = tuple((str(p["at"]), str(p["when"]), str(p.get("sh", ""))) for p in raw.get("meanwhile", ()))

@@ -10,6 +10,7 @@ from typing import Any
 
 import yaml
 
+from scenarios.backups import make_key
 from scenarios.nodes import ask, put, succeeds
 from scenarios.runs import LIMIT, Run, lab, play
 from scenarios.story import ROOT, Story
@@ -28,7 +29,10 @@ _SETTINGS: dict[str, Any] = {
         "known_hosts": "known_hosts",
         "parallel": 2,
     },
-    "scheduled_renewal_timers": {"renew": {"on_calendar": "weekly", "randomized_delay": "5s"}},
+    "scheduled_renewal_timers": {
+        "renew": {"on_calendar": "weekly", "randomized_delay": "5s"},
+        "backup": {"on_calendar": "2199-01-01"},  # not during a scenario that runs at midnight
+    },
 }
 _PROMETHEUS: dict[str, Any] = {
     "global": {"scrape_interval": "2s", "evaluation_interval": "2s"},
@@ -39,7 +43,10 @@ _PROMETHEUS: dict[str, Any] = {
 
 def install(story: Story, state: str = "present") -> Run:
     """What the operator runs once on the control machine, or to be rid of it."""
-    parts = json.dumps({**_SETTINGS, "scheduled_renewal_state": state})
+    if not (story.out / "backup.pub").exists():
+        make_key(story)
+    backup = {"kuberevive_backup_recipients": (story.out / "backup.pub").read_text(encoding="utf-8").strip()}
+    parts = json.dumps({**_SETTINGS, "scheduled_renewal_backup": backup, "scheduled_renewal_state": state})
     return play(story, "schedule-renewal", f"schedule-{state}", "-e", parts)
 
 

@@ -115,6 +115,19 @@ def test_metrics_tell_how_it_ended_and_when_every_certificate_does(story: Story)
 
 
 @pytest.mark.only.with_args(lambda story: not story.beside and story.is_successful)
+def test_the_backup_job_stores_a_proven_backup_and_has_no_key(story: Story) -> None:
+    began = time.time()
+    ask(story, unattended.CONTROL, "systemctl start kuberevive-run@backup.service")
+    stored = ask(story, unattended.CONTROL, "cat /var/lib/kuberevive-run/backups/*.json")
+    assert json.loads(stored)["proof"]["problems"] == []
+    assert not succeeds(story, unattended.CONTROL, "grep -rq AGE-SECRET-KEY-1 /etc/kuberevive /var/lib/kuberevive-run")
+    metric = ask(
+        story, unattended.CONTROL, "grep -h '^kuberevive_backup_last' /var/lib/prometheus/node-exporter/*backup@*"
+    )
+    assert began - 1 < float(metric.split()[-1]) < time.time()
+
+
+@pytest.mark.only.with_args(lambda story: not story.beside and story.is_successful)
 def test_no_alert_is_left(story: Story) -> None:
     unattended.until(60, lambda: not unattended.alerts(story), "every alert of a job to be over")
 

@@ -26,6 +26,7 @@ _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit l
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
 # It writes such a file for each certificate that it has requested.
 _OF_THE_KUBELET = ("/var/lib/kubelet/pki/kubelet-client-2", "/var/lib/kubelet/pki/kubelet-server-2")
+_SELF_SIGNED = "/var/lib/kubelet/pki/kubelet."  # it makes them at its first start
 _CURRENT = "/var/lib/kubelet/pki/kubelet-client-current.pem"  # its link to the newest client certificate
 
 
@@ -68,7 +69,8 @@ def _changed(story: Story, name: str) -> dict[str, str]:
     now = after_undo(story, name).files
     assert len(before) > 50
     paths = (path for path in before | now if before.get(path) != now.get(path))
-    return {path: before.get(path, "") for path in paths if not path.startswith(_OF_THE_KUBELET)}
+    own = (*_OF_THE_KUBELET, *[_SELF_SIGNED] * (("node_rebuild", name) in story.steps))
+    return {path: before.get(path, "") for path in paths if not path.startswith(own)}
 
 
 def test_what_is_not_undone_is_listed(story: Story) -> None:
@@ -103,7 +105,7 @@ def test_each_file_is_as_before_unless_a_repair_that_is_not_undone_has_recorded_
 def test_modes_owners_and_links_are_as_before(story: Story) -> None:
     for name in story.on:
         before, now = attributes(_broken(story, name)), after_undo(story, name).attributes
-        assert len(before) > 3
+        assert len(before) > 3 or ("node_rebuild", name) in story.steps
         compared = set(before) & set(now) - _recorded(story, name) - {_CURRENT}
         assert {path: now[path] for path in compared} == {path: before[path] for path in compared}, name
 

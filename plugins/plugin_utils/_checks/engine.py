@@ -258,19 +258,21 @@ def _unreachable(node: Node, cluster: Cluster) -> Finding:
     """The host cannot be reached over SSH, the login has no root rights, it is not a Kubernetes node, or its answer is unusable.
     The evidence gives the reason.
 
-    Repair: reported only; the other nodes are repaired as far as the etcd quorum allows.
+    Repair: the other nodes are repaired as far as the etcd quorum allows. A machine without a kubelet gets `node_rebuild`, with consent.
     """
     more = joining(cluster) if is_gone(node, cluster) else (_GONE.format(node=node),)
     return Finding(
         code="host.unreachable",
         host=node.name,
         severity="critical",
-        summary=f"{node.name} is unreachable over SSH: its state is unknown, and it will not be changed",
-        evidence=(node.why, *(more if cluster.is_etcd_host(node) or node.is_master else ())),
+        summary=f"{node.name} {_BARE if node.is_bare else _UNREACHABLE}",
+        evidence=(node.why, *(more if node in cluster.control_plane and not node.is_bare else ())),
         refs=refs_of("host.unreachable", "host"),
     )
 
 
+_UNREACHABLE = "is unreachable over SSH: its state is unknown, and it will not be changed"
+_BARE = "has nothing of Kubernetes: it was installed again, or is another machine"
 _GONE = "if its machine will never come back, allow host.gone={node.name}: its etcd member is removed"
 
 

@@ -86,7 +86,7 @@ def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
 def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
     """The file with the settings of an etcd that runs as a unit is empty, such as `/etc/etcd.env`.
 
-    Repair: reported only, because the files of other members have their own names and certificates.
+    Repair: `unit_restore`, if the run has a backup. The files of other members have their own names and certificates.
     """
     facts = facts_of(node, EtcdFacts)
     if not facts.unit:

@@ -18,6 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import NEARLY_FULL
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import restore_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import closed, no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import (
     agreement,
@@ -186,7 +187,8 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
 def _named_backup(cluster: Cluster) -> Node | None:
     """The master with the snapshot that the operator named, else the first that answers."""
     named = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
-    return next(named, _first_that_answers(cluster))
+    archived = (each.node for each in sources(cluster, snapshot_only=True) if each.is_archived)
+    return next(named, None) or next(archived, None) or _first_that_answers(cluster)
 
 
 @check(
@@ -240,6 +242,10 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
 def _has_allowed(node: Node, cluster: Cluster) -> bool:
     """Whether its data was already restored from the source that the consent names."""
     path = "?".join(node.etcd.restored.split()[3:]) if node.etcd else ""
+    if cluster.backup is not None and path.endswith(
+        f"/{cluster.backup.name.removesuffix('.tar.age').replace(' ', '?')}.db"
+    ):
+        return restore_consent(cluster) in cluster.allow
     return bool(
         path and {f"etcd.quorum_restore={node.name}", f"etcd.snapshot_restore={node.name}:{path}"} & cluster.allow
     )

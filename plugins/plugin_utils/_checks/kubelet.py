@@ -45,16 +45,15 @@ def _file(fact: FileFact) -> str:
 def node_reset(node: Node, cluster: Cluster) -> Verdict:
     """The node has no Kubernetes files: `kubeadm reset` was run on it, or it never joined.
 
-    Repair: reported only; run `kubeadm join`. The node is not changed.
+    Repair: `node_rebuild`, with consent that names the node. Without it, the node is not changed.
     """
     kubelet = facts_of(node, KubeletFacts)
     if not was_reset(node):
         return Ok()
     parts = (kubelet.kubeconfig, kubelet.config, kubelet.client, kubelet.ca)
-    how = "kubeadm join --control-plane" if node.is_master else "kubeadm join"
     return Found(
         "critical",
-        f"{node.name} was reset or never joined the cluster: run {how}",
+        f"{node.name} was reset or never joined the cluster",
         (f"missing: {', '.join(part.path for part in parts if part)}", f"no manifest in {kubelet.manifests}"),
     )
 

@@ -16,6 +16,7 @@ __all__ = [
     "Freeable",
     "HostFacts",
     "LargeFile",
+    "LastBackup",
     "MissingMount",
     "Swap",
     "Unfinished",
@@ -103,6 +104,14 @@ class Unfinished:
 
 
 @dataclass(frozen=True)
+class LastBackup:
+    """The newest proven backup of the cluster."""
+
+    made: int  # epoch seconds
+    location: str
+
+
+@dataclass(frozen=True)
 class HostFacts:
     """What the machine itself says."""
 
@@ -134,6 +143,7 @@ class HostFacts:
     locked_by: Holder | None = None  # the run that is repairing the cluster
     is_being_repaired: bool = False  # a script is changing its control plane, even if its run was killed
     unfinished: tuple[Unfinished, ...] = ()
+    last_backup: LastBackup | None = None  # as backup.yml has noted it
     unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
 
     def unit(self, name: str) -> Unit | None:
@@ -170,7 +180,8 @@ def parse(section: Section) -> HostFacts:
         ipv6_forward={"0": False, "1": True}.get(section.value("ipv6_forward")),
         ip_forward={"0": False, "1": True}.get(section.value("ip_forward")),
         is_being_repaired=section.value("repairing") == "yes",
-        unfinished=tuple(Unfinished(*m.group(0, 1, 2)) for m in map(_MARK.fullmatch, section.all("unfinished")) if m),
+        last_backup=LastBackup(int(m[1]), m[2]) if (m := _LAST.fullmatch(section.value("last_backup"))) else None,
+        unfinished=tuple(Unfinished(*x.group(0, 1, 2)) for x in map(_MARK.fullmatch, section.all("unfinished")) if x),
         locked_by=holder_of(section.value("run")),
         unfiltered_bridge=next((b for b, __, on in (x.partition(" ") for x in section.all("bridge")) if on != "1"), ""),
     )
@@ -243,6 +254,7 @@ _DATA = (
 
 
 # Only checked for free space. Red Hat's tmp.mount is loaded and mounted nowhere.
+_LAST = re.compile(r"([0-9]{1,10}) (.{1,500})")
 _MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z-]+)")
 TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 

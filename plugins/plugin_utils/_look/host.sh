@@ -250,6 +250,7 @@ kr_section_host() {
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
   kr_host_repairing
   kr_host_unfinished
+  { read -r kr_w </var/lib/kuberevive/last-backup && kr_val last_backup "$kr_w"; } 2>/dev/null
   kr_val runtime "$KR_RUNTIME_UNIT"
   kr_switched failSwapOn fail-swap-on
   kr_val fail_swap_on "$KR_PICK"

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LA
 
 __all__ = ["merge", "observe", "unreachable"]
 
+_BARE = "there is no kubelet on this machine: check whether ansible_host is a Kubernetes node"
 _FACTS = "ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts"
 
 
@@ -37,7 +38,7 @@ def observe(
         return unreachable(name, groups, str(error), received)
     why = _not_usable(probe)
     if why:
-        return unreachable(name, groups, why, received)
+        return replace(unreachable(name, groups, why, received), is_bare=why == _BARE)
     if probe.distribution:
         why = foreign(probe.distribution)
         return Node(name, groups, received, True, why, True, dict.fromkeys(asked, why), distribution=probe.distribution)
@@ -122,7 +123,7 @@ def _not_usable(probe: ProbeAnswer) -> str:
             "(a hanging disk or mount), or there is a named pipe instead of a file"
         )
     if not probe.kubelet and not probe.distribution and "etcd" not in probe.runs:
-        return "there is no kubelet on this machine: check whether ansible_host is a Kubernetes node"
+        return _BARE
     return ""
 
 

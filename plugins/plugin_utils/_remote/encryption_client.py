@@ -6,9 +6,11 @@ import base64
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import Record, read
 
@@ -31,11 +33,23 @@ class EncryptionClient:
 
     def fetch(self, host: str, path: str) -> None:
         """Adds all configurations of that master to the keyring. Raises KeyringError."""
+        if host == BACKUP:
+            self._fetch_saved()
+            return
         answer = self.keyring.fetch(
             host, lambda cert: self.work.pipe("seal.sh encryption_keys.sh", {"file": path, "cert": cert}, at=host), path
         )
         if "cut" in answer.values:
             self.keyring.unread[host] = f"only 40 of its {answer.values['cut']} configurations were read"
+
+    def _fetch_saved(self) -> None:
+        """That of the first master in the backup: its trial has shown that each one has all keys."""
+        backup = self.work.store.backup()
+        for machine in [each for each in (backup.index.machines if backup else ()) if each.encryption][:1]:
+            try:
+                self.keyring.put(BACKUP, machine.encryption, archived(self.work, machine.name, machine.encryption))
+            except StepRefused as error:
+                raise KeyringError(str(error)) from None
 
     def put(self, args: Mapping[str, Any], what: str, content: bytes, title: str) -> Part:
         """Write the configuration on a master and restart its kube-apiserver.

@@ -14,13 +14,14 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Reply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import for_size, scaled, wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_replacement import silent
 
-__all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot"]
+__all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot", "snapshot_into"]
 
 CANARY = "/kuberevive/canary"
 _LOCK = "/kuberevive/members"
@@ -183,8 +184,19 @@ def did(changed: bool, *lines: str) -> Part:
 
 def snapshot(work: StepBase, args: dict[str, Any]) -> Part:
     """A verified etcd snapshot on the peer; one of the last ten minutes is reused. args: those of peer_args."""
+    saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
+    return replace(saved, changed=False)  # a backup is no change
+
+
+def snapshot_into(work: StepBase, args: dict[str, Any], directory: str) -> str:
+    """The path of a new one in that directory of the peer. Raises PartFailed."""
+    answer = _saved(work, args, into=directory)
+    if "snapshot" not in answer.values:
+        raise PartFailed(f"{args['peer']}: {answer.late or answer.why}")
+    return answer.values["snapshot"]
+
+
+def _saved(work: StepBase, args: dict[str, Any], **more: str) -> Answer:
     wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
     values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}
-    answer = work.pipe("etcd_snapshot.sh", {**values, "own": work.variable(_FRESH)}, at=str(args["peer"]))
-    saved = work.outcome(answer, f"save an etcd snapshot on {args['peer']}")
-    return replace(saved, changed=False)  # a backup is no change
+    return work.pipe("etcd_snapshot.sh", {**values, **more}, at=str(args["peer"]))

@@ -108,6 +108,11 @@ class Keyring:
         for name, lines in coded.items():
             self._files[host, name] = base64.b64decode("".join(lines))
 
+    def put(self, host: str, path: str, content: bytes, *, is_current: bool = False) -> None:
+        """Add a file that has come another way. is_current: the API server of that host reads it."""
+        self._files[host, path] = content
+        self._current[host] = path if is_current else ""
+
     def content(self, host: str, path: str) -> bytes:
         """The content of that file. Raises KeyringError if it was not in the answer."""
         try:

@@ -11,6 +11,7 @@ from typing import Any
 
 import yaml
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
@@ -18,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
     image_of,
     pod_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
     EncryptionClient,
     NotRead,
@@ -41,18 +43,16 @@ def recovered(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
     of: component, path; address, port, name and conf_dir of the node; etcd (peer_args), or for etcd itself runtime, socket, and
     the version (v1.36.3) and repository of the other components.
     """
-    if of["component"] == "etcd":
+    if of.get("archived"):
+        text, source = archived(work, work.host, of["path"]).decode(), BACKUP
+    elif of["component"] == "etcd":
         return _of_etcd(work, of)
-    config = _stored(work, of)
-    text, source = _backup(work, of, str(config.get("kubernetesVersion"))) or (
-        _generated(work, of, config),
-        "kubeadm-config",
-    )
-    if (
-        of["component"] == "kube-apiserver"
-        and "--encryption-provider-config" not in text
-        and _is_encrypted(work, of["etcd"])
-    ):
+    else:
+        config = _stored(work, of)
+        found = _backup(work, of, str(config.get("kubernetesVersion")))
+        text, source = found or (_generated(work, of, config), "kubeadm-config")
+    is_plain = of["component"] == "kube-apiserver" and "--encryption-provider-config" not in text
+    if is_plain and of["etcd"] and _is_encrypted(work, of["etcd"]):
         raise StepRefused(
             "encrypted",
             f"Secrets are encrypted, but {source} lacks --encryption-provider-config: restore the manifest manually",

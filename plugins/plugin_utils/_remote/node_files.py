@@ -5,20 +5,22 @@ from __future__ import annotations
 import base64
 import hashlib
 import secrets
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import chain
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived, archived_entry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
-__all__ = ["Source", "agreed", "completed", "copied", "read", "read_bytes", "transfer", "written"]
+__all__ = ["Source", "agreed", "completed", "copied", "read", "read_bytes", "streamed", "transfer", "written"]
 
 _SCRIPT = "file_copy.sh"
 _MARK = b"@data\n"
@@ -40,12 +42,17 @@ class Source:
 
 
 def agreed(work: StepBase, path: str, hosts: Sequence[str], machine: str = "") -> Source:
-    """That file of other nodes. Refuses unless all that have it have the same. machine: only of nodes with that processor."""
+    """That file of other nodes, or else the node's own from the backup of the run. Refuses unless all that have it have the same.
+
+    machine: only of nodes with that processor.
+    """
     found: dict[str, Source] = {}
     for host in hosts:
         source = _seen(work, path, host)
         if source is not None and machine in ("", source.machine):
             found.setdefault(source.sha256, source)
+    if not found and (entry := archived_entry(work, work.host, path)):
+        return Source(BACKUP, path, entry.sha256, entry.size, entry.mode, entry.owner)
     if len(found) != 1:
         known = ", ".join(source.host for source in found.values())
         why = f"{path} differs between {known}" if found else f"no other node that can be reached has {path}"
@@ -67,12 +74,15 @@ def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: 
 
     secret: it is encrypted on the way, because -vvv prints what a node answers. The password is only in what the nodes are sent.
     """
-    where = {"path": source.path, "password": secrets.token_hex(32) if secret else ""}
+    where = {"path": source.path, "password": secrets.token_hex(32) if secret and source.host != BACKUP else ""}
 
     def take(data: Iterable[bytes], number: int = 0, upto: int = source.size) -> None:
         args = {**where, "do": "take", "number": number, "staged": staged, "size": source.size, "upto": upto}
         completed(work, work.pipe(_SCRIPT, args, 120, at=to, feed=data))
 
+    if source.host == BACKUP:
+        take([archived(work, work.host, source.path)])
+        return
     if work.streams(source.host) and work.streams(to):
         work.pull(_SCRIPT, {**where, "do": "give"}, source.host, lambda output: take(_data(output, source)))
         return
@@ -82,6 +92,19 @@ def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: 
         upto = min(source.size, (number + _COUNT) * _MIB)
         take([base64.b64decode(piece)], number, upto)
         work.progress(to, f"copy of {source.path.rpartition('/')[2]}", upto, source.size)
+
+
+def streamed(work: StepBase, source: Source, take: Callable[[Iterator[bytes]], None]) -> None:
+    """Hands its data to take while it comes. Only over a connection that streams."""
+
+    def counted(output: Iterator[bytes]) -> Iterator[bytes]:
+        done = 0
+        for chunk in _data(output, source):
+            done += len(chunk)
+            work.progress(source.host, f"copy of {source.path.rpartition('/')[2]}", done, source.size)
+            yield chunk
+
+    work.pull(_SCRIPT, {"path": source.path, "do": "give"}, source.host, lambda output: take(counted(output)))
 
 
 def _data(output: Iterator[bytes], source: Source) -> Iterator[bytes]:

@@ -28,7 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.peers im
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
-__all__ = ["second_look"]
+__all__ = ["history_of", "second_look"]
 
 _MOST = 50  # nodes of one evaluation; those behind them get their turn when these are repaired
 _AT_ONCE = 10
@@ -49,6 +49,11 @@ def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, fin
     _for_each(due, partial(_read, store, ask))
     _for_each(due, partial(_complete, store, ask, cluster, frozenset(problems)))
     return True
+
+
+def history_of(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str) -> History:
+    """Of any host, without what other nodes know."""
+    return _read(RunStore.of_this_run(), partial(_ask, action, task_vars, cluster), host)
 
 
 def _for_each(hosts: Sequence[str], do: Callable[[str], object]) -> None:

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -28,6 +30,8 @@ class NewFile:
 def fetched(work: StepBase, host: str, paths: Iterable[str]) -> dict[str, bytes]:
     """Path -> content. Refuses if they cannot be read."""
     keyring, wanted = Keyring(), list(dict.fromkeys(paths))
+    if host == BACKUP:
+        return {path: archived(work, work.host, path) for path in wanted}
     try:
         keyring.fetch(host, lambda cert: work.pipe("seal.sh keys_send.sh", {"files": wanted, "cert": cert}, at=host))
         return {path: keyring.content(host, path) for path in wanted}

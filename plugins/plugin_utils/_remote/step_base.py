@@ -176,6 +176,15 @@ class StepBase(ActionBase):
         adopt_factor(self, task_vars)
         self._there: dict[str, Any] = {str(task_vars.get("inventory_hostname", "")): self}
 
+    @property
+    def variables(self) -> dict[str, Any]:
+        """Of the task."""
+        return self._vars
+
+    def forget_own_connection(self) -> None:
+        """For a task that is delegated, or a process of its own: the task's host, too, gets a new connection if it is named."""
+        self._there.clear()
+
     def variable(self, name: str) -> str:
         """What the operator has set it to, as text; empty: nothing."""
         return str(self._templar.template(value)) if (value := self._vars.get(name)) else ""

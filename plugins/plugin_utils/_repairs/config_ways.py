@@ -209,7 +209,12 @@ def _as_before(trouble: Trouble) -> Iterator[Way]:
 
 
 def _source(reference: Reference) -> str:
-    names = {"peer": "the configuration of", "backup": "the backup", "configmap": "the ConfigMap"}
+    names = {
+        "peer": "the configuration of",
+        "backup": "the backup",
+        "archive": "the backup",
+        "configmap": "the ConfigMap",
+    }
     return f"{names[reference.source]} {reference.where}" if reference.source in names else "what ran before"
 
 

@@ -31,6 +31,10 @@ CONSENTS: dict[str, str] = {
         "delete all backups of that run if the cluster is healthy at the end, also those that cannot be recreated: etcd data and logs that "
         "were moved away, mails, earlier encryption keys. The run can no longer be undone"
     ),
+    "backup.restore=TIME": (
+        "return to the backup of that time, and to no other: blank machines of the control plane get their files, and etcd its data unless "
+        "a node has newer data. All later changes are lost, and pods that were created since are stopped"
+    ),
     "config.revert": (
         "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its component. What the edit "
         "was meant to do may be lost; the file is backed up"
@@ -75,6 +79,10 @@ CONSENTS: dict[str, str] = {
     "node.gone=HOST": (
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
         "volumes are detached. If the machine still runs somewhere, two pods may write to the same volume"
+    ),
+    "node.rebuild=HOST": (
+        "make a machine that was reset or installed again a part of the cluster, although somebody may have taken it out on purpose. A "
+        "control plane node gets the keys of the cluster, and its etcd member is replaced"
     ),
     "network.delete_pod": (
         "delete the pod of the network plugin on a node where no pod gets a network. Running pods of that node may lose their "

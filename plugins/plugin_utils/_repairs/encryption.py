@@ -79,8 +79,8 @@ def _owned(facts: EncryptionFacts, source: Candidate | None, cluster: Cluster) -
     """Mode and owner: of the old file, else of the source, else 600 and root."""
     if source is None:
         return "600", "root:root"
-    other = encryption_of(cluster.node(source.host))
-    for file in (facts.file, other.file if other is not None and source.current else None):
+    other = encryption_of(cluster.node(source.host)) if source.current else None
+    for file in (facts.file, other.file if other is not None else None):
         if file is not None and file.mode and file.owner:
             return file.mode, file.owner
     return "600", "root:root"

@@ -19,6 +19,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership as view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
+    backup_hint,
+    of_when,
+    restore_consent,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of, users_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import (
@@ -54,6 +59,7 @@ _OFFERS = {
         "etcd can be restored from the snapshot {path} on {host} from {when}: the whole cluster returns to that time, and all later "
         "changes are lost"
     ),
+    "archived": "no node has newer data of etcd. The cluster can return to the backup {path} from {when}: all later changes are lost",
     "snapshot": (
         "the data of etcd is lost. The cluster can continue with the snapshot {path} on {host} from {when}: all "
         "later changes are lost"
@@ -102,6 +108,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         **peer_args(node),
         "source": best.kind,
         "database": best.path,
+        "archived": best.is_archived,
         "source_revision": best.revision if is_earlier and not is_foreign else 0,
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
         "foreign": is_foreign,
@@ -112,7 +119,9 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     # Not refused here, because an earlier phase usually repairs them.
     args["certificates"] = _unusable(node, others if args["has_quorum"] else [], cluster)
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
-    if args["has_quorum"]:
+    if best.is_archived:
+        title = f"restore etcd on {node.name} from {of_when(cluster)}"
+    elif args["has_quorum"]:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
     return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
 
@@ -154,7 +163,9 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
     """The consent that names this source. Refuses without it, and says what would be lost."""
     node = best.node
     consent = CONSENT.replace("HOST", node.name)
-    if best.kind == "snapshot":
+    if best.is_archived:
+        consent = restore_consent(cluster)
+    elif best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
     if consent not in cluster.allow:
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
@@ -168,6 +179,7 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         kind = (
             "has_quorum" if view.reference(cluster) and any(f.code == "etcd.restore_asked" for f in findings) else kind
         )
+        kind = "archived" if best.is_archived and kind != "has_quorum" else kind
         offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
         raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}). What is known: {known}", consent)
     return consent
@@ -195,12 +207,12 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
         )
     if found is None and snapshot_only:
         raise Refuse(
-            "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
+            f"no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node{backup_hint(cluster)}"
         )
     if found is None:
         raise Refuse(
             "no etcd member has data with which it starts, and no snapshot was found: copy one to a control plane node, and set "
-            "kuberevive_etcd_snapshot to its path"
+            f"kuberevive_etcd_snapshot to its path{backup_hint(cluster)}"
         )
     return found
 
@@ -238,7 +250,8 @@ to another control plane node if not.
 
 If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database file or a
 snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the highest revision, or
-from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not offered again.
+from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not offered again. The backup of
+the run comes last, with the consent C(backup.restore=TIME).
 
 Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if the
 peer certificate of any member is.

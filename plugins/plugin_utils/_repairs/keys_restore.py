@@ -6,12 +6,15 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
     Cert,
+    cert_of_pem,
     embedded_cas,
     is_signed_by,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld, unheld_of_etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import READERS, with_unloaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -22,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import backup_hint, saved_file
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import ends_soon
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
     authority_of,
@@ -74,7 +78,12 @@ def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any
     unusable, own = damaged(node), ca_of(node, name)
     is_wrong = bool(key) and has_other(node, name, key)
     for file in files_of(node, name):
-        if file in unusable or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
+        # Without its certificate, a key that cannot be read is in no finding.
+        is_lost_too = own is None and file.role == "key" and not file.key and name != ACCOUNTS
+        is_lost_too = (
+            is_lost_too and any(each.name == name for each in unusable) and bool(_saved(node, cluster, file, key))
+        )
+        if file in unusable or is_lost_too or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
             # A damaged file was not loaded, and a CA's key is only read to sign.
             is_loaded = is_wrong and file.key and (name == ACCOUNTS or file.role == "certificate")
             retired = file.key if name == ACCOUNTS else own.sha256 if own is not None else ""
@@ -159,10 +168,26 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
     if file.role == "certificate" and own and (ca := next((c for c in embedded if c.public_sha256 == own.key), None)):
         return {"host": node.name, "source": "", "key": own.key, "ca": to_plain(ca)}
+    if saved := _saved(node, cluster, file, key):
+        return saved
     raise Refuse(
         f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
-        " restart the control plane before"
+        f" restart the control plane before{backup_hint(cluster)}"
     )
+
+
+def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+    """From the backup, unless what is left on any node shows that the key was replaced since."""
+    entry = saved_file(node, cluster, file.path)
+    left = {each.key for m in cluster.masters for each in files_of(m, file.name) if each.key and each.state == "ok"}
+    if entry is None or not entry.key or (entry.key != key if key else left and entry.key not in left):
+        return None
+    ca = None
+    if file.role == "certificate":
+        ca = cert_of_pem(file.name, "ca", FileFact(file.path, "ok", entry.size, content=entry.text))
+        if ca.state != "ok" or not (left or _belongs(ca, node, None)):
+            return None
+    return {"host": BACKUP, "source": file.path, "key": entry.key, "ca": to_plain(ca)}
 
 
 def _belongs(ca: Cert, node: Node, key: SharedFile | None) -> bool:
@@ -240,7 +265,8 @@ register(
 Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only written if it
 has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
 
-Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key.
+Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. The backup of the
+run comes last.
 
 If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the same
 wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,

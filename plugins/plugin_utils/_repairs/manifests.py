@@ -23,7 +23,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import of_when, saved, saved_file
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import lost_manifests
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import (
@@ -56,6 +58,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse(
             f"the address of {node.name} in its own certificates could not be determined: restore the manifests manually"
         )
+    if planned := _saved(node, cluster, lost, address):
+        return planned
     if len(cluster.masters) == 1 and "etcd" in lost:
         lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
     manifests, consent = [], ""
@@ -77,6 +81,30 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
     return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
+
+
+def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], address: str) -> Planned | None:
+    """From the backup, if no other node has one of them, and the node has neither moved nor been upgraded since."""
+    machine = saved(node, cluster)
+    if machine is None or address not in (each[1] for each in machine.addresses):
+        return None
+    has_peer = [any(m is not node and _file(m, component) for m in cluster.masters) for component in lost]
+    texts = "\n".join(each.text for each in machine.entries if each.form == "manifest")
+    version = kubelet_version(node, cluster).removeprefix("v")
+    is_same = all(pod.image in texts for pod in own_manifests(node).values()) and any(
+        known and version.startswith(known) for path, known in machine.programs.items() if path.endswith("/kubelet")
+    )
+    if all(has_peer) or not is_same or not all(saved_file(node, cluster, path) for path, __ in lost.values()):
+        return None
+    names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
+    if _GENERATED not in cluster.allow:
+        raise Refuse(f"{names} can only come from {of_when(cluster)}, without later changes", _GENERATED)
+    etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else {}
+    manifests = [
+        {"component": component, "path": path, "size": _size(node, path), "peer": "", "archived": True, "etcd": etcd}
+        for component, (path, __) in lost.items()
+    ]
+    return Planned(f"restore {names} from {of_when(cluster)}", {"manifests": manifests}, _GENERATED)
 
 
 def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
@@ -245,7 +273,8 @@ etcd if its data directory has no write-ahead log or its member is not in the cl
 variables that may contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else
 replaced with the consent C(config.revert).
 
-On the only control plane node, it is the newest backup with the same version and address: of an earlier run, or of C(kubeadm upgrade).
+On the only control plane node, it is the newest backup with the same version and address: the one that the run was given, one of
+an earlier run, or of C(kubeadm upgrade).
 Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest
 on the node. Later changes are lost, and the backup of a run has the fault that the run repaired. So this needs the consent
 C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them.

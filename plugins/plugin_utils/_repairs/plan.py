@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     clock_problem,
     exclusion,
-    was_reset,
+    is_blank,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import named_twice
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
@@ -75,8 +75,8 @@ def _decide_all(
     refusals: list[Refusal] = []
     for (host, kind), grouped in wanted.items():
         node = cluster.node(host)
-        if was_reset(node):
-            continue  # reported by a finding of its own; a partial repair would not make it a node again
+        if is_blank(node) and kind != "node_rebuild":
+            continue  # a partial repair would not make it a node again
         try:
             steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
         except Refuse as first:
@@ -137,7 +137,7 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
 
 def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> None:
     """Refuses if no step of that kind may be applied to this node, independent of its findings."""
-    if not node.reachable:
+    if not node.reachable and not node.is_bare:
         raise Refuse(f"this node is unreachable: {node.why}")
     other = _foreign_node(cluster)
     if other is not None:

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import or_backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
@@ -221,7 +222,7 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     args = {"paths": paths, "peers": donors(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
     args |= {"unheld": unheld(node, cluster), "secret": [each.file.path for each in secret]}
     args["cut"] = [each.file.path for each in lost if each.file.state == "torn"]
-    return Planned(f"copy {briefly(paths)} from the other control plane nodes", args)
+    return Planned(f"copy {briefly(paths)} from the other control plane nodes{or_backup(cluster)}", args)
 
 
 def _effect_files(node: Node, args: Mapping[str, Any]) -> Node:

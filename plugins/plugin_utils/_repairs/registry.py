@@ -31,7 +31,7 @@ __all__ = [
 # The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is started
 # again, lost etcd members must be kept from starting.
 PHASES = (
-    *("etcd_hold", "host", "runtime", "pki_identity", "pki_trust", "pki", "kubelet", "etcd"),
+    *("rebuild", "etcd_hold", "host", "runtime", "pki_identity", "pki_trust", "pki", "kubelet", "etcd"),
     *("apiserver_encryption", "apiserver", "rbac", "controllers", "kubelet_serving"),
 )
 

@@ -6,16 +6,19 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.pod_needs import COPY_SECRET, with_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Case,
     Planned,
     Refuse,
     StepKind,
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import of_when, or_backup, saved_file
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swaps_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
@@ -28,7 +31,21 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__: list[str] = []
 
 
+_OF_ETCD = "etcd.unit_damaged"
+
+
 def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if any(finding.code == _OF_ETCD for finding in findings):
+        etcd = facts_of(node, EtcdFacts)
+        args = {
+            "paths": list(etcd.empty_files),
+            "peers": [],
+            "cut": [],
+            "useless": False,
+            "swaps": {},
+            "held": [etcd.unit],
+        }
+        return Planned(f"restore {briefly(etcd.empty_files)} from {of_when(cluster)}", args)
     files = damaged_units(node, cluster)
     paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
     if local and COPY_SECRET not in cluster.allow:
@@ -46,11 +63,20 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         "useless": facts_of(node, KubeletFacts).standalone == "now",
     }
     # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
-    return Planned(f"copy {briefly(paths)} from the other nodes", {**args, "unheld": unheld(node, cluster)})
+    return Planned(
+        f"copy {briefly(paths)} from the other nodes{or_backup(cluster)}", {**args, "unheld": unheld(node, cluster)}
+    )
+
+
+def _is_saved(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """The files of other members have their own names and certificates."""
+    return all(saved_file(node, cluster, path) for path in facts_of(node, EtcdFacts).empty_files)
 
 
 def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
     """A damaged unit also names the wrong files for the kubelet, so what it needs then is not predicted."""
+    if args.get("held"):
+        return replace(node, etcd=None, sections={**node.sections, "etcd": "its settings would be restored"})
     names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
     if node.host is not None:
         units = (replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in node.host.units)
@@ -67,14 +93,16 @@ register(
         15,
         _plan_units,
         _effect_units,
-        answers=("host.unit_damaged",),
-        leads_to=("runtime", "kubelet"),
+        answers=("host.unit_damaged", Case(_OF_ETCD, when=_is_saved)),
+        leads_to=("runtime", "kubelet", "etcd"),
         undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
         doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 
 Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the name and
 addresses of this node, and needs the consent C(kubelet.copy_secret_file).
 
+What no other node has comes from the backup of the run, and so do the settings of etcd, which is
+held until its data was judged.
 A kubelet that was started without its flags is stopped;
 M(kuberevive.cluster.kubelet_start) starts it again.
 """,

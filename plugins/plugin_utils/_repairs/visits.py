@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement, Step
 
@@ -24,6 +25,13 @@ _CODES_OF = {
 # Phases that visit all their hosts after such a step: kubelets may wait for changes that are lost, or have what old keys signed.
 _AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 _ALL_AFTER = {"etcd_quorum_restore": ("controllers",), "keys_restore": _AFTER_KEYS, "ca_renew": _AFTER_KEYS}
+_AFTER_RESTORE = (
+    "etcd",
+    "apiserver",
+    "rbac",
+    "controllers",
+    "kubelet_serving",
+)  # which may follow a rebuild from a backup
 _OF_MASTERS = ("pki", "etcd", "apiserver", "rbac")  # phases to which no step leads a worker
 
 _NOT_VISITED = ("host.unreachable", "host.distribution")  # hosts that no repair ever visits
@@ -43,6 +51,10 @@ def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collecti
         led = [s.host for s in judgement.steps if phase in registry.KINDS[s.kind].leads_to]
         led += [host for s in judgement.steps if s.phase == phase for host in _left_behind(s)]
         if any(phase in _ALL_AFTER.get(s.kind, ()) for s in judgement.steps):
+            led += [o.host for o in judgement.outcomes]
+        if phase in _AFTER_RESTORE and any(
+            s.kind == "node_rebuild" and s.args["source"] == BACKUP for s in judgement.steps
+        ):
             led += [o.host for o in judgement.outcomes]
         hosts += [host for host in led if phase not in _OF_MASTERS or host not in workers]
         hosts += [f.host for f in judgement.findings if f.repair and registry.KINDS[f.repair].phase == phase]

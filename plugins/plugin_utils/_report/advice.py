@@ -66,7 +66,7 @@ _ADVICE = {
     ),
     "kubelet.": Advice(_LOG),
     "kubelet.node_reset": Advice(
-        "join it again, with what this prints on a working control plane node",
+        "give the run a backup, or join it again with what this prints on a working control plane node",
         "kubeadm token create --print-join-command",
     ),
     "kubelet.version_too_new": Advice("install the kubelet of the control plane's version", "kubelet --version"),

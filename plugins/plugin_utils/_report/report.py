@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_ch
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import playbook_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import last_backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.coverage import coverage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
@@ -155,6 +156,7 @@ def save(
         "ending": ending,
         "nodes": nodes(cluster.hosts),
         "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
+        "last_backup": {"made": last[0].isoformat(), "location": last[1]} if (last := last_backup(cluster)) else None,
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "changes": to_plain(what_changed(judgement, cluster)),
         "could_not_tell": to_plain(judgement.unknown),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import last_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.changes_text import as_section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import PLAN, Entry, Section, Writer
@@ -27,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.termina
     Paint,
     command,
     filled,
+    plain,
     printed,
     wrapped,
 )
@@ -79,8 +81,10 @@ def as_text(
     if show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]:
         first = next_steps(judgement, cluster, done, inside, again)[:1]
         lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
+    if show == "diagnosis":
+        lines += [Line(""), *map(Line, filled(plain(last_line(cluster)), columns))]
     if is_last:
-        lines += [Line(""), Line(verdict(judgement, cluster), tone(judgement))]
+        lines += [*[Line("")] * (show != "diagnosis"), Line(verdict(judgement, cluster), tone(judgement))]
     if has_plan:
         return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
     return printed([*lines, Line("")], paint)

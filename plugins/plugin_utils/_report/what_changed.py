@@ -24,6 +24,7 @@ _SOURCES = {
     "mirror_pod": "the pod that was last ready",
     "container": "the container that still runs",
     "backup": "the backup {}",
+    "archive": "the backup {}",
     "configmap": "the ConfigMap {}",
     "peer": "that of {}",
 }

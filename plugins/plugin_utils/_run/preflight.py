@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import nearest, typed, wrong
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import RESTORE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     EXPECTED_DOWN,
     briefly,
@@ -117,9 +118,17 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
                     f"kuberevive_allow contains {name!r}: write {forms[word]} with a run that {mention('runs')} lists"
                 )
             continue
+        if forms.get(word) == RESTORE:
+            if not re.fullmatch(r"[0-9]{8}T[0-9]{6}Z", value):
+                found.append(
+                    f"kuberevive_allow contains {name!r}: write {RESTORE} with the time in the name of the archive"
+                )
+            continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
-        among: tuple[str, ...] = ("masters", "workers") if word in ("host.gone", "node.gone") else ("masters",)
-        among += ("etcd",) if groups.get("etcd") and word.startswith(("etcd.", "host.")) else ()
+        among: tuple[str, ...] = (
+            ("masters", "workers") if word in ("host.gone", "node.gone", "node.rebuild") else ("masters",)
+        )
+        among += ("etcd",) if groups.get("etcd") and word.startswith(("etcd.", "host.", "node.rebuild")) else ()
         if word in forms and (named is None or not any(named[1] in groups.get(group, ()) for group in among)):
             which = " or ".join(map(repr, among))
             found.append(f"kuberevive_allow contains {name!r}: write {forms[word]} with a host of the group {which}")

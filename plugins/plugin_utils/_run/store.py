@@ -26,6 +26,7 @@ from urllib.parse import quote
 
 from ansible import constants
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
@@ -187,6 +188,15 @@ class RunStore:
         """The newest such proof, or None."""
         path = self.directory / "encryption"
         return from_plain(EncryptionProof, json.loads(path.read_text(encoding="utf-8"))) if path.exists() else None
+
+    def put_backup(self, backup: Backup) -> None:
+        """Remember the archive that this run may use: its place and its index, which has no secret."""
+        self.put_note("backup", backup)
+
+    def backup(self) -> Backup | None:
+        """The same; None: the run has none."""
+        found: Backup | None = self.note("backup")
+        return found
 
     def _add(self, folder: str, data: Step | StepReport | Wait) -> None:
         stamp = datetime.now(timezone.utc).strftime(_STAMP)

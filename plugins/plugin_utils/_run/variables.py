@@ -20,14 +20,14 @@ _PREFIX = "kuberevive_"
 VARIABLES = {
     _PREFIX + name: kind
     for kind, names in {
-        "list": "allow control_plane_groups etcd_groups expected_down undo worker_groups",
-        "bool": "anonymous_auth canary_pods etcd_compare etcd_restore evidence renew_all",
+        "list": "allow backup_recipients control_plane_groups etcd_groups expected_down undo worker_groups",
+        "bool": "anonymous_auth backup_images backup_needed canary_pods etcd_compare etcd_restore evidence renew_all",
         "days": "renew_within",
         "seconds": "max_clock_skew settle_seconds",
-        "count": "keep_runs",
+        "count": "backup_keep_days backup_keep_weeks keep_runs",
         "factor": "time_factor",
-        "text": "break_lock etcd_snapshot fresh_snapshot inventory known_hosts kubeconfig kubelet_config "
-        "kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
+        "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts kubeconfig "
+        "kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
     }.items()
     for name in names.split()
 }

@@ -2,7 +2,8 @@
 # A verified snapshot of etcd at a healthy member, not older than ten minutes.
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY; KR_ARG_DB_SIZE: bytes, as the member says.
 # KR_ARG_OWN: the path of one that the operator has made.
-# Optional: db_size own peer_ca peer_cert peer_endpoint peer_key
+# KR_ARG_INTO: a directory for a new one, which is no part of the run's backups.
+# Optional: db_size into own peer_ca peer_cert peer_endpoint peer_key
 
 KR_CUT="it ends before its checksum"
 
@@ -51,7 +52,7 @@ kr_by_gateway() {
       END { close("base64 -d") }' >"$KR_PART"
 }
 
-kr_saved_so_far() { kr_largest /var/lib/kuberevive/*/etcd-snapshot.db.part*; }
+kr_saved_so_far() { kr_largest /var/lib/kuberevive/*/etcd-snapshot.db.part* "${KR_PART:-/-}"*; }
 
 # kr_save WAY FUNCTION: a proven snapshot in KR_PART, or nothing, and the reason in KR_REASONS.
 kr_save() {
@@ -66,8 +67,10 @@ kr_save() {
   return 1
 }
 
+[ -z "${KR_ARG_INTO:-}" ] || KR_NO_JOURNAL=1 KR_BACKUP=$KR_ARG_INTO
 kr_alone etcd_snapshot 320 kr_saved_so_far # the other run's is good for this one, too
 for kr_old in "${KR_ARG_OWN:-}" /var/lib/kuberevive/*/etcd-snapshot.db; do
+  [ -z "${KR_ARG_INTO:-}" ] || break
   kr_age=$(stat -L -c %Y "$kr_old" 2>/dev/null) && kr_age=$(($(date +%s) - kr_age)) || continue
   # One from the future was written before the clock was set back, at an unknown time.
   if [ "$kr_age" -ge 0 ] && [ "$kr_age" -lt 600 ] && kr_proven "$kr_old"; then
@@ -94,13 +97,15 @@ kr_stay=$((${kr_all:-0} / 10 > 2 * kr_db ? ${kr_all:-0} / 10 : 2 * kr_db))
 # Below 15 %, the kubelet deletes images and evicts pods, unless it is set up otherwise: as on a disk that is there now.
 kr_mark=$((${kr_all:-0} * 15 / 100)) kr_idle=$(kr_df "$kr_v" 4)
 [ "${kr_idle:-0}" -lt "$kr_mark" ] || [ "$kr_stay" -ge "$kr_mark" ] || kr_stay=$kr_mark
-kr_room "$kr_v" "$kr_db" "$kr_stay" "an etcd snapshot" \
-  "or save one on another disk of $(uname -n), and within ten minutes run again with -e kuberevive_fresh_snapshot=PATH"
+kr_or="or save one on another disk of $(uname -n), and within ten minutes run again"
+kr_or="$kr_or with -e kuberevive_fresh_snapshot=PATH"
+[ -z "${KR_ARG_INTO:-}" ] || kr_or=
+kr_room "$kr_v" "$kr_db" "$kr_stay" "an etcd snapshot" "$kr_or"
 kr_s=$kr_v/etcd-snapshot.db KR_REASONS=
 KR_PART=$kr_s.part
 { kr_find_etcdctl && kr_save "with etcdctl" kr_by_etcdctl; } || kr_save "through the gateway" kr_by_gateway ||
   kr_fail "no etcd snapshot could be saved, so the repair stops here$KR_REASONS"
-kr_bulk "etcd snapshot" 0 kr_flush "$KR_PART"
+[ -n "${KR_ARG_INTO:-}" ] || kr_bulk "etcd snapshot" 0 kr_flush "$KR_PART"
 mv "$KR_PART" "$kr_s" || kr_fail "could not save the snapshot as $kr_s"
 kr_journal "snapshot $kr_s"
 kr_did "saved and verified an etcd snapshot: $kr_s ($(kr_mib $((kr_size / 1024))))"

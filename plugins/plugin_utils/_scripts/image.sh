@@ -5,6 +5,7 @@
 # load    the images in KR_ARG_FILE into the store; KR_ARG_ONLY: of a held manifest; no others have to follow
 #         KR_ARG_OWN: an image of an application that the node had before; it is not pinned
 # replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile, unless the manifest is held
+# pull    KR_ARG_IMAGE from its registry, unless it is there; a failure is only noted
 # trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
 # finish  notes that all images are copied that can be
 # drop    takes KR_ARG_FILE away
@@ -109,6 +110,12 @@ kr_load() {
   [ -n "${KR_ARG_OWN:-}" ] || kr_rt_keep "$KR_ARG_IMAGE" >/dev/null 2>&1 || kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
+}
+
+kr_pull() {
+  ! kr_there || return 0
+  if kr_said=$(kr_rt_pull "$KR_ARG_IMAGE" 2>&1); then kr_did "pulled $KR_ARG_IMAGE"
+  else kr_note "$KR_ARG_IMAGE could not be pulled: $(printf '%s\n' "$kr_said" | tail -n 1 | cut -c1-200)"; fi
 }
 
 kr_list_users() {

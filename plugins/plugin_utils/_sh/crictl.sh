@@ -8,3 +8,4 @@ kr_cri_running() { kr_cri ps -q --name "^$1\$" --state Running --label io.kubern
 kr_cri_stop() { kr_cri stop -t 30 "$1" >/dev/null; }
 kr_cri_containers() { kr_cri pods -q && kr_cri ps -aq; }
 kr_cri_images() { kr_cri images | awk 'NR > 1 { print $1 ":" $2 }'; }
+kr_cri_pull() { kr_limit 600 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" pull "$1" </dev/null; }

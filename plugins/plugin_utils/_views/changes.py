@@ -8,6 +8,7 @@ from functools import partial
 from typing import Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History, Peer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import saved
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import (
     Difference,
     differences,
@@ -25,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 __all__ = ["Changes", "ConfigFile", "Difference", "Event", "Reference", "changes_of", "files_of"]
 
-Source = Literal["mirror_pod", "container", "backup", "configmap", "peer"]
+Source = Literal["mirror_pod", "container", "backup", "configmap", "peer", "archive"]
 _OF_EACH_NODE = ("address", "containerRuntimeEndpoint", "resolvConf")  # installers add them to what the ConfigMap says
 _STEP = 5  # seconds between our backup of a file and the writing of the new one
 _HELD = "/kuberevive-held/"  # a manifest there was moved by a repair, which is no edit
@@ -97,6 +98,7 @@ def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
         *_own_past(history, component, texts),
         *(backup for backup, is_fresh in backups if is_fresh),
         *_of_peer(cluster, node, history.peers.get(component), texts),
+        *_of_archive(cluster, node, component, texts),
         *(_of_configmap(history, texts) if component == "kubelet" else ()),
         *(backup for backup, is_fresh in backups if not is_fresh),
     )
@@ -199,6 +201,35 @@ def _of_peer(cluster: Cluster, node: Node, peer: Peer | None, files: list[Config
             compared.append(file.path)
             added.append(file.path)
     yield Reference("peer", peer.host, tuple(compared), tuple(found), added=tuple(added))
+
+
+def _of_archive(cluster: Cluster, node: Node, component: str, files: list[ConfigFile]) -> Iterator[Reference]:
+    """The backup of this run. Not after an upgrade of the component, whose changes are no mistake."""
+    machine = saved(node, cluster)
+    if cluster.backup is None or machine is None:
+        return
+    made = int(cluster.backup.index.made.timestamp())
+    if any(
+        each.at > made and each.old for each in (node.history.packages if node.history else ()) if "kube" in each.name
+    ):
+        return
+    own = {
+        each.path: each
+        for each in machine.entries
+        if each.part == component and each.form not in ("", "other") and each.text
+    }
+    known = {file.path: entry for file in files if (entry := own.get(machine.resolved(file.path)))}
+    added = [
+        f.path for f in files if not machine.file(f.path) and f.state == "ok" and f.form == "unit" and f.changed > made
+    ]
+    found = (
+        each
+        for f in files
+        if f.path in known or f.path in added
+        for each in differences(f, known[f.path].text if f.path in known else "")
+    )
+    if known:
+        yield Reference("archive", cluster.backup.name, (*known, *added), tuple(found), made, tuple(added))
 
 
 def _of_configmap(history: History, files: list[ConfigFile]) -> Iterator[Reference]:

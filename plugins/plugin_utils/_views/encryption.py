@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
     Candidate,
     EncryptionFacts,
@@ -145,7 +146,8 @@ def truth(cluster: Cluster) -> Truth:
             why=f"none of the keys that were read decrypts {proof.closed_count} records, and not all keys were read: {unread}"
         )
     good = [c for c in proof.candidates if c.rules and not c.union and covers(c.rules, (*proof.opened, *proof.others))]
-    for group in ([c for c in good if c.current], [c for c in good if not c.current]):
+    earlier = [c for c in good if not c.current and c.host != BACKUP]
+    for group in ([c for c in good if c.current], earlier, [c for c in good if c.host == BACKUP]):
         meanings = {meaning(c.rules): c for c in group}
         if len(meanings) == 1:
             return Truth(group[0])

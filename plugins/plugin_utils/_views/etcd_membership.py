@@ -119,7 +119,7 @@ def condition(node: Node, cluster: Cluster) -> Condition:
     if not facts.here:
         return _without_manifest(node, facts, cluster)
     if facts.data_unreadable:
-        return Condition(node, "unknown", (f"{facts.data_dir}: {facts.data_unreadable}",))
+        return Condition(node, "unknown", (f"{facts.data_dir or 'its data directory'}: {facts.data_unreadable}",))
     if not facts.parses:
         why = "is not a valid Pod" if facts.manifest is not None else "lacks the member's name, data directory or peers"
         return Condition(node, "unknown", (f"{facts.source} {why}",))

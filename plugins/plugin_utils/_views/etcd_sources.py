@@ -42,6 +42,7 @@ class Source:
     newest: int = 0  # the highest revision that is known of any data of this cluster
     later: str = ""  # a node whose data, of an unknown revision, was written later
     ahead: str = ""  # whose write-ahead log has committed entries that this lacks, in words
+    is_archived: bool = False  # a snapshot in the backup of this run, which is copied to that node
 
     @property
     def lacks(self) -> str:
@@ -58,6 +59,8 @@ class Source:
         revision = f"revision {self.revision}" if self.revision else "revision unknown"
         if self.kind != "snapshot" and (end := facts_of(self.node, EtcdFacts).wal_end):
             revision += f" (WAL: {end})"
+        if self.is_archived:
+            return f"backup {self.path}: {revision}, made {self.when}; {self.lacks}"
         return f"{self.node.name}: {self.kind} {self.path}: {revision}, written {self.when}; {self.lacks}"
 
 
@@ -78,14 +81,18 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
         if node.reachable and node.etcd
         for each in _of(node, cluster, snapshot_only)
     ]
+    found += _archived(cluster)
     named = any(node.etcd.snapshot_named and node.etcd.snapshots for node in cluster.etcd_hosts if node.etcd)
     if named:  # the operator has chosen among the files
-        found = [each for each in found if each.kind != "database"]
+        found = [each for each in found if each.kind != "database" and not each.is_archived]
     trusted = [each for each in found if each.kind != "snapshot" and each.revision and not _is_behind(each, cluster)]
     own = [each for each in found if not _is_of_earlier_cluster(each, trusted)]
     highest = max((each.revision for each in own if each.kind != "member"), default=0)
     newest = max((*_known(cluster), *(each.revision for each in own)), default=0)
     found.sort(key=lambda each: (each in own, *_rank(each, highest, cluster)), reverse=True)
+    # Whatever is on a node comes before the backup, unless it is known to be older.
+    newer = [each for each in found if not each.is_archived and each in own and not _is_older(each, cluster)]
+    found.sort(key=lambda each: cluster.backup is not None and each not in newer)
     if chosen := next((each for each in found if _is_chosen(each, found[0], highest, cluster)), None):
         found.sort(key=lambda each: each is not chosen)
     return tuple(
@@ -98,6 +105,26 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
         )
         for each in found
     )
+
+
+def _archived(cluster: Cluster) -> list[Source]:
+    node = next((n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.parses), None)
+    if cluster.backup is None or node is None:
+        return []
+    index = cluster.backup.index
+    return [
+        Source(
+            node, "snapshot", cluster.backup.name, index.proof.revision, int(index.made.timestamp()), is_archived=True
+        )
+    ]
+
+
+def _is_older(source: Source, cluster: Cluster) -> bool:
+    """Than the backup."""
+    index = cluster.backup.index if cluster.backup is not None else None
+    if index is None:
+        return False
+    return source.revision < index.proof.revision if source.revision else source.written < index.made.timestamp()
 
 
 def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> bool:

@@ -20,11 +20,14 @@ __all__ = [
     "exclusion",
     "expected_down",
     "gone_consent",
+    "is_blank",
     "is_critical",
     "is_gone",
+    "is_half_rebuilt",
     "is_low",
     "is_short_of_room",
     "lacks_inodes",
+    "lost_etcd_setup",
     "max_skew",
     "usual_skew",
     "was_reset",
@@ -150,3 +153,21 @@ def was_reset(node: Node) -> bool:
         return False
     parts = (kubelet.kubeconfig, kubelet.config, kubelet.client, kubelet.ca)
     return all(part is not None and part.state == "missing" for part in parts)
+
+
+def is_blank(node: Node) -> bool:
+    """Whether it needs all files of a node: it was reset or installed again, or their rebuild was interrupted."""
+    return node.is_bare or was_reset(node) or is_half_rebuilt(node) or lost_etcd_setup(node)
+
+
+def is_half_rebuilt(node: Node) -> bool:
+    """Whether a run has begun to write them."""
+    return node.host is not None and any(each.name == "rebuild" for each in node.host.unfinished)
+
+
+def lost_etcd_setup(node: Node) -> bool:
+    """Whether a host of the group etcd has neither the settings of a member, nor its certificates, nor its data."""
+    if node.groups != ("etcd",) or node.listed_as or node.etcd is None or node.pki is None:
+        return False
+    has_data = node.etcd.data_there or node.etcd.data_unreadable or node.etcd.listening
+    return not (node.etcd.parses or has_data or any(cert.state == "ok" for cert in node.pki.certs))

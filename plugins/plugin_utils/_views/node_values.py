@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["as_own", "is_own_value", "swapped", "swaps_of"]
+__all__ = ["address_swaps", "as_own", "is_own_value", "swapped", "swaps_of", "without_own_values"]
 
 # Their values cannot be derived from those of a peer. With a variable's or a setting's name for each flag.
 _OWN = (
@@ -58,6 +58,13 @@ def swapped(text: str, swaps: Mapping[str, str]) -> str:
     return "\n".join(map(adapted, text.split("\n")))
 
 
+def without_own_values(text: str) -> str:
+    """A kubelet's flags or settings without those that only the node that has them may have."""
+    flags = "|".join(name for name in _OWN if name.islower() and not name.startswith("initial"))
+    text = re.sub(rf"--({flags})[= ][^\s\"']*", "", text)
+    return re.sub(r"(?m)^(podCIDR|providerID|reservedSystemCPUs):.*\n", "", text)
+
+
 def _with_server(text: str, file: ConfigFile, peer: Node, node: Node) -> str:
     """The kubelet of a control plane node may use its own API server. All others use that of the administrator."""
     own, theirs = _SERVER.search(file.text), _SERVER.search(text)
@@ -79,12 +86,18 @@ def swaps_of(peer: Node, node: Node) -> dict[str, str]:
         return {}
     theirs, ours = ([each for each in k.addresses if each[1] not in k.floating] for k in (peer.kubelet, node.kubelet))
     swaps = {peer.kubelet.hostname: node.kubelet.hostname, peer.kubelet.node_name: node.kubelet.node_name}
+    return {old: new for old, new in (swaps | address_swaps(theirs, ours)).items() if old and new and old != new}
+
+
+def address_swaps(theirs: Iterable[Sequence[str]], ours: Collection[Sequence[str]]) -> dict[str, str]:
+    """For each of their addresses the most similar of ours. Both are pairs of interface and address."""
+    swaps = {}
     for interface, address in theirs:
         alike = [
             (_in_common(own, address), on == interface, own) for on, own in ours if (":" in own) == (":" in address)
         ]
         swaps[address] = max(alike)[2] if alike else address
-    return {old: new for old, new in swaps.items() if old and new and old != new}
+    return swaps
 
 
 def _in_common(one: str, other: str) -> int:

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History, Peer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import CONTROL_PLANE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import broken
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_blank
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.recent import recent_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
 
@@ -22,7 +23,7 @@ def troubled(cluster: Cluster, findings: Collection[Finding]) -> list[str]:
     nodes = (
         n
         for n in (*cluster.masters, *cluster.etcd_only, *cluster.workers)
-        if n.name in hosts and n.reachable and not n.distribution
+        if n.name in hosts and n.reachable and not n.distribution and not is_blank(n)
     )
     return [node.name for node in nodes if node.name in critical or broken(cluster, node)]
 

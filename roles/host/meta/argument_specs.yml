@@ -6,3 +6,7 @@ argument_specs:
     description:
       - Inspects the node and runs the due repairs of layer host.
     options: {}
+  rebuild:
+    short_description: Give a node that was reset or installed again its files
+    author: The Kuberevive engineers
+    options: {}

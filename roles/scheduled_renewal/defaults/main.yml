@@ -31,5 +31,7 @@ scheduled_renewal_timers:
   renew:
     on_calendar: weekly
     randomized_delay: 4h
+# Variables of backup.yml, at least kuberevive_backup_recipients. If there are any, a daily job "backup" is added (docs/backup.md).
+scheduled_renewal_backup: {}
 # Run jobs in a systemd sandbox. Set to false only where namespaces are not allowed, as in some containers.
 scheduled_renewal_hardening: true

@@ -69,6 +69,10 @@ argument_specs:
           renew:
             on_calendar: weekly
             randomized_delay: 4h
+      scheduled_renewal_backup:
+        description: Variables of C(backup.yml), at least C(kuberevive_backup_recipients). If there are any, a daily job C(backup) is added.
+        type: dict
+        default: {}
       scheduled_renewal_hardening:
         description: Run jobs in a systemd sandbox.
         type: bool

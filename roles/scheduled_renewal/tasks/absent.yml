@@ -13,7 +13,7 @@
   ansible.builtin.systemd_service:
     name: "kuberevive-run@{{ scheduled_renewal_item }}.service"
     state: stopped
-  loop: "{{ scheduled_renewal_jobs.keys() | list }}"
+  loop: "{{ __scheduled_renewal_jobs.keys() | list }}"
   loop_control:
     loop_var: scheduled_renewal_item
   when: scheduled_renewal_service_seen.stat.exists

@@ -53,6 +53,13 @@
     umask: "0022" # readable by the user
   vars: *interpreter
 
+- name: Install the library for S3
+  ansible.builtin.pip:
+    name: boto3==1.45.10
+    virtualenv: "{{ scheduled_renewal_home }}/venv"
+    umask: "0022"
+  when: __scheduled_renewal_backup_location.startswith('s3://')
+
 - name: Package the collection
   ansible.builtin.command:
     argv: ["{{ ansible_playbook_python }}", "{{ role_path }}/files/pack.py", "{{ role_path }}"]

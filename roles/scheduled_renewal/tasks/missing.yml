@@ -10,7 +10,7 @@
       - --validate
       - "{{ scheduled_renewal_item }}"
     chdir: /
-  loop: "{{ scheduled_renewal_jobs.keys() | list }}"
+  loop: "{{ __scheduled_renewal_jobs.keys() | list }}"
   loop_control:
     loop_var: scheduled_renewal_item
   register: scheduled_renewal_validated

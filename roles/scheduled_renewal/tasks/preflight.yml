@@ -36,16 +36,29 @@
 
 - name: Assert that every timer has a job
   ansible.builtin.assert:
-    that: scheduled_renewal_timers.keys() | difference(scheduled_renewal_jobs.keys()) | length == 0
+    that: __scheduled_renewal_timers.keys() | difference(__scheduled_renewal_jobs.keys()) | length == 0
     fail_msg: >-
-      Nothing was done: scheduled_renewal_timers contains {{ scheduled_renewal_timers.keys() | difference(scheduled_renewal_jobs.keys())
+      Nothing was done: scheduled_renewal_timers contains {{ __scheduled_renewal_timers.keys() | difference(__scheduled_renewal_jobs.keys())
       | join(', ') }}, but scheduled_renewal_jobs does not
     quiet: true
+
+- name: Assert that the backup job has a public key, and no private one
+  ansible.builtin.assert:
+    that:
+      - scheduled_renewal_backup.kuberevive_backup_recipients | default('') | length > 0
+      - "'kuberevive_backup_key' not in scheduled_renewal_backup"
+      - scheduled_renewal_backup | to_json is not search('AGE-SECRET-KEY|PRIVATE KEY')
+      - __scheduled_renewal_backup_location is match('/|s3://')
+    fail_msg: >-
+      Nothing was done: scheduled_renewal_backup needs public keys in kuberevive_backup_recipients, and must not contain a private key.
+      Its kuberevive_backup is an absolute path or s3://BUCKET/PREFIX
+    quiet: true
+  when: scheduled_renewal_backup | length > 0
 
 - name: Validate the timer schedules
   ansible.builtin.command:
     argv: [systemd-analyze, calendar, "{{ scheduled_renewal_item.value.on_calendar }}"]
-  loop: "{{ scheduled_renewal_timers | dict2items if scheduled_renewal_state == 'present' else [] }}"
+  loop: "{{ __scheduled_renewal_timers | dict2items if scheduled_renewal_state == 'present' else [] }}"
   loop_control:
     loop_var: scheduled_renewal_item
     label: "{{ scheduled_renewal_item.key }}: {{ scheduled_renewal_item.value.on_calendar }}"

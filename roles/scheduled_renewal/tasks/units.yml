@@ -15,7 +15,7 @@
     owner: root
     group: root
     mode: "0644"
-  loop: "{{ scheduled_renewal_timers | dict2items }}"
+  loop: "{{ __scheduled_renewal_timers | dict2items }}"
   loop_control:
     loop_var: scheduled_renewal_item
     label: "{{ scheduled_renewal_item.key }}"
@@ -24,7 +24,7 @@
 - name: Remove obsolete timers
   ansible.builtin.include_tasks: timers_absent.yml
   vars:
-    __scheduled_renewal_timers_kept: "{{ scheduled_renewal_timers.keys() | map('regex_replace', '^(.*)$', 'kuberevive-run@\\1.timer') | list }}"
+    __scheduled_renewal_timers_kept: "{{ __scheduled_renewal_timers.keys() | map('regex_replace', '^(.*)$', 'kuberevive-run@\\1.timer') | list }}"
 
 - name: Reload systemd
   ansible.builtin.systemd_service:
@@ -36,6 +36,6 @@
     name: "kuberevive-run@{{ scheduled_renewal_item }}.timer"
     enabled: true
     state: "{{ 'restarted' if scheduled_renewal_timer_files is changed else 'started' }}"
-  loop: "{{ scheduled_renewal_timers.keys() | list }}"
+  loop: "{{ __scheduled_renewal_timers.keys() | list }}"
   loop_control:
     loop_var: scheduled_renewal_item

@@ -22,6 +22,22 @@ kuberevive_expected_down: [] # noqa: var-naming[no-role-prefix]
 kuberevive_undo: [] # noqa: var-naming[no-role-prefix]
 # For how many runs a node keeps the backups.
 kuberevive_keep_runs: 10 # noqa: var-naming[no-role-prefix]
+# Directory of the controller, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
+kuberevive_backup: "~/kuberevive-backups" # noqa: var-naming[no-role-prefix]
+# URL of storage with the API of S3 that is not that of Amazon.
+kuberevive_backup_endpoint: "" # noqa: var-naming[no-role-prefix]
+# Public keys that a backup is encrypted for, or files that contain them.
+kuberevive_backup_recipients: [] # noqa: var-naming[no-role-prefix]
+# File with the private key. With it, repairs use the backup as one more source.
+kuberevive_backup_key: "" # noqa: var-naming[no-role-prefix]
+# Whether a repair stops if it has no backup.
+kuberevive_backup_needed: false # noqa: var-naming[no-role-prefix]
+# Whether a backup includes the images of the control plane.
+kuberevive_backup_images: false # noqa: var-naming[no-role-prefix]
+# Of so many days with a proven backup, the last one is kept.
+kuberevive_backup_keep_days: 7 # noqa: var-naming[no-role-prefix]
+# Of so many weeks with a proven backup, the last one is kept.
+kuberevive_backup_keep_weeks: 4 # noqa: var-naming[no-role-prefix]
 # Id of another run that was killed while it repaired the cluster: its lock is removed.
 kuberevive_break_lock: "" # noqa: var-naming[no-role-prefix]
 # Seconds for which an inspection can be reused, except what a step may have changed.

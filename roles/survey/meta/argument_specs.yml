@@ -54,6 +54,38 @@ argument_specs:
         type: list
         elements: str
         default: []
+      kuberevive_backup:
+        description: Directory of the controller, or s3://BUCKET/PREFIX, with the backups; to read one, also a single archive.
+        type: str
+        default: "~/kuberevive-backups"
+      kuberevive_backup_endpoint:
+        description: URL of storage with the API of S3 that is not that of Amazon.
+        type: str
+        default: ""
+      kuberevive_backup_recipients:
+        description: Public keys that a backup is encrypted for, or files that contain them.
+        type: raw
+        default: []
+      kuberevive_backup_key:
+        description: File with the private key. With it, repairs use the backup as one more source.
+        type: str
+        default: ""
+      kuberevive_backup_needed:
+        description: Whether a repair stops if it has no backup.
+        type: bool
+        default: false
+      kuberevive_backup_images:
+        description: Whether a backup includes the images of the control plane.
+        type: bool
+        default: false
+      kuberevive_backup_keep_days:
+        description: Of so many days with a proven backup, the last one is kept.
+        type: int
+        default: 7
+      kuberevive_backup_keep_weeks:
+        description: Of so many weeks with a proven backup, the last one is kept.
+        type: int
+        default: 4
       kuberevive_keep_runs:
         description: Number of runs whose backups a node keeps. They take at most 2 GiB and a tenth of the disk.
         type: int
@@ -68,6 +100,18 @@ argument_specs:
     options: *survey_options
   diagnose:
     short_description: Report what is wrong; fail if something is critical or a vital check has no result
+    author: The Kuberevive engineers
+    options: *survey_options
+  backup:
+    short_description: Make an encrypted backup of the cluster, and prove it
+    author: The Kuberevive engineers
+    options: *survey_options
+  backup_list:
+    short_description: List the backups
+    author: The Kuberevive engineers
+    options: *survey_options
+  backup_verify:
+    short_description: Read a backup to its end, and repeat its trial
     author: The Kuberevive engineers
     options: *survey_options
   canary:

@@ -9,6 +9,7 @@
   when: "'apiserver_encryption' in survey_phases"
   vars:
     survey_proof_age: "{{ survey_max_age }}"
+    survey_proof_waits: true
 
 - name: Evaluate the results
   kuberevive.cluster.judge:

@@ -22,7 +22,7 @@ def node(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Node]:
 
 
 RESTORE = {
-    "script": "etcd_files.sh etcd_keep.sh etcd_restore.sh",
+    "script": "etcd_files.sh etcd_keep.sh etcd_tools.sh etcd_restore.sh",
     "HOST": "m2",
     "RUNTIME": "docker",
     "BUMP": "1000000000",
@@ -251,6 +251,7 @@ def test_proven_data_that_a_power_cut_left_is_a_source(node: Node, shell: list[s
 
 
 CTR = """#!/bin/sh
+shift 2
 [ "$4" = mount ] || exit 0
 ! grep -qsxF "$6" "$0.used" || exit 1
 echo "$6" >>"$0.used"
@@ -265,7 +266,7 @@ def test_the_image_is_mounted_again_after_the_rehearsal(node: Node, shell: list[
     program(node.home / "bin" / "ctr", CTR.format(home=node.home))
     database = {**RESTORE, "SOURCE": "database", "DATABASE": f"{node.home}/etcd/member/snap/db", "NAME": "m2"}
     for rehearsal in ("tools", ""):
-        answer = node.run(shell, "", **database, REHEARSAL=rehearsal)
+        answer = node.run(shell, "", **{**database, "RUNTIME": "containerd"}, REHEARSAL=rehearsal)
         assert answer.returncode == 0, answer.stdout + answer.stderr
 
 

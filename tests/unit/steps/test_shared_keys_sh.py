@@ -209,7 +209,11 @@ def test_etcd_is_only_restarted_if_no_quorum_depends_on_it(serving: str, result:
     )
     work, step = (
         Work(members, "m3"),
-        planned("etcd_restart", {"quorum": {"own": m3, "others": [m1, m2], "needed": 2}}, "m3"),
+        planned(
+            "etcd_restart",
+            {"components": ["etcd"], "runtime": "", "quorum": {"own": m3, "others": [m1, m2], "needed": 2}},
+            "m3",
+        ),
     )
     try:
         list(etcd_restart.apply(work, step))

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import stage, unpacked, workplace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import (
     EtcdClient,
     PartFailed,
@@ -28,7 +30,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 
 __all__ = ["RESTART_CLIENTS", "apply"]
 
-_RESTORE = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_restore.sh"
+_RESTORE = (
+    "unit_hold.sh image_pin.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_tools.sh etcd_restore.sh"
+)
 RESTART_CLIENTS = (
     "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
     "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"
@@ -40,6 +44,17 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
     if why := step.args.get("certificates"):
         raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
+    if not step.args.get("archived"):
+        yield from _restore(work, step)
+        return
+    with workplace(work, "", "restore") as place:
+        path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
+        with unpacked(work) as unpacker:
+            stage(work, unpacker, unpacker.index.snapshot, path)
+        yield from _restore(work, replace(step, args={**step.args, "database": path}))
+
+
+def _restore(work: StepBase, step: Step) -> Iterator[Part]:
     yield from copy_held(work, step)
     etcd = EtcdClient(work, step.args)
     own = [str(step.args["peer_endpoint"])]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied, read, written
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.node_rebuild import PUT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swapped
@@ -17,6 +18,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """They are encrypted on the way, because a drop-in may have the password of a proxy."""
     texts = {path: own for path in step.args.get("local", ()) if (own := _adapted(work, path, step.args["swaps"]))}
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"] if path not in texts]
+    if step.args.get("held"):  # with its settings, it would start on a directory that may be empty
+        yield work.outcome(work.pipe(PUT, {"do": "hold", "held": step.args["held"]}), step.title)
     if step.args["useless"]:  # first: with whole files, the next run would not know that it runs without its flags
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_stop.sh", {}), step.title)
     for source in sources:

@@ -52,6 +52,8 @@ kr_rt_names() {
 }
 kr_rt_export() { kr_ctr 86400 images export "$2" "$1"; }
 kr_rt_import() { kr_ctr 86400 images import "$1"; }
+# Only the CRI plugin knows the mirrors and the credentials.
+kr_rt_pull() { if kr_cri_answers; then kr_cri_pull "$1"; else kr_ctr 600 images pull "$1"; fi; }
 kr_rt_tag() { kr_ctr 20 images tag "$1" "$2"; }
 kr_rt_extract() {
   kr_ctr 60 images mount "$1" "$2" >/dev/null 2>&1 || return 1

@@ -39,6 +39,7 @@ kr_rt_id() { kr_podman 20 images -q --no-trunc "$1" 2>/dev/null | grep '^sha256:
 kr_rt_names() { kr_podman 20 image inspect --format '{{range .RepoTags}}{{println .}}{{end}}' "$1" | grep .; }
 kr_rt_export() { kr_podman 86400 save -q --format docker-archive -o "$2" "$1"; }
 kr_rt_import() { kr_podman 86400 load -q -i "$1"; }
+kr_rt_pull() { kr_cri_pull "$1"; }
 kr_rt_tag() { kr_podman 20 tag "$1" "$2"; }
 kr_rt_extract() {
   kr_unstarted=$(kr_podman 60 create --pull never --network none "$1" none 2>/dev/null) || return 1

@@ -44,6 +44,7 @@ kr_rt_names() {
 }
 kr_rt_export() { kr_docker 86400 save -o "$2" "$1"; }
 kr_rt_import() { kr_docker 86400 load -i "$1"; }
+kr_rt_pull() { kr_docker 600 pull "$1"; }
 kr_rt_tag() { kr_docker 20 tag "$1" "$2"; }
 kr_rt_extract() {
   kr_unstarted=$(kr_docker 60 create "$1" none 2>/dev/null) || return 1

@@ -40,6 +40,8 @@ kr_rt_names() { false; }
 # kr_rt_export IMAGE FILE, kr_rt_import FILE: without a time limit, for kr_bulk.
 kr_rt_export() { false; }
 kr_rt_import() { false; }
+# kr_rt_pull IMAGE: from its registry.
+kr_rt_pull() { kr_cri_pull "$1"; }
 # kr_rt_tag IMAGE NAME
 kr_rt_tag() { false; }
 # kr_rt_extract IMAGE DIRECTORY COMMAND: runs it while the directory has the image's usr/local/bin and usr/bin.

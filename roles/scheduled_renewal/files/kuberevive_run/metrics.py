@@ -89,6 +89,10 @@ def of_cluster(result: Result) -> bytes:
             "vital_could_not_tell",
             "Checks that could not tell, without which it is unknown whether the cluster serves.",
         ).labels(*ours).set(report.vital_could_not_tell)
+        if report.last_backup:
+            gauge("backup_last_proven_timestamp_seconds", "When the newest proven backup was made.").labels(*ours).set(
+                report.last_backup
+            )
         registry.register(_Findings(dict(zip(_LABELS, ours, strict=True)), report.findings))
         ends = gauge(
             "certificate_not_after_timestamp_seconds",

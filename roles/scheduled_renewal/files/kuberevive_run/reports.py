@@ -12,6 +12,7 @@ from typing import Any
 __all__ = ["Certificate", "Finding", "Report", "from_plain", "read"]
 
 FINDINGS_FILE = "report.json"
+BACKUP_FILE = "backup.json"
 CERTIFICATES_FILE = "certificates.json"  # a list of rows, or such a list below "certificates"
 
 
@@ -48,15 +49,17 @@ class Report:
     unseen: tuple[str, ...] = ()  # nodes that could not be reached
     state: str = ""  # how the cluster is left, in report.json's word
     ending: str = ""  # why the playbook ends with 2, in its own sentence
+    last_backup: float = 0  # when the newest proven backup was made; 0: none is known
 
     def remembering(self, older: Report | None) -> Report:
         """The same, with what an older one knew of certificates that nobody came to see this time."""
         if older is None:
             return self
+        known = replace(self, last_backup=self.last_backup or older.last_backup)
         if not self.certificates:
-            return replace(self, certificates=older.certificates)
+            return replace(known, certificates=older.certificates)
         kept = tuple(c for c in older.certificates if c.node in self.unseen)
-        return replace(self, certificates=tuple(sorted((*self.certificates, *kept), key=lambda c: (c.node, c.path))))
+        return replace(known, certificates=tuple(sorted((*self.certificates, *kept), key=lambda c: (c.node, c.path))))
 
     @property
     def critical(self) -> int:
@@ -75,7 +78,8 @@ def read(directory: Path, seen_at: float) -> Report | None:
     unreadable: list[str] = []
     found = _load(directory / FINDINGS_FILE, unreadable)
     rows = _load(directory / CERTIFICATES_FILE, unreadable)
-    if found is None and rows is None and not unreadable:
+    backup = _load(directory / BACKUP_FILE, unreadable)
+    if found is None and rows is None and backup is None and not unreadable:
         return None
     found = found if isinstance(found, dict) else {}
     certificates, unexpected = _certificates(rows)
@@ -94,6 +98,7 @@ def read(directory: Path, seen_at: float) -> Report | None:
         unseen=tuple(str(row.get("name")) for row in _rows(_field(rows, "nodes")) if row.get("reachable") is False),
         state=str(found.get("state", "")),
         ending=str(found.get("ending", "")),
+        last_backup=_moment(_field(_field(backup or found, "last_backup"), "made")) or 0,
     )
 
 
@@ -111,6 +116,7 @@ def from_plain(data: Any) -> Report | None:
             vital_could_not_tell=int(data.get("vital_could_not_tell", 0)),
             state=str(data.get("state", "")),
             ending=str(data.get("ending", "")),
+            last_backup=float(data.get("last_backup", 0)),
         )
     except (KeyError, TypeError, ValueError):
         return None

@@ -107,7 +107,7 @@ def clone_of_m1() -> Any:
 
 
 def test_the_others_are_asked_before_the_node_takes_it() -> None:
-    args = {"askers": ["m1", "m2"], "address": OLD}
+    args = {"askers": ["m1", "m2"], "address": OLD, **dict.fromkeys(("interface", "members", "now", "tool"), "")}
     work = Work(lambda *_: "", "m3")
     list(host_address.apply(work, planned("host_address", args, "m3")))
     assert [where for _, where in work.asked] == ["m1", "m2", "m3"]

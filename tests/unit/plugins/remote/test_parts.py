@@ -192,7 +192,7 @@ class Encrypted:
 
 def test_records_come_under_one_key_while_every_master_can_read_all_of_them() -> None:
     cluster = Encrypted()
-    masters = [{"host": host, "file": PATH} for host in KEYS]
+    masters = [{"host": host, "file": PATH, "components": ["kube-apiserver"], "runtime": ""} for host in KEYS]
     args = {**PEER, "masters": masters, "places": {"secrets": ["/registry/secrets/"]}}
     list(encryption_rewrite.apply(Work(cluster.node), planned("encryption_rewrite", args)))
     every = [f"{what}@{host}" for what in ("all keys", "one key") for host in KEYS]

@@ -189,5 +189,5 @@ def test_the_node_is_named_whose_connection_was_lost(monkeypatch: pytest.MonkeyP
     run = Run(monkeypatch, AnsibleConnectionFailure("Connection refused"))
     monkeypatch.setattr(step_base, "reach", lambda action, *more: action)
     monkeypatch.setattr(subject.ActionModule, "leave", lambda work: None)
-    monkeypatch.setattr(subject.ActionModule, "apply", lambda work, step: work.pipe("image.sh", {}, at="m2"))
+    monkeypatch.setattr(subject.ActionModule, "apply", lambda work, step: work.pipe("journal.sh", {}, at="m2"))
     assert run.apply()["msg"] == f"{TITLE}: the connection to m2 was lost: Connection refused"

@@ -1,0 +1,16 @@
+says: On the layout of Kubespray, all masters are lost, and so are the units that it had written. They come back from a backup.
+profile: v1.31
+layout: kubespray
+playbook: restore-cluster
+backup: []
+breaks:
+  - {fault: host.reinstalled}
+allow: ["backup.restore={backup}"]
+finds:
+  host.unreachable: [m1, m2, m3]
+follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
+steps:
+  node_rebuild: [m1, m2, m3]
+also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
+       controller_restart, component_restart, kubelet_relist]
+everyday: false # only in make test-all: lost-only-master takes the same way

@@ -1,0 +1,21 @@
+says: The first master and the only worker were reset. Both join again without a backup, and keep their labels and taints.
+profile: current
+encryption: aescbc
+breaks:
+  - {fault: node.labelled}
+  - {fault: kubelet.node_reset, at: [m1, w1]}
+settle: 45
+allow: [node.rebuild=m1, node.rebuild=w1]
+debug: true
+finds:
+  kubelet.node_reset: [m1, w1]
+follows: ["host.service_disabled", "kubelet.*", "etcd.*", "pki.*", "apiserver.*", "controllers.*", "node.*", "runtime.*"]
+steps:
+  node_rebuild: [m1, w1]
+also: [kubelet_start, service_start, etcd_hold, etcd_member_replace, etcd_quorum_restore, kubelet_backoff_reset, controller_backoff_reset,
+       controller_restart, component_restart, kubelet_relist]
+prove:
+  - {at: m1, sh: "[ $(kubectl get nodes -l example.test/rack=7 -o yaml | grep -c 'key: example.test/slow') = 4 ]"}
+  - {at: m1, sh: "openssl x509 -noout -text -in $ETCD_CERT | grep -F -e 'DNS:m1' | grep -vq 'm[23]'"}
+  - {at: w1, sh: "! grep -rq -e 'PRIVATE KEY' -e client-key-data /etc/kubernetes"}
+everyday: false # only in make test-all: lost-only-master rebuilds a node, and unit tests adapt the files of a peer

@@ -1,0 +1,210 @@
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Makes, lists, verifies and opens the backups of a cluster."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime, timezone
+from pathlib import Path
+from typing import Any
+
+from ansible.errors import AnsibleError
+from ansible.utils.display import Display
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys, store
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems import pair_problems
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import outdated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup, Proof, Receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import stage, unpacked, workplace
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_make import (
+    Made,
+    make,
+    note_on_nodes,
+    source_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_trial import proof_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing, proof_lines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import READERS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import authorities
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted, human
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+
+__all__ = ["ActionModule"]
+
+
+class ActionModule(StepBase):
+    """See plugins/modules/backup.py."""
+
+    KIND = "backup"
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Every failure is one sentence."""
+        check_options("backup", self._task.args)
+        variables = task_vars or {}
+        self.begin(str(variables.get("inventory_hostname", "")), variables)
+        self.forget_own_connection()
+        do = {"check": self._check, "make": self._make, "list": self._list, "verify": self._verify, "open": self._open}
+        try:
+            return {"changed": False, **do[str(self._task.args.get("do") or "make")]()}
+        except (BackupError, AnsibleError, StepRefused, Refuse) as error:
+            if not self._option("needed", "bool", True):
+                Display().warning(plain(f"the backup is not used: {error}"))
+                return {"changed": False}
+            return {"changed": False, "failed": True, "msg": plain(str(error))}
+        finally:
+            self.leave()
+
+    def _option(self, name: str, kind: str = "text", default: object = "") -> Any:
+        value = self._task.args.get(name)
+        try:
+            read = READERS[kind](default if value is None else value)
+        except ValueError as error:
+            raise BackupError(f"the option {name} must be {error}") from None
+        return str(read) if kind == "text" else read
+
+    def _location(self) -> tuple[store.Store, str]:
+        return store.located(self._option("location"), self._option("endpoint"))
+
+    def _cluster(self) -> Cluster:
+        inside = self.variables.get("ansible_play_hosts_all") or ()
+        return cluster_of(
+            self.store, groups_of(self.variables), settings_of(self._templar, self.variables), False, inside
+        )
+
+    def _check(self) -> dict[str, Any]:
+        """What can be known before a node is inspected."""
+        keys.recipients(self._option("recipients", "list"))
+        place, name = self._location()
+        if name:
+            raise BackupError(f"kuberevive_backup must be a directory to make a backup in, but {name} is a file")
+        if not self._task.check_mode:
+            store.check_writable(place)
+        return {}
+
+    def _make(self) -> dict[str, Any]:
+        self._check()
+        cluster, place = self._cluster(), self._location()[0]
+        days, weeks = self._option("keep_days", "count", 7), self._option("keep_weeks", "count", 4)
+        source = source_of(cluster)
+        if self._task.check_mode:
+            return {
+                "changed": True,
+                "msg": f"A backup would be made in {place.location}, with a snapshot from {source.name}.",
+            }
+        _tell([f"Making a backup, with a snapshot from {source.name}."])
+        made = make(
+            self, cluster, place, keys.recipients(self._option("recipients", "list")), self._option("images", "bool")
+        )
+        receipt, path = made.receipt, f"{place.location}/{made.receipt.name}"
+        own = [each for each in store.receipts(place) if each.cluster == receipt.cluster]
+        self._write_report(made, own, path)
+        if receipt.is_proven:
+            note_on_nodes(self, cluster, receipt, place.location)
+        proof = receipt.proof or Proof()
+        _tell([*proof_lines(proof), *_pruned(place, outdated(own, days, weeks))])
+        result = {"changed": True, "path": path, "backup": to_plain(receipt), "trial_seconds": made.trial_seconds}
+        if proof.problems:
+            return {
+                **result,
+                "failed": True,
+                "msg": plain(f"{path} is stored, but not proven: {'; '.join(proof.problems)}"),
+            }
+        return {**result, "msg": plain(f"Stored {path} ({human(receipt.size)}, {counted(receipt.hosts, 'host')}).")}
+
+    def _write_report(self, made: Made, own: list[Receipt], path: str) -> None:
+        proven = max((each.made for each in own if each.is_proven), default=None)
+        last = {"made": proven, "location": path.rpartition("/")[0]} if proven else None
+        data = {
+            "schema": 1,
+            "backup": made.receipt,
+            "path": path,
+            "last_backup": last,
+            "trial_seconds": made.trial_seconds,
+        }
+        text = json.dumps(to_plain(data), indent=2, sort_keys=True)
+        try:
+            if directory := self._option("report_dir"):
+                report.put(Path(directory).expanduser(), "backup.json", text + "\n")
+        except OSError as error:  # the backup is there all the same
+            Display().warning(f"backup.json could not be written: {error}")
+
+    def _list(self) -> dict[str, Any]:
+        place, name = self._location()
+        found = [each for each in store.receipts(place) if name in ("", each.name)]
+        for line in listing(found, place.location, datetime.now(timezone.utc)):
+            Display().display(plain(line))
+        return {"backups": to_plain(found)}
+
+    def _open(self) -> dict[str, Any]:
+        """Once for a run, and to its end, so that no node is changed with an archive that turns out to be cut off."""
+        if self.store.note("backup-tried"):
+            return {}
+        self.store.put_note("backup-tried", True)
+        cluster, key = self._cluster(), self._option("key")
+        keys.identities(key)
+        (place, name), known = self._location(), authorities(cluster)
+        hosts = [node.name for node in (*cluster.hosts, *cluster.unseen)]
+        name = name or store.chosen(place, known, hosts)
+        with store.opened(place, name, key) as unpacker:
+            index = unpacker.index
+            if index.cluster not in known if known else not any(map(index.machine, hosts)):
+                how = (
+                    "no node has its CA" if known else f"its hosts are {', '.join(m.name for m in index.machines[:5])}"
+                )
+                raise BackupError(
+                    f"{place.location}/{name} is the backup of another cluster, because {how}: name the right one"
+                )
+            unpacker.verify()
+        self.store.put_backup(Backup(place.location, name, index, key, self._option("endpoint")))
+        doubt = f", but was not proven: {'; '.join(index.proof.problems)}" if index.proof.problems else ""
+        _tell([f"The backup {name} from {age(index.made, cluster.now)} is whole{doubt}."])
+        return {"path": f"{place.location}/{name}"}
+
+    def _verify(self) -> dict[str, Any]:
+        result, cluster = self._open(), self._cluster()
+        peer = None if self._task.check_mode else reference(cluster)
+        with unpacked(self) as unpacker:
+            index = unpacker.index
+            contents = unpacker.files(each.name for each in index.machines)
+            if peer is None:
+                problems = (*index.proof.problems, *pair_problems(index.machines, contents)[0])
+                lines = ["Its trial was not repeated, because that needs a working etcd member, and no --check."]
+            else:
+                with workplace(self, peer.name, "verify") as place:
+                    stage(self, unpacker, index.snapshot, f"{place}/snapshot.db", peer.name)
+                    proof = proof_of(
+                        self, peer_args(peer), f"{place}/snapshot.db", index.machines, contents, index.prefix
+                    )
+                problems, lines = proof.problems, proof_lines(proof)
+        _tell(lines)
+        if problems:
+            raise BackupError(f"the backup is not proven: {'; '.join(dict.fromkeys(problems))}")
+        return {**result, "tried": peer is not None}
+
+
+def _pruned(place: store.Store, receipts: list[Receipt]) -> list[str]:
+    """A destination may forbid it, so that nobody can destroy the backups from here."""
+    try:
+        for each in receipts:
+            store.discard(place, each)
+    except BackupError as error:
+        return [f"Note: older backups were not removed: {error}."]
+    return [f"Removed {counted(receipts, 'older backup')}."] if receipts else []
+
+
+def _tell(sentences: list[str]) -> None:
+    for line in (line for sentence in sentences for line in event("", "", plain(sentence))):
+        Display().display(line.text)

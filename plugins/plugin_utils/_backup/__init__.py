@@ -1,0 +1,1 @@
+"""Backup archives on the controller: their encryption, their format, where they are stored and for how long."""

@@ -1,0 +1,167 @@
+"""An archive: a tar inside age. Its index comes first and its large members last, so that a small file is quick to get."""
+
+from __future__ import annotations
+
+import hashlib
+import tarfile
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from typing import IO, Any, cast
+from urllib.parse import quote
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.index import as_json, index_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import (
+    CHUNK,
+    Reader,
+    Writer,
+    decrypting,
+    encrypting,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Blob, Entry, Index
+
+__all__ = ["Contents", "Packer", "Unpacker", "blob_of", "packing", "unpacking"]
+
+Contents = Mapping[str, Mapping[str, bytes]]  # host -> path -> content
+_INDEX = "index.json"
+_LARGEST_INDEX = 1 << 28  # bytes
+
+
+def blob_of(host: str, entry: Entry) -> Blob:
+    """The member with a file of a machine."""
+    return Blob(f"nodes/{quote(host, safe='').replace('..', '%2E%2E')}{entry.path}", entry.size, entry.sha256)
+
+
+def _members(index: Index) -> list[Blob]:
+    files = (blob_of(m.name, each) for m in index.machines for each in m.entries if each.kind == "file")
+    return [*files, index.snapshot, *index.images]
+
+
+class Packer:
+    """Adds members. Links and directories are only in the index, so that tar cannot be led out of its directory."""
+
+    def __init__(self, plain: IO[bytes], index: Index) -> None:
+        self._plain, self._time = plain, int(index.made.timestamp())
+        self.added: list[Blob] = []
+
+    def add(self, blob: Blob, chunks: Iterable[bytes]) -> None:
+        """Raises BackupError unless they are what the index says."""
+        head = tarfile.TarInfo(blob.name)
+        head.size, head.mode, head.mtime = blob.size, 0o600, self._time
+        self._plain.write(head.tobuf(tarfile.PAX_FORMAT))
+        for chunk in _checked(blob, chunks, f"{blob.name} was cut off or changed while it was copied: run again"):
+            self._plain.write(chunk)
+        self._plain.write(bytes(-blob.size % tarfile.BLOCKSIZE))
+        self.added.append(blob)
+
+
+@contextmanager
+def packing(sink: Writer, recipients: list[Any], index: Index, contents: Contents) -> Iterator[Packer]:
+    """Writes the index and the files of the machines. The caller adds the snapshot, and then the images."""
+    with encrypting(sink, recipients) as plain:
+        packer, text = Packer(plain, index), as_json(index)
+        packer.add(Blob(_INDEX, len(text), hashlib.sha256(text).hexdigest()), [text])
+        for machine in index.machines:
+            for entry in (each for each in machine.entries if each.kind == "file"):
+                packer.add(blob_of(machine.name, entry), [contents[machine.name][entry.path]])
+        yield packer
+        if packer.added[1:] != _members(index):
+            raise BackupError("the archive does not have all members of its index: run again")
+        plain.write(bytes(2 * tarfile.BLOCKSIZE))
+
+
+class Unpacker:
+    """Reads the members of one archive, each at most once and in their order. All its methods raise BackupError."""
+
+    def __init__(self, plain: Reader, name: str) -> None:
+        self._plain, self._name = plain, name
+        with self._as_tar():
+            self._tar = tarfile.open(fileobj=cast(Any, plain), mode="r|", bufsize=CHUNK)  # noqa: SIM115  # it owns nothing
+            first = self._tar.next()
+        if first is None or first.name != _INDEX or not first.isreg() or first.size > _LARGEST_INDEX:
+            raise BackupError(f"{name} is no backup of Kuberevive: it does not begin with {_INDEX}")
+        self.index = index_of(b"".join(self._chunks(first)), name)
+        self._left = {blob.name: blob for blob in _members(self.index)}
+
+    def files(self, hosts: Iterable[str]) -> dict[str, dict[str, bytes]]:
+        """All files of these machines."""
+        wanted = set(hosts)
+        return {
+            machine.name: {
+                each.path: b"".join(self.member(blob_of(machine.name, each)))
+                for each in machine.entries
+                if each.kind == "file"
+            }
+            for machine in self.index.machines
+            if machine.name in wanted
+        }
+
+    def member(self, blob: Blob) -> Iterator[bytes]:
+        """Its data. Whether that was right is only known at its end."""
+        while (found := self._next()) is not None:
+            if found[0] == blob:
+                return found[1]
+            _drain(found[1])
+        raise self._lacking(blob.name)
+
+    def verify(self) -> None:
+        """Reads all that is left."""
+        while (found := self._next()) is not None:
+            _drain(found[1])
+        while self._plain.read(CHUNK):  # only its last block shows that an encrypted file is whole
+            pass
+        if self._left:
+            raise self._lacking(next(iter(self._left)))
+
+    def _lacking(self, member: str) -> BackupError:
+        return BackupError(f"{self._name} is incomplete, because it lacks {member}: use another backup")
+
+    def _next(self) -> tuple[Blob, Iterator[bytes]] | None:
+        with self._as_tar():
+            info = self._tar.next()
+        if info is None:
+            return None
+        blob = self._left.pop(info.name, None)
+        if blob is None or not info.isreg() or info.size != blob.size:
+            raise BackupError(
+                f"{self._name} is not used, because {info.name[:200]!r} in it leaves its directory or is not as in its index"
+            )
+        why = f"{blob.name} in {self._name} does not match its checksum: use another backup"
+        return blob, _checked(blob, self._chunks(info), why)
+
+    def _chunks(self, info: tarfile.TarInfo) -> Iterator[bytes]:
+        with self._as_tar():
+            file = self._tar.extractfile(info)
+            while file and (chunk := file.read(CHUNK)):
+                yield chunk
+
+    @contextmanager
+    def _as_tar(self) -> Iterator[None]:
+        try:
+            yield
+        except tarfile.TarError as error:
+            raise BackupError(
+                f"{self._name} is cut off, or is no backup of Kuberevive ({error}): use another one"
+            ) from None
+
+
+@contextmanager
+def unpacking(source: Reader, identities: list[Any], name: str) -> Iterator[Unpacker]:
+    """name: for messages."""
+    with decrypting(source, identities, name) as plain:
+        yield Unpacker(plain, name)
+
+
+def _checked(blob: Blob, chunks: Iterable[bytes], why: str) -> Iterator[bytes]:
+    digest, size = hashlib.sha256(), 0
+    for chunk in chunks:
+        digest.update(chunk)
+        size += len(chunk)
+        yield chunk
+    if (size, digest.hexdigest()) != (blob.size, blob.sha256):
+        raise BackupError(why)
+
+
+def _drain(chunks: Iterable[bytes]) -> None:
+    for __ in chunks:
+        pass

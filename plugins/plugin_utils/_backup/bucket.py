@@ -1,0 +1,121 @@
+"""Backups in storage with the API of S3. Credentials and region come from where boto3 always looks for them."""
+
+from __future__ import annotations
+
+import importlib
+import io
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import CHUNK, Reader, Writer
+
+__all__ = ["Bucket"]
+
+_PART = 16 * CHUNK  # S3 takes 10000 parts
+_ABANDONED = timedelta(days=1)  # an upload of that age is that of a run that was killed
+
+
+class Bucket:
+    """See Store."""
+
+    def __init__(self, location: str, endpoint: str) -> None:
+        self.location = location.rstrip("/")
+        self._bucket, __, prefix = self.location.removeprefix("s3://").partition("/")
+        self._prefix = f"{prefix}/" if prefix else ""
+        try:
+            boto3, config = (importlib.import_module(name) for name in ("boto3", "botocore.config"))
+            errors = importlib.import_module("botocore.exceptions")
+        except ImportError:
+            raise BackupError(
+                f"{location} needs the Python package boto3 on the controller: pip install boto3"
+            ) from None
+        self._expected = (errors.BotoCoreError, errors.ClientError)
+        # Many other servers than Amazon's reject its newer checksums. The archive has its own.
+        plain = {"request_checksum_calculation": "when_required", "response_checksum_validation": "when_required"}
+        settings = config.Config(connect_timeout=10, retries={"mode": "standard"}, **plain)
+        try:
+            with self._errors("reached"):
+                self._client = boto3.Session().client("s3", endpoint_url=endpoint or None, config=settings)
+        except ValueError:
+            raise BackupError("kuberevive_backup_endpoint must be a URL, such as https://s3.example.com") from None
+
+    def sizes(self) -> dict[str, int]:
+        """Of all objects right below the prefix, by name."""
+        with self._errors("read"):
+            paginator = self._client.get_paginator("list_objects_v2")
+            pages = paginator.paginate(Bucket=self._bucket, Prefix=self._prefix, Delimiter="/")
+            return {o["Key"].removeprefix(self._prefix): o["Size"] for page in pages for o in page.get("Contents", ())}
+
+    def prepare(self) -> None:
+        """Aborts the uploads of killed runs, if the credentials allow that: they take space, and no list of objects shows them."""
+        with suppress(*self._expected):
+            found = self._client.list_multipart_uploads(Bucket=self._bucket, Prefix=f"{self._prefix}kuberevive-")
+            now = datetime.now(timezone.utc)
+            for each in (each for each in found.get("Uploads", ()) if now - each.get("Initiated", now) > _ABANDONED):
+                self._client.abort_multipart_upload(Bucket=self._bucket, Key=each["Key"], UploadId=each["UploadId"])
+
+    @contextmanager
+    def reading(self, name: str) -> Iterator[Reader]:
+        """That object."""
+        with self._errors("read"), closing(self._client.get_object(**self._of(name))["Body"]) as body:
+            yield io.BufferedReader(body, CHUNK)
+
+    @contextmanager
+    def writing(self, name: str) -> Iterator[Writer]:
+        """In parts. The object only exists when the last one is there."""
+        with self._errors("written to"):
+            of = self._of(name)
+            of["UploadId"] = self._client.create_multipart_upload(**of)["UploadId"]
+            upload = _Upload(self._client, of)
+            try:
+                yield upload
+                upload.complete()
+            except BaseException:
+                with suppress(*self._expected):
+                    self._client.abort_multipart_upload(**of)
+                raise
+
+    def remove(self, name: str) -> None:
+        """If it is there."""
+        with self._errors("written to"):
+            self._client.delete_object(**self._of(name))
+
+    def _of(self, name: str) -> dict[str, str]:
+        return {"Bucket": self._bucket, "Key": self._prefix + name}
+
+    @contextmanager
+    def _errors(self, how: str) -> Iterator[None]:
+        try:
+            yield
+        except self._expected as error:
+            why = " ".join(str(error).split())[:300]
+            raise BackupError(
+                f"{self.location} could not be {how} ({why}): check the bucket, the credentials and kuberevive_backup_endpoint"
+            ) from None
+
+
+class _Upload:
+    def __init__(self, client: Any, of: dict[str, str]) -> None:
+        self._client, self._of = client, of
+        self._waiting = bytearray()
+        self._parts: list[dict[str, Any]] = []
+
+    def write(self, data: bytes, /) -> int:
+        self._waiting += data
+        if len(self._waiting) >= _PART:
+            self._send()
+        return len(data)
+
+    def complete(self) -> None:
+        if self._waiting or not self._parts:
+            self._send()
+        self._client.complete_multipart_upload(**self._of, MultipartUpload={"Parts": self._parts})
+
+    def _send(self) -> None:
+        number = len(self._parts) + 1
+        sent = self._client.upload_part(**self._of, PartNumber=number, Body=self._waiting)
+        self._parts.append({"PartNumber": number, "ETag": sent["ETag"]})
+        self._waiting = bytearray()

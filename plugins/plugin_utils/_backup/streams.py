@@ -1,0 +1,128 @@
+"""Encrypts and decrypts while the data passes. The library works from one file to another, so it runs in a thread behind a pipe."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from typing import IO, Any, Protocol
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.keys import age
+
+__all__ = ["CHUNK", "Reader", "Writer", "decrypting", "encrypting"]
+
+CHUNK = 1 << 20  # bytes
+
+
+class Reader(Protocol):
+    """What data comes from."""
+
+    def read(self, size: int, /) -> bytes:
+        """Empty at the end."""
+
+
+class Writer(Protocol):
+    """What data goes to."""
+
+    def write(self, data: bytes, /) -> int:
+        """Takes all of it."""
+
+
+class _Watched:
+    """Remembers the error of a file: the library replaces it with one of its own."""
+
+    def __init__(self, file: Any) -> None:
+        self._file = file
+        self.error: Exception | None = None
+
+    def read(self, size: int) -> Any:
+        return self._call(self._file.read, size)
+
+    def write(self, data: bytes) -> Any:
+        return self._call(self._file.write, data)
+
+    def flush(self) -> None:
+        """Whoever owns the file does that."""
+
+    def _call(self, method: Callable[[Any], Any], argument: Any) -> Any:
+        try:
+            return method(argument)
+        except Exception as error:
+            self.error = error
+            raise
+
+
+@contextmanager
+def encrypting(sink: Writer, recipients: list[Any]) -> Iterator[IO[bytes]]:
+    """What is written to this goes encrypted to the sink. Raises the error of the sink, if it has one."""
+    library, watched, (plain, source) = age(), _Watched(sink), _pipe()
+    with _beside(lambda: library.encrypt_io(source, watched, recipients), source) as errors:
+        try:
+            yield plain
+            plain.flush()
+        except BrokenPipeError as error:  # the thread has ended, and its error says why
+            errors.append(error)
+        finally:
+            with suppress(OSError):
+                plain.close()
+    if errors:
+        raise watched.error or BackupError(f"the backup could not be encrypted: {errors[0]}")
+
+
+@contextmanager
+def decrypting(source: Reader, identities: list[Any], name: str) -> Iterator[Reader]:
+    """The plain text of the source. Each read raises BackupError once it comes to a part that is missing or was altered."""
+    library, watched, (sink, plain) = age(), _Watched(source), _pipe()
+    with _beside(lambda: library.decrypt_io(watched, sink, identities), sink) as errors, plain:
+        yield _Checked(plain, lambda: (watched.error or _unreadable(name, errors[0])) if errors else None)
+
+
+class _Checked:
+    """An end is only the end if the thread had no error."""
+
+    def __init__(self, plain: IO[bytes], error: Callable[[], Exception | None]) -> None:
+        self._plain, self._error = plain, error
+
+    def read(self, size: int, /) -> bytes:
+        data = self._plain.read(size)
+        if len(data) < size and (error := self._error()):
+            raise error
+        return data
+
+
+def _unreadable(name: str, error: BaseException) -> BackupError:
+    if "no matching keys" in str(error).lower():
+        return BackupError(f"{name} was not encrypted for this key: give the right one in kuberevive_backup_key")
+    return BackupError(f"{name} is cut off, was altered, or is no backup ({error}): use another one")
+
+
+def _pipe() -> tuple[IO[bytes], IO[bytes]]:
+    """The end to write to, and the end to read from. Large, because the library moves 8 KiB at a time."""
+    reading, writing = os.pipe()
+    with suppress(OSError, AttributeError):  # only Linux
+        fcntl.fcntl(writing, fcntl.F_SETPIPE_SZ, CHUNK)
+    return os.fdopen(writing, "wb", CHUNK), os.fdopen(reading, "rb", CHUNK)
+
+
+@contextmanager
+def _beside(work: Callable[[], None], its_end: IO[bytes]) -> Iterator[list[BaseException]]:
+    """Runs it in a thread. Its error is in the list before its end of the pipe is closed."""
+    errors: list[BaseException] = []
+
+    def run() -> None:
+        try:
+            work()
+        except BaseException as error:  # a panic of Rust is no Exception
+            errors.append(error)
+        with suppress(OSError):
+            its_end.close()
+
+    thread = threading.Thread(target=run, daemon=True)
+    thread.start()
+    try:
+        yield errors
+    finally:
+        thread.join()

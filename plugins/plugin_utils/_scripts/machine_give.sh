@@ -1,0 +1,54 @@
+# shellcheck shell=sh
+# What makes this machine a part of its cluster, keys included: runs without watchdog.sh, so that its output goes only to
+# the controller's memory. Needs programs.sh. After the line @data, a line for each thing; its last word is in base64.
+# KR_ARG_FILES; KR_ARG_TREES: directories with all that is in them; KR_ARG_PLACES: directories without it;
+# KR_ARG_UNITS: names of units, for their files; KR_ARG_PROGRAMS: for their versions.
+# Optional: files places programs trees units
+
+kr_coded() { printf %s "$1" | base64 | tr -d '\n'; }
+
+kr_give_path() {
+  [ ! -L "$1" ] || echo "link $(kr_coded "$(readlink "$1")") $(kr_coded "$1")"
+  kr_is=$(stat -L -c '%s %a %U:%G %u:%g' "$1" 2>/dev/null) || return 0
+  if [ -d "$1" ]; then echo "directory $kr_is $(kr_coded "$1")"
+  elif [ ! -f "$1" ]; then return 0
+  elif [ "${kr_is%% *}" -gt 1048576 ]; then echo "large $(kr_coded "$1")"
+  elif kr_data=$(base64 <"$1"); then echo "file $kr_is =$(printf %s "$kr_data" | tr -d '\n') $(kr_coded "$1")"
+  else echo "unreadable $(kr_coded "$1")"; fi
+}
+
+# With the file that it links to.
+kr_give_named() {
+  kr_give_path "$1"
+  [ ! -L "$1" ] || [ ! -f "$1" ] || kr_give_path "$(kr_link_target "$1")"
+}
+kr_link_target() { case $(readlink "$1") in /*) readlink "$1" ;; *) echo "${1%/*}/$(readlink "$1")" ;; esac; }
+
+# Without what kubeadm and our own runs have put aside.
+kr_give_tree() {
+  [ ! -L "$1" ] || kr_give_path "$1"
+  find "$1/" -xdev \( -path "$1/tmp" -o -name 'kuberevive-*' -o -name '.kuberevive*' \) -prune -o -print 2>/dev/null |
+    while IFS= read -r kr_found; do kr_give_path "${kr_found%/}"; done
+}
+
+kr_give_unit() {
+  for kr_found in $(kr_limit 10 systemctl show -p FragmentPath -p DropInPaths "$1.service" | cut -d= -f2-); do
+    echo "of $1 $(kr_coded "$kr_found")"
+    kr_give_named "$kr_found"
+  done
+}
+
+kr_give_program() { ! kr_found=$(kr_program_at "$1") || echo "program =$(kr_version_of "$kr_found") $(kr_coded "$1")"; }
+
+# kr_give_each FUNCTION LINES
+kr_give_each() { printf '%s\n' "$2" | while IFS= read -r kr_one; do [ -z "$kr_one" ] || "$1" "$kr_one" </dev/null; done; }
+
+printf '\n@data\n'
+echo "hostname $(kr_coded "$(uname -n)")"
+echo "addresses $(kr_coded "$(kr_own_addresses)")"
+kr_give_each kr_give_named "${KR_ARG_FILES:-}"
+kr_give_each kr_give_tree "${KR_ARG_TREES:-}"
+kr_give_each kr_give_path "${KR_ARG_PLACES:-}"
+kr_give_each kr_give_unit "${KR_ARG_UNITS:-}"
+kr_give_each kr_give_program "${KR_ARG_PROGRAMS:-}"
+echo @done

@@ -1,0 +1,38 @@
+# shellcheck shell=sh disable=SC2034 # the scripts read what these functions set
+# Makes new data of a file of etcd (KR_BYTES large), with the copies of etcdctl and etcdutl in the directory KR_TRIAL.
+# The member is called KR_ARG_NAME, and is at KR_ARG_PEER_URLS. KR_ARG_BUMP: by how much the revision is raised.
+# Optional: bump name peer_urls
+
+# kr_tool WORD…: the one of the two that restores snapshots (etcdctl no longer does since 3.6).
+kr_tool() { kr_bulk "restore of the etcd database" "$KR_BYTES" "$KR_TRIAL/$KR_RESTORES" "$@"; }
+
+# kr_find_restorer: its name into KR_RESTORES, and what it says of itself into kr_can.
+kr_find_restorer() {
+  KR_RESTORES='' kr_can=''
+  for kr_name in etcdctl etcdutl; do
+    kr_help=$(kr_limit 20 "$KR_TRIAL/$kr_name" snapshot restore --help 2>&1)
+    case $kr_help in *--skip-hash-check*) KR_RESTORES=$kr_name kr_can=$kr_help ;; esac
+  done
+  [ -n "$KR_RESTORES" ]
+}
+
+# kr_restore_file FILE FLAG…: into $KR_TRIAL/new.
+kr_restore_file() {
+  kr_cluster=$(printf '%s\n' "$KR_ARG_PEER_URLS" | sed "s#^#$KR_ARG_NAME=#" | tr '\n' ',')
+  kr_urls=$(printf '%s\n' "$KR_ARG_PEER_URLS" | tr '\n' ',')
+  # Watchers must not mistake a new revision for one they have seen.
+  case ${KR_ARG_BUMP:+$kr_can} in
+    *--bump-revision*) KR_BUMPED=yes; set -- "$@" --bump-revision "$KR_ARG_BUMP" --mark-compacted ;;
+  esac
+  # Without a token of its own, the first member gets its old IDs again, and old members that return overwrite its data.
+  kr_tool snapshot restore "$@" --data-dir "$KR_TRIAL/new" --name "$KR_ARG_NAME" --initial-cluster-token "$KR_RUN" \
+    --initial-cluster "${kr_cluster%,}" --initial-advertise-peer-urls "${kr_urls%,}" >"$KR_TRIAL/log" 2>&1
+}
+
+# kr_restored_status: reads every page of the new database; its keys and revision into kr_keys and kr_revision.
+kr_restored_status() {
+  kr_said=$(kr_tool snapshot status "$KR_TRIAL/new/member/snap/db" -w json 2>"$KR_TRIAL/log") || return
+  kr_keys=$(printf '%s\n' "$kr_said" | sed -n 's/.*"totalKey":\([0-9]*\).*/\1/p')
+  kr_revision=$(printf '%s\n' "$kr_said" | sed -n 's/.*"revision":\([0-9]*\).*/\1/p')
+  [ "${kr_keys:-0}" -gt 0 ]
+}

@@ -1,0 +1,23 @@
+# shellcheck shell=sh
+# The programs of a node.
+
+# kr_program_at PROGRAM: its file, by its path or its name. Fails if there is none.
+kr_program_at() {
+  case $1 in /*) ;; *) set -- "$(command -v "$1")" /opt/*/bin/"$1" ;; esac
+  for kr_at in "$@"; do [ ! -f "$kr_at" ] || [ ! -x "$kr_at" ] || { echo "$kr_at"; return 0; }; done
+  return 1
+}
+
+# kr_version_of FILE: only of programs that are known to do nothing else with that flag.
+kr_version_of() {
+  case ${1##*/} in
+    kubelet | kube-apiserver | kube-controller-manager | kube-scheduler | kube-proxy | etcd | containerd | dockerd | crio)
+      kr_limit 20 "$1" --version 2>/dev/null </dev/null | grep -oE '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1 ;;
+  esac
+}
+
+# kr_own_addresses: "INTERFACE ADDRESS" of each one of global scope.
+kr_own_addresses() {
+  kr_limit 5 ip -o addr show scope global 2>/dev/null |
+    awk '$2 !~ /^(kube-|nodelocaldns)/ { sub(/\/.*/, "", $4); print $2, $4 }'
+}

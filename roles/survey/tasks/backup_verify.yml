@@ -1,0 +1,18 @@
+---
+- name: Validate the inventory and the variables
+  kuberevive.cluster.preflight:
+    allow: "{{ kuberevive_allow }}"
+  run_once: true
+
+- name: Inspect every node
+  kuberevive.cluster.node_info:
+    sections: [pki, kubelet, etcd]
+    control_plane: true
+
+- name: Verify the backup
+  kuberevive.cluster.backup:
+    do: verify
+    location: "{{ kuberevive_backup }}"
+    endpoint: "{{ kuberevive_backup_endpoint }}"
+    key: "{{ kuberevive_backup_key }}"
+  run_once: true

@@ -1,0 +1,60 @@
+"""What is kept of the backups of a cluster, when one is added after the other."""
+
+from __future__ import annotations
+
+import random
+from datetime import timedelta
+
+import pytest
+from builders.backups import INDEX
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses, outdated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Proof, Receipt
+
+GOOD = Proof(uid="u1", own=40)
+
+
+def after(proofs, days=7, weeks=4, hours=24):
+    """The numbers of those that are left."""
+    kept = []
+    for number, proof in enumerate(proofs):
+        kept.append(Receipt(str(number), INDEX.made + timedelta(hours=number * hours), 1, proof))
+        gone = outdated(kept, days, weeks)
+        kept = [each for each in kept if each not in gone]
+    return [int(each.name) for each in kept]
+
+
+def test_the_last_of_each_day_and_of_each_week():
+    assert after([GOOD] * 60) == [44, 51, *range(53, 60)]  # the first one is of a Friday
+
+
+def test_nothing_to_keep_still_keeps_the_last_proven_one():
+    assert after([GOOD] * 5 + [Proof(("no",))] * 30, 0, 0) == [4, 32, 33, 34]
+
+
+def test_one_from_just_before_a_change_outlasts_the_one_after_it():
+    assert after([GOOD] * 3, hours=1) == [0, 1, 2]
+
+
+@pytest.mark.parametrize("later", [Proof(uid="u1", own=3), Proof(uid="new", own=40)], ids=["emptied", "created anew"])
+def test_backups_of_an_emptied_cluster_push_out_no_good_one(later):
+    good = after([GOOD] * 30)
+    assert after([GOOD] * 30 + [later] * 300)[: len(good)] == good
+    receipts = [
+        Receipt(str(n), INDEX.made + timedelta(days=n), 1, proof) for n, proof in enumerate((GOOD, GOOD, later))
+    ]
+    assert [each.name for each in before_losses(receipts)] == ["1"]
+
+
+def test_one_without_a_receipt_is_never_removed():
+    assert after([None, *[GOOD] * 99], 1, 0) == [0, 99]
+
+
+def test_whatever_comes_the_newest_proven_one_stays():
+    chance = random.Random(58)
+    for _ in range(100):
+        proofs = [
+            chance.choice((GOOD, Proof(("no",)), Proof(uid="u1", own=chance.randrange(90)), None)) for _ in range(30)
+        ]
+        proven = [number for number, proof in enumerate(proofs) if proof and not proof.problems]
+        assert proven[-1] in after(proofs, chance.randrange(3), chance.randrange(3), chance.randrange(1, 99))
