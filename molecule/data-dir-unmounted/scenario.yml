@@ -1,18 +1,21 @@
 says: >-
-  --data-dir of the only etcd member is in no volume of its pod, so it runs as a new, empty cluster. That is critical whatever the age of the
-  CA, and no kubelet is registered with that cluster.
+  --data-dir of the only etcd member is in no volume of its pod, so it runs as a new, empty cluster. No kubelet is registered with that
+  cluster, both copies of the data are listed, and etcd returns to the one in its volume.
 profile: v1.34
 topology: 1+1
 breaks:
   - {fault: etcd.data_dir_unmounted}
 settle: 60
+allow: [etcd.data_not_kept]
 finds:
   etcd.data_not_kept: [m1]
 evidence:
-  etcd.data_not_kept: /var/lib/etcd-restored on the node has etcd data
+  etcd.data_not_kept: "/var/lib/etcd-restored/member/snap/db: revision"
 follows: [etcd.cluster_empty, "node.*"]
-ends: refused
+steps:
+  etcd_volume: [m1]
+also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_relist, etcd_release]
 prove:
-  - {at: m1, sh: "[ -s /var/lib/etcd/member/snap/db ] && [ -s /var/lib/etcd-restored/member/snap/db ]"}
+  - {at: m1, sh: "[ -s /var/lib/etcd-restored/member/snap/db ]"}
   - {at: w1, sh: "pgrep -x web"}
 everyday: false # only in make test-all: unit tests judge such a manifest and a young CA

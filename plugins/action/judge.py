@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -15,6 +17,7 @@ from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.precheck import obstacles, with_obstacles
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage import examine_sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
@@ -66,7 +69,7 @@ class ActionModule(ActionBase):
         inside = set(variables.get("ansible_play_hosts_all") or [])
         settings = settings_of(self._templar, variables)
         judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
-        if second_look(self, variables, cluster, judgement.findings):
+        if self._looks_closer(variables, cluster, judgement):
             judgement, cluster = judge_and_plan(store, groups, settings, bool(self._task.check_mode), inside)
         phases = [str(p) for p in args.get("phases") or []]
         steps = [s for s in judgement.steps if s.host in inside and (not phases or s.phase in phases)]
@@ -138,16 +141,30 @@ class ActionModule(ActionBase):
         asked = {(r.kind, r.host, r.consent) for r in judgement.refusals if r.consent}, cluster.attempts
         before, found = store.note(_OBSTACLES) or (None, {})
         if asked[0] and asked != before:
-            work = StepBase(
-                self._task, self._connection, self._play_context, self._loader, self._templar, self._shared_loader_obj
-            )
-            work.begin(str(variables.get("inventory_hostname", "")), variables)
-            try:
+            with self._work(variables) as work:
                 found = obstacles(work, judgement, cluster)
-            finally:
-                work.leave()
             store.put_note(_OBSTACLES, (asked, found))
         return with_obstacles(judgement, found)
+
+    def _looks_closer(self, variables: dict[str, Any], cluster: Cluster, judgement: Judgement) -> bool:
+        """Reads what only matters with these findings. Returns whether there is anything new to judge."""
+        with self._work(variables) as work:
+            is_new = examine_sources(work, cluster, judgement.findings)
+        return second_look(self, variables, cluster, judgement.findings) or is_new
+
+    @contextmanager
+    def _work(self, variables: dict[str, Any]) -> Iterator[StepBase]:
+        """For questions to any host."""
+        work = StepBase(
+            self._task, self._connection, self._play_context, self._loader, self._templar, self._shared_loader_obj
+        )
+        work.begin(str(variables.get("inventory_hostname", "")), variables)
+        if self._task.delegate_to:
+            work.forget_own_connection()
+        try:
+            yield work
+        finally:
+            work.leave()
 
     @staticmethod
     def _show(judgement: Judgement, cluster: Cluster, show: str, **more: Any) -> None:

@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain
 
 __all__ = [
@@ -127,6 +128,8 @@ class Cluster:
     pod_canaries: dict[str, PodCanary] = field(default_factory=dict)  # by host
     etcd_only: tuple[Node, ...] = ()  # apart from the nodes, so that none is compared with them or gets their files
     backup: Backup | None = None  # the one that the operator has given this run, with its key
+    # By host and path: what the files of etcd have. They are only read if the cluster may have to continue with one.
+    salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
 
     def node(self, name: str) -> Node:
         """The node of that inventory name (KeyError when there is none)."""

@@ -19,7 +19,10 @@ from pathlib import Path
 
 from run import BIN, HERE, ROOT, inventory, lab, line, playbook, print_table, run, seconds, ssh_config
 
-_ETCDCTL = "cd /etc/kubernetes/pki/etcd; /proc/$(pgrep -x etcd)/root/usr/local/bin/etcdctl --cacert ca.crt --cert server.crt --key server.key"
+_PKI = "/etc/kubernetes/pki/etcd"
+_ETCDCTL = (
+    f"cd {_PKI}; /proc/$(pgrep -x etcd)/root/usr/local/bin/etcdctl --cacert ca.crt --cert server.crt --key server.key"
+)
 _KUBECTL = "kubectl --request-timeout=3s -n default"
 _SERVES = f"""until {_KUBECTL} scale deployment finish --replicas=1 >/dev/null 2>&1; do sleep 0.5; done
 until [ "$({_KUBECTL} get deployment finish -o jsonpath={{.status.readyReplicas}} 2>/dev/null)" = 1 ]; do sleep 0.5; done"""

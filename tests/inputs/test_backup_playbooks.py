@@ -150,5 +150,5 @@ def test_backups_in_a_bucket(tmp_path, endpoint):
 
 
 def test_storage_that_does_not_answer_is_named(credentials):
-    with pytest.raises(BackupError, match="s3://backups could not be written to .Could not connect"):
+    with pytest.raises(BackupError, match=r"s3://backups could not be written to \(Could not connect"):
         store.check_writable(store.located("s3://backups", f"http://127.0.0.1:{free_ports(1)[0]}")[0])

@@ -284,6 +284,15 @@ groups:
             is in the journal of {{ $labels.instance }} (journalctl -u kuberevive-run@{{ $labels.job_name }}). Run playbooks/diagnose.yml:
             it reports what is wrong and which playbook repairs it.
 
+      - alert: KubereviveBackupOld
+        expr: time() - max by (cluster) (kuberevive_backup_last_proven_timestamp_seconds) > 50 * 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "The last proven backup of the cluster {{ $labels.cluster }} is {{ $value | humanizeDuration }} old"
+          description: >-
+            The job has not run, has failed, or its backups did not pass their trial. playbooks/list-backups.yml lists them, and
+            playbooks/backup.yml makes one and says what is wrong.
+
       - alert: KubereviveJobNotProven
         expr: kuberevive_job_outcome{outcome="unproven"} == 1
         labels: {severity: warning}

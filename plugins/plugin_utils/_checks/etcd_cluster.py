@@ -43,7 +43,7 @@ __all__ = ["data_corrupt", "learner_stuck", "member_stale_entry", "members_disag
 
 _DIVERGED = "it is unknown whether the etcd members have the same data; after a power loss, they may not"
 
-_CHOOSE = "each API server shows other objects: save a snapshot on each node, choose one, and restore it with restore-etcd.yml"
+_CHOOSE = "each API server shows other objects"
 
 
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
@@ -154,7 +154,8 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     if not count.good and len(count.unknown) == count.voters:
         return CouldNotTell("the data of the etcd members could not be inspected")
     answers = any(n.etcd is not None and n.etcd.status is not None for n in cluster.etcd_hosts)
-    if not count.gone or (count.hangs_on and not answers):
+    joining = [url for each in view.never_started(cluster) for url in each.peer_urls[:1]]
+    if not (count.gone or joining) or (count.hangs_on and not answers):
         return CouldNotTell(
             f"{len(count.good)} of {count.voters} etcd members are known to be usable; unknown: {', '.join(count.unknown)}"
         )
@@ -167,6 +168,7 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     evidence += tuple(
         f"{n}: {'; '.join(view.condition(cluster.node(n), cluster).evidence)}" for n in (*count.gone, *count.unknown)
     )
+    evidence += tuple(f"the voting member at {url} was added, and has never started" for url in joining)
     evidence += tuple(map(str, sources(cluster)))[:6]
     return Found("critical", summary, evidence)
 
@@ -187,8 +189,8 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
 def _named_backup(cluster: Cluster) -> Node | None:
     """The master with the snapshot that the operator named, else the first that answers."""
     named = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
-    archived = (each.node for each in sources(cluster, snapshot_only=True) if each.is_archived)
-    return next(named, None) or next(archived, None) or _first_that_answers(cluster)
+    best = (each.node for each in sources(cluster, snapshot_only=True))
+    return next(named, None) or next(best, None) or _first_that_answers(cluster)
 
 
 @check(
@@ -214,7 +216,11 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "critical",
         f"etcd was started without its data: the cluster has been new and empty since {data}",
-        (f"the CA of the cluster was created at {authority}", "none of the objects that kubeadm creates exist"),
+        (
+            f"the CA of the cluster was created at {authority}",
+            "none of the objects that kubeadm creates exist",
+            *map(str, sources(cluster, snapshot_only=True)[:6]),
+        ),
     )
 
 
@@ -265,19 +271,27 @@ def _first_that_answers(cluster: Cluster) -> Node | None:
     )
 
 
-@check("etcd.members_disagree", on="control_plane", needs=("etcd",), reported_by=_first_that_answers)
+def _to_continue_with(cluster: Cluster) -> Node | None:
+    """Of several clusters without a majority, the host that the consent names, else the first."""
+    answering = [n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.status is not None]
+    return next(
+        (n for n in answering if f"etcd.quorum_restore={n.name}" in cluster.allow), _first_that_answers(cluster)
+    )
+
+
+@check("etcd.members_disagree", on="control_plane", needs=("etcd",), reported_by=_to_continue_with)
 def members_disagree(node: Node, cluster: Cluster) -> Verdict:
     """The etcd members of the control plane nodes belong to different clusters, for example because a snapshot was restored on one of them,
     or on each without `--name` and `--initial-cluster`. The evidence shows how they differ.
 
-    Repair: `etcd_alarm_disarm`: one that differs from a majority is stopped and then replaced, with consent. Without a majority, reported
-    only.
+    Repair: `etcd_alarm_disarm`: one that differs from a majority is stopped and then replaced, with consent. Without a majority,
+    `etcd_quorum_restore`, with consent that names the host whose cluster continues.
     """
     facts = facts_of(node, EtcdFacts)
     if facts.status is None:
         return _unasked(node)
     found = clusters(cluster)
-    if len(found) <= 1:
+    if len(found) <= 1 or cluster.would("etcd_quorum_restore"):
         return Ok()
     which = "; ".join(", ".join(names) for names in found)
     advice = () if agreement(cluster).is_majority else (_CHOOSE,)
@@ -293,18 +307,22 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
     """A running etcd would lose its data at its next start: `--data-dir` is in none of the volumes of its pod, or the files were deleted
     while it was running.
 
-    Repair: reported only, with the line of the manifest and the pod's volumes.
+    Repair: `etcd_volume`, with consent: the flag names the volume again. Deleted files are reported only.
     """
     facts = facts_of(node, EtcdFacts)
     save = "before it is restarted, save what it has now: etcdctl snapshot save"
+    if cluster.would("etcd_volume", node.name):
+        return Ok()
     if found := unmounted(node):
         volumes = f"its volumes: {', '.join(found.volumes) or 'none'}"
         unused = (f"{found.directory} on the node has etcd data, which is not used",) if facts.wal_files else ()
+        read = ((path, each) for (host, path), each in cluster.salvages.items() if host == node.name and each.is_usable)
+        copies = tuple(f"{path}: revision {each.revision}, {each.objects} objects" for path, each in read)
         return Found(
             "critical",
             f"etcd keeps its data inside its container, and loses it at each start: --data-dir={found.directory} "
             f"(line {found.line} of {found.manifest}) is in none of the pod's volumes",
-            (volumes, *unused, f"mount the directory, or correct the flag; {save}"),
+            (volumes, *unused, *copies, f"mount the directory, or correct the flag; {save}"),
         )
     # A unit may run it in a container, where its paths mean something else.
     is_known = facts.manifest is not None and facts.parses and facts.data_flag and not facts.data_unreadable

@@ -20,7 +20,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_repor
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 
-__all__ = ["Source", "agreed", "completed", "copied", "read", "read_bytes", "streamed", "transfer", "written"]
+__all__ = [
+    "Source",
+    "after_mark",
+    "agreed",
+    "completed",
+    "copied",
+    "read",
+    "read_bytes",
+    "streamed",
+    "transfer",
+    "written",
+]
 
 _SCRIPT = "file_copy.sh"
 _MARK = b"@data\n"
@@ -84,7 +95,12 @@ def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: 
         take([archived(work, work.host, source.path)])
         return
     if work.streams(source.host) and work.streams(to):
-        work.pull(_SCRIPT, {**where, "do": "give"}, source.host, lambda output: take(_data(output, source)))
+        work.pull(
+            _SCRIPT,
+            {**where, "do": "give"},
+            source.host,
+            lambda output: take(after_mark(output, f"{source.host}: {source.path}")),
+        )
         return
     for number in range(0, max(1, -(-source.size // _MIB)), _COUNT):
         args = {**where, "do": "piece", "number": number, "count": _COUNT}
@@ -99,7 +115,7 @@ def streamed(work: StepBase, source: Source, take: Callable[[Iterator[bytes]], N
 
     def counted(output: Iterator[bytes]) -> Iterator[bytes]:
         done = 0
-        for chunk in _data(output, source):
+        for chunk in after_mark(output, f"{source.host}: {source.path}"):
             done += len(chunk)
             work.progress(source.host, f"copy of {source.path.rpartition('/')[2]}", done, source.size)
             yield chunk
@@ -107,12 +123,12 @@ def streamed(work: StepBase, source: Source, take: Callable[[Iterator[bytes]], N
     work.pull(_SCRIPT, {"path": source.path, "do": "give"}, source.host, lambda output: take(counted(output)))
 
 
-def _data(output: Iterator[bytes], source: Source) -> Iterator[bytes]:
+def after_mark(output: Iterator[bytes], name: str) -> Iterator[bytes]:
     """What follows the mark: a login script may print something first."""
     head = b""
     while _MARK not in head:
         if (more := next(output, None)) is None:
-            raise AnsibleError(f"{source.host}: {source.path} could not be read")
+            raise AnsibleError(f"{name} could not be read")
         head = head[-len(_MARK) :] + more
     return chain([head.partition(_MARK)[2]], output)
 

@@ -53,7 +53,8 @@ CONSENTS: dict[str, str] = {
         "raise the quota of etcd, up to 8 GiB, if its current data fills it: the disk and the memory of all members must have room for that"
     ),
     "etcd.quorum_restore=HOST": (
-        "restore a lost etcd quorum from the surviving member on that host alone; changes that only the other members had stored are lost"
+        "continue with the etcd data of that host alone, or with what can be salvaged of it; changes that only other members had stored, "
+        "or that are destroyed, are lost"
     ),
     "etcd.snapshot_restore=HOST:PATH": (
         "restore etcd from this snapshot on that host, and from no other, because no member has its data or the playbook "
@@ -62,6 +63,14 @@ CONSENTS: dict[str, str] = {
     "etcd.snapshot_foreign": (
         "restore a snapshot although it has another CA or other etcd members than this cluster, for example because the cluster was "
         "installed again. Its service account tokens and encrypted Secrets only work with the keys of that cluster"
+    ),
+    "etcd.start_empty": (
+        "give up all objects of the cluster, because no data of etcd is left, and make the empty cluster usable. The kubelets stop all "
+        "pods. What is on the volumes stays, but nothing names it any more"
+    ),
+    "etcd.data_not_kept": (
+        "stop an etcd that has its data only inside its container, and start it with the data in its volume. What it has now is saved "
+        "as a snapshot"
     ),
     "etcd.member_stale_entry": "remove an etcd member that belongs to no host of the inventory",
     "host.gone=HOST": (

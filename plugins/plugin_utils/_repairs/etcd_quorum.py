@@ -12,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd i
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import api_args, peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Case,
     Planned,
     Refuse,
     StepKind,
@@ -25,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups 
     restore_consent,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_corruption import agreement
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of, users_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import (
     CONSENT,
@@ -32,9 +34,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sou
     revision_known,
     sources,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_split import clusters
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import gone_hosts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import START_EMPTY, started_empty
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.salvage_text import losses, saved
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
 __all__: list[str] = []
@@ -59,6 +65,11 @@ _OFFERS = {
         "etcd can be restored from the snapshot {path} on {host} from {when}: the whole cluster returns to that time, and all later "
         "changes are lost"
     ),
+    "salvaged": "no etcd member starts with its data. The cluster can continue with what is left of the database and the log of {host}",
+    "split": (
+        "the cluster can continue with the data of {host}, or of any other host that the consent names. What only the others have is lost, "
+        "and so is what is written during the repair; their data is kept"
+    ),
     "archived": "no node has newer data of etcd. The cluster can return to the backup {path} from {when}: all later changes are lost",
     "snapshot": (
         "the data of etcd is lost. The cluster can continue with the snapshot {path} on {host} from {when}: all "
@@ -68,18 +79,22 @@ _OFFERS = {
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    count = view.quorum(cluster)
-    if count.unknown:
-        raise _undecided([cluster.node(name) for name in count.unknown], cluster)
+    count, codes = view.quorum(cluster), {f.code for f in findings}
+    is_split = "etcd.members_disagree" in codes
+    apart = {name for names in clusters(cluster) for name in names} if is_split else set()
+    if unknown := [cluster.node(name) for name in count.unknown if name not in apart]:
+        raise _undecided(unknown, cluster)
     facts = facts_of(node, EtcdFacts)
-    codes = {f.code for f in findings}
-    best = _best(node, cluster, snapshot_only=bool(codes & {"etcd.cluster_empty", "etcd.restore_asked"}))
+    if is_split and facts.status is not None:
+        best = Source(node, "member", f"{facts.data_dir}/member/snap/db", facts.status.revision, facts.data_mtime)
+    else:
+        best = _best(node, cluster, snapshot_only=bool(codes & {"etcd.cluster_empty", "etcd.restore_asked"}))
     if facts.own_wal:
         raise Refuse(
             f"the WAL of {node.name} is in {facts.wal_dir} and its other data in {facts.data_dir}: it is only restored automatically if"
             " both are in one directory"
         )
-    if strangers := _strangers(facts, cluster):
+    if not is_split and (strangers := _strangers(facts, cluster)):
         raise Refuse(
             f"etcd also has a member at {', '.join(strangers)}, which is no host of the inventory and may have newer data: "
             "add its host to the group 'masters' or 'etcd'"
@@ -102,13 +117,16 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     is_earlier = facts.status is not None and best.revision <= facts.status.revision
     args = {
         # Of a cluster with a quorum nothing is stopped before the snapshot is proven, and its members start again if it fails.
-        "has_quorum": view.reference(cluster) is not None and codes == {"etcd.restore_asked"},
+        "has_quorum": is_split or (view.reference(cluster) is not None and codes == {"etcd.restore_asked"}),
         **plan_hold(node, cluster, ()).args,
         **api_args(node),
         **peer_args(node),
         "source": best.kind,
         "database": best.path,
         "archived": best.is_archived,
+        "running": is_split,
+        "salvaged": to_plain(best.salvage) if best.is_salvaged else None,
+        "empty": not best.path,
         "source_revision": best.revision if is_earlier and not is_foreign else 0,
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
         "foreign": is_foreign,
@@ -121,6 +139,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
     if best.is_archived:
         title = f"restore etcd on {node.name} from {of_when(cluster)}"
+    elif not best.path:
+        title = f"start etcd on {node.name} as a new, empty cluster"
+    elif is_split:
+        title = f"continue with the etcd cluster of {node.name}, and add the other members to it"
     elif args["has_quorum"]:
         title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
     return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
@@ -154,7 +176,8 @@ def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
 
 def _bump(best: Source, cluster: Cluster) -> int:
     """Beyond every revision that clients may have seen, also after an earlier restore, even one that was undone."""
-    seen = max(best.newest, *(each.revision for each in (best, *sources(cluster))))
+    running = (each.etcd.status.revision for each in cluster.etcd_hosts if each.etcd and each.etcd.status)
+    seen = max(best.newest, *running, *(each.revision for each in (best, *sources(cluster))))
     was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.etcd_hosts)
     return seen - best.revision + _BUMP * (2 if was_rewound else 1)
 
@@ -163,7 +186,9 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
     """The consent that names this source. Refuses without it, and says what would be lost."""
     node = best.node
     consent = CONSENT.replace("HOST", node.name)
-    if best.is_archived:
+    if not best.path:
+        consent = START_EMPTY
+    elif best.is_archived:
         consent = restore_consent(cluster)
     elif best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
@@ -180,8 +205,16 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
             "has_quorum" if view.reference(cluster) and any(f.code == "etcd.restore_asked" for f in findings) else kind
         )
         kind = "archived" if best.is_archived and kind != "has_quorum" else kind
+        if any(f.code == "etcd.members_disagree" for f in findings):
+            raise Refuse(f"{_OFFERS['split'].format(host=node.name)}. What is known: {known}", consent)
+        kind = "salvaged" if best.is_salvaged and best.kind == "database" and kind != "newer" else kind
         offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
-        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}). What is known: {known}", consent)
+        content = (
+            f" Of it, {'; '.join((saved(best.salvage), *losses(best.salvage)))}."
+            if best.salvage and best.is_salvaged
+            else ""
+        )
+        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}).{content} What is known: {known}", consent)
     return consent
 
 
@@ -205,16 +238,24 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
         raise Refuse(
             f"{named} (kuberevive_etcd_snapshot) is a snapshot of etcd on no control plane node: correct the path"
         )
-    if found is None and snapshot_only:
+    if found is not None:
+        return found
+    is_empty = snapshot_only and started_empty(cluster) is not None
+    unread = "".join(f"; {path} of {host}: {each.why}" for (host, path), each in cluster.salvages.items() if each.why)
+    why = (
+        "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
+        if snapshot_only
+        else f"no etcd member has data with which it starts, and no snapshot was found{unread}: copy one to a control plane node, and set "
+        "kuberevive_etcd_snapshot to its path"
+    )
+    if snapshot_only and not is_empty:
+        raise Refuse(f"{why}{backup_hint(cluster)}")
+    if START_EMPTY not in cluster.allow:
         raise Refuse(
-            f"no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node{backup_hint(cluster)}"
+            f"{why}{backup_hint(cluster)}. If nothing is left anywhere, the cluster can begin anew, without any object",
+            START_EMPTY,
         )
-    if found is None:
-        raise Refuse(
-            "no etcd member has data with which it starts, and no snapshot was found: copy one to a control plane node, and set "
-            f"kuberevive_etcd_snapshot to its path{backup_hint(cluster)}"
-        )
-    return found
+    return Source(node, "database", "", 0, 0)
 
 
 def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
@@ -223,7 +264,7 @@ def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
     # Without a list: those that it was started with, and that an API server still uses.
     initial = (Member(url, name, (url,)) for name, url in initial_members(facts.initial_cluster) if url)
     listed = facts.known_members or tuple(m for m in initial if users_of(hosts_of(m.peer_urls), cluster))
-    gone = gone_hosts(listed, cluster)
+    gone = {*gone_hosts(listed, cluster), *(each.id for each in view.never_started(cluster))}
     return [", ".join(m.peer_urls) for m in listed if not known & set(m.peer_urls) and m.id not in gone]
 
 
@@ -234,7 +275,10 @@ register(
         12,
         _plan,
         with_new_data,
-        answers=("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
+        answers=(
+            *("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
+            Case("etcd.members_disagree", when=lambda finding, node, cluster: not agreement(cluster).is_majority),
+        ),
         undo=Undoing(
             "never",
             "etcd has other data since then. The earlier data is in the backup directories: restore-etcd.yml can restore it",
@@ -255,6 +299,12 @@ the run comes last, with the consent C(backup.restore=TIME).
 
 Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if the
 peer certificate of any member is.
+
+Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the committed requests
+in the log. Objects whose owner or claim is lost are changed so that no controller deletes them. The original files are only read.
+
+If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the consent
+C(etcd.start_empty) lets the cluster begin anew.
 
 The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for it.
 

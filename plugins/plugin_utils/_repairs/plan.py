@@ -28,7 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 __all__ = ["if_allowed", "plan", "rounds"]
 
 # These consents change the findings themselves, so planning again with the same findings says nothing about them.
-_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=")
+_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty")
 
 
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:

@@ -24,7 +24,12 @@ _CODES_OF = {
 
 # Phases that visit all their hosts after such a step: kubelets may wait for changes that are lost, or have what old keys signed.
 _AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
-_ALL_AFTER = {"etcd_quorum_restore": ("controllers",), "keys_restore": _AFTER_KEYS, "ca_renew": _AFTER_KEYS}
+_ALL_AFTER = {
+    "etcd_quorum_restore": ("controllers",),
+    "keys_restore": _AFTER_KEYS,
+    "ca_renew": _AFTER_KEYS,
+    "etcd_volume": ("controllers",),
+}
 _AFTER_RESTORE = (
     "etcd",
     "apiserver",

@@ -157,6 +157,9 @@ def save(
         "nodes": nodes(cluster.hosts),
         "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
         "last_backup": {"made": last[0].isoformat(), "location": last[1]} if (last := last_backup(cluster)) else None,
+        "etcd_files": [
+            {"host": host, "path": path, **to_plain(each)} for (host, path), each in cluster.salvages.items()
+        ],
         "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
         "changes": to_plain(what_changed(judgement, cluster)),
         "could_not_tell": to_plain(judgement.unknown),

@@ -5,12 +5,13 @@
 # KR_ARG_SOURCE: member, which runs: etcd itself does it with a copy (--force-new-cluster), and the copy must answer a
 # linearizable read. KR_ARG_REVISION: what the member had; KR_ARG_ENDPOINT, KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: how it
 # is asked. Or database or snapshot, if none starts: etcd's tool makes new data of the file KR_ARG_DATABASE.
+# KR_ARG_ORIGIN: the file from which that one was salvaged; what is in it has been checked.
 # KR_ARG_BUMP: by how much the revision is raised. KR_ARG_UNFENCED: some members could not be held; a survivor then
 # keeps its cluster ID and its revision, so that they learn of their removal if they ever return.
 # KR_ARG_REHEARSAL: nothing is stopped or replaced. tools: there are room and a program for it; whole: the file can be
 # restored, too.
 # Optional: apiserver_manifest bump ca cert data_dir database endpoint held_dir key manifest name peer_urls rehearsal
-# Optional: revision runtime source unfenced
+# Optional: origin revision runtime source unfenced
 
 KR_TRIAL=$KR_ARG_DATA_DIR/kuberevive-restore
 ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
@@ -169,9 +170,10 @@ kr_from_database() {
   kr_restore_file "$KR_ARG_DATABASE" "$@" && kr_restored_status || kr_not_restored "$?"
   # Not the etcd for events, or that of a network plugin. Kubernetes lets nobody delete this namespace.
   echo "error: it has no namespace kube-system" >"$KR_TRIAL/log"
-  kr_bulk "search for the namespace kube-system" "$KR_BYTES" kr_has_kube_system || kr_not_restored "$?"
+  [ -n "${KR_ARG_ORIGIN:-}" ] || kr_bulk "search for the namespace kube-system" "$KR_BYTES" kr_has_kube_system ||
+    kr_not_restored "$?"
   mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" || kr_fail "could not move $KR_TRIAL/new/member"
-  kr_note "restored $KR_ARG_DATABASE: $kr_keys keys"
+  kr_note "restored ${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}: $kr_keys keys"
 }
 
 # kr_not_restored RC: the file is noted as damaged, so that the next run offers another one; not if time or space ran
@@ -193,7 +195,7 @@ kr_trial_swap() {
   kr_like=$KR_ARG_DATA_DIR/member
   [ -e "$kr_like" ] || kr_like=$KR_ARG_DATA_DIR
   # By this the next run knows that the cluster continues here, whatever becomes of this one.
-  echo "$KR_RUN $(stat -L -c '%s %Y %n' "$KR_ARG_DATABASE")" >"$KR_TRIAL/member/restored-from" ||
+  echo "$KR_RUN $(stat -L -c '%s %Y %n' "${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}")" >"$KR_TRIAL/member/restored-from" ||
     kr_fail "could not write to $KR_TRIAL"
   # Clients that run for longer may wait for changes after revisions that are lost.
   if [ -n "$KR_BUMPED" ]; then kr_value bumped yes; else date +%s >>"$KR_TRIAL/member/restored-from"; fi

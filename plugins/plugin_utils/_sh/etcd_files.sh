@@ -211,8 +211,7 @@ kr_etcd_snapshots() {
     return
   fi
   set -- /var/lib/*/*/etcd-snapshot.db /etc/kubernetes/tmp/kubeadm-backup-etcd*/etcd/member/snap/db \
-    /var/lib/etcd?*[bB]ak*/member/snap/db /var/lib/etcd?*[bB]ack*/member/snap/db \
-    /var/lib/etcd?*old*/member/snap/db /var/lib/etcd?*[0-9]/member/snap/db "$kr_dir"/*/snap/db \
+    /var/lib/etcd*/member/snap/db /root/*etcd*/member/snap/db "$kr_dir"/*/snap/db \
     "$kr_dir"/*.db /var/lib/etcd[-_]*/*.db /var/lib/etcd[-_]backup*/*/*/*.db \
     /var/backups/*etcd*.db /var/backups/*etcd*/*.db /var/backups/*etcd*/*/*.db /opt/*etcd*.db /opt/*etcd*/*.db \
     /opt/*backup*/*etcd*.db /mnt/*etcd*.db /mnt/*backup*/*etcd*.db /backup*/*etcd*.db /backup*/*etcd*/*.db \
@@ -223,7 +222,8 @@ kr_etcd_snapshots() {
     done
   fi
   # shellcheck disable=SC2012 # by time
-  kr_found=$(kr_limit 3 ls -1td "$@" 2>/dev/null | awk -v own="$kr_db" '$0 != own && !had[$0]++ && n++ < 5')
+  kr_found=$(kr_limit 3 ls -1td "$@" 2>/dev/null |
+    awk -v own="$kr_db" '$0 != own && !/etcd-events/ && !had[$0]++ && n++ < 5')
   kr_ifs=$IFS IFS=$NL
   for kr_f in $kr_found; do
     # shellcheck disable=SC3013 # every shell of a node has -ef

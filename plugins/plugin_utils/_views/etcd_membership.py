@@ -48,6 +48,7 @@ __all__ = [
     "kubelet_is_running",
     "may_start_empty",
     "namesake",
+    "never_started",
     "not_of_cluster",
     "places",
     "quorum",
@@ -412,6 +413,19 @@ def namesake(name: str, client_urls: Iterable[str], members: Iterable[Member]) -
     return next((m for m in members if (name and m.name == name) or wanted & set(m.client_urls)), None)
 
 
+def never_started(cluster: Cluster) -> list[Member]:
+    """Voters that were added, never told their name, and belong to no member of the inventory: what a failed join leaves."""
+    known = [node.etcd for node in cluster.etcd_hosts if node.etcd is not None]
+    if any(node.etcd is None and not is_gone(node, cluster) for node in cluster.etcd_hosts):
+        return []
+    own = {url for facts in known for url in facts.peer_urls}
+    listed = {each.id: each for facts in known for each in facts.known_members}
+    named = {each.id for facts in known for each in facts.known_members if each.name}
+    return [
+        each for each in listed.values() if each.id not in named and not each.learner and not own & set(each.peer_urls)
+    ]
+
+
 def quorum(cluster: Cluster) -> Quorum:
     """Good members against all voters: by a trusted member list, else by the masters of the inventory."""
     states = [s for n in cluster.etcd_hosts if (s := condition(n, cluster)).state != "none"]
@@ -420,6 +434,8 @@ def quorum(cluster: Cluster) -> Quorum:
     voters = len(good) if cluster.would("etcd_quorum_restore") else len(states)
     if listed is not None and listed.etcd is not None and listed.name in good:
         voters = sum(1 for m in listed.etcd.members if not m.learner) or voters
+    elif not cluster.would("etcd_quorum_restore"):
+        voters += len(never_started(cluster))
     return Quorum(
         voters=voters,
         good=good,

@@ -7,24 +7,28 @@ the revision of their last change: a snapshot may be newer than a database that 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from typing import Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import restore_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import (
     is_blank,
     is_electing,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import BETWEEN, condition
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__ = ["CONSENT", "Source", "revision_known", "sources"]
+__all__ = ["CONSENT", "Source", "revision_known", "sources", "to_examine"]
 
 CONSENT = "etcd.quorum_restore=HOST"
 _AS_LARGE = 0.9  # of the bytes in use: members with the same data differ a little, one that has lost keys by more
+_EXAMINED = 4  # files besides the databases of the members: each is read to its end
 _SOON = 60  # seconds: a snapshot of a member that was stopped for it
 _RUN = re.compile(r"\d{8}T\d{6}Z-")  # its ID begins with its time
 
@@ -43,6 +47,18 @@ class Source:
     later: str = ""  # a node whose data, of an unknown revision, was written later
     ahead: str = ""  # whose write-ahead log has committed entries that this lacks, in words
     is_archived: bool = False  # a snapshot in the backup of this run, which is copied to that node
+    objects: int | None = None  # None: unknown
+    salvage: Salvage | None = None  # of a file that was read
+
+    @property
+    def is_salvaged(self) -> bool:
+        """Whether a fresh database is made of it. A whole snapshot is restored as it is."""
+        return self.salvage is not None and (self.salvage.is_damaged or self.path.endswith("/snap/db"))
+
+    @property
+    def has_gaps(self) -> bool:
+        """Whether it lacks changes before its last one."""
+        return self.salvage is not None and self.salvage.gaps > 0
 
     @property
     def lacks(self) -> str:
@@ -52,13 +68,14 @@ class Source:
         if self.later:
             return f"the data of {self.later}, which cannot be read, was written later: it is unknown how many changes are missing"
         if self.revision >= self.newest:
-            return self.ahead or "nothing newer is known"
+            return self.ahead or ("a part of it is destroyed" if self.has_gaps else "nothing newer is known")
         return f"it lacks all changes after that, up to revision {self.newest}"
 
     def __str__(self) -> str:
         revision = f"revision {self.revision}" if self.revision else "revision unknown"
         if self.kind != "snapshot" and (end := facts_of(self.node, EtcdFacts).wal_end):
             revision += f" (WAL: {end})"
+        revision += "" if self.objects is None else f", {self.objects} objects"
         if self.is_archived:
             return f"backup {self.path}: {revision}, made {self.when}; {self.lacks}"
         return f"{self.node.name}: {self.kind} {self.path}: {revision}, written {self.when}; {self.lacks}"
@@ -82,6 +99,16 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
         for each in _of(node, cluster, snapshot_only)
     ]
     found += _archived(cluster)
+    if snapshot_only:  # what the new cluster has saved of itself
+        young = max(
+            (n.etcd.objects or 0 for n in cluster.etcd_hosts if n.etcd is not None and started_empty(cluster)),
+            default=0,
+        )
+        found = [
+            each
+            for each in found
+            if each.objects is None or each.objects > young or facts_of(each.node, EtcdFacts).snapshot_named
+        ]
     named = any(node.etcd.snapshot_named and node.etcd.snapshots for node in cluster.etcd_hosts if node.etcd)
     if named:  # the operator has chosen among the files
         found = [each for each in found if each.kind != "database" and not each.is_archived]
@@ -114,7 +141,13 @@ def _archived(cluster: Cluster) -> list[Source]:
     index = cluster.backup.index
     return [
         Source(
-            node, "snapshot", cluster.backup.name, index.proof.revision, int(index.made.timestamp()), is_archived=True
+            node,
+            "snapshot",
+            cluster.backup.name,
+            index.proof.revision,
+            int(index.made.timestamp()),
+            is_archived=True,
+            objects=index.proof.keys,
         )
     ]
 
@@ -128,9 +161,16 @@ def _is_older(source: Source, cluster: Cluster) -> bool:
 
 
 def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> bool:
-    """Whether the consent names data that is as good as the best. Which of two equal members ranks first is a matter of chance."""
+    """Whether the consent names data that is as good as the best. Which of two equal members ranks first is a matter of chance.
+
+    Between newer data with gaps and older data without, only the operator can choose.
+    """
+    if source.is_archived:
+        return best.has_gaps and restore_consent(cluster) in cluster.allow
     if source.kind == "snapshot" or CONSENT.replace("HOST", source.node.name) not in cluster.allow:
         return False
+    if source.has_gaps and (best.has_gaps or best.kind == "snapshot"):
+        return True
     (*own, used, __), (*other, most, __) = (_rank(each, highest, cluster) for each in (source, best))
     return bool(source.revision) and source.kind == best.kind and own == other and used >= _AS_LARGE * most
 
@@ -148,6 +188,8 @@ def _ahead(source: Source, cluster: Cluster) -> str:
     own = max(facts.status.raft_index if facts.status else 0, facts.wal_end.commit if facts.wal_end else 0)
     others = (n for n in cluster.etcd_hosts if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
     commit, name = max(((n.etcd.wal_end.commit, n.name) for n in others if n.etcd and n.etcd.wal_end), default=(0, ""))
+    if source.salvage is not None and source.salvage.has_log_end and commit <= own:
+        return ""
     if source.kind != "member":
         has_log = source.kind == "database" and (facts.wal_files or commit)
         return "it lacks the last changes, if they were only in a write-ahead log" if has_log else ""
@@ -199,6 +241,8 @@ def _rank(source: Source, highest: int, cluster: Cluster) -> tuple[bool, bool, i
     # Of a member that has not answered yet, the log may have more than the database.
     behind = 0 < source.revision < highest - (0 if revision_known(facts) else BETWEEN)
     is_sound = source.kind != "database" or not condition(source.node, cluster).is_database_damaged
+    if source.salvage is not None:
+        is_sound, used = not source.has_gaps, source.salvage.objects if source.kind != "snapshot" else 0
     return (
         source.kind == "member" and not behind,
         is_sound,
@@ -215,10 +259,36 @@ def _of(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
     path = f"{facts.data_dir}/member/snap/db"
     revision = max(facts.status.revision if facts.status else 0, facts.db_revision)
     if not snapshot_only and state == "good":
-        yield Source(node, "member", path, revision, facts.data_mtime)
-    has_data = facts.db_used > 0 and not is_blank(facts) and not facts.db_damaged
+        yield Source(node, "member", path, revision, facts.data_mtime, objects=facts.objects)
+    has_data = (facts.db_used > 0 and not is_blank(facts) and not facts.db_damaged) or (
+        node.name,
+        path,
+    ) in cluster.salvages
+    files = [Source(node, "snapshot", each.path, each.revision, each.mtime) for each in facts.snapshots]
     if not snapshot_only and state in ("unusable", "removed") and has_data and not _is_abandoned(node, state, cluster):
-        yield Source(node, "database", path, revision, facts.data_mtime)
-    if not snapshot_only or facts.snapshot_named:
-        for each in facts.snapshots:
-            yield Source(node, "snapshot", each.path, each.revision, each.mtime)
+        files.insert(0, Source(node, "database", path, revision, facts.data_mtime))
+    for each in files:
+        found = cluster.salvages.get((node.name, each.path))
+        if found is not None and found.is_usable:
+            yield replace(each, revision=found.revision, objects=found.objects, salvage=found)
+        # Of a new, empty cluster there are snapshots, too. Which one is meant, only its content or the operator can say.
+        elif (found is None and not snapshot_only) or (facts.snapshot_named and each.kind == "snapshot"):
+            yield each
+
+
+def to_examine(cluster: Cluster, findings: Collection[Finding]) -> list[tuple[str, str]]:
+    """Host and path of the files that the cluster may have to continue with: the databases, and then the newest others."""
+    codes = {each.code for each in findings}
+    has_member = "etcd.quorum_lost" not in codes or any(each.kind == "member" for each in sources(cluster)[:1])
+    if has_member and not codes & {"etcd.cluster_empty", "etcd.data_not_kept"}:
+        return []
+    hosts = [(node, node.etcd) for node in cluster.etcd_hosts if node.reachable and node.etcd is not None]
+    own = (
+        (node.name, f"{facts.data_dir}/member/snap/db")
+        for node, facts in hosts
+        if facts.db_size and (condition(node, cluster).state in ("unusable", "removed") or facts.data_unmounted)
+    )
+    others = sorted(
+        ((node.name, each) for node, facts in hosts for each in facts.snapshots), key=lambda each: -each[1].mtime
+    )
+    return [*own, *((host, each.path) for host, each in others[:_EXAMINED])]

@@ -19,6 +19,7 @@ class Unmounted:
     manifest: str
     line: int  # of the flag
     volumes: tuple[str, ...]  # the pod's hostPaths that it can write to, as "NODE at CONTAINER"
+    places: tuple[tuple[str, str], ...] = ()  # the same as pairs, without that of its certificates
 
 
 def unmounted(node: Node) -> Unmounted | None:
@@ -30,5 +31,8 @@ def unmounted(node: Node) -> Unmounted | None:
     paths = {v.get("name"): v["hostPath"].get("path") for v in pod["spec"].get("volumes") or () if v.get("hostPath")}
     mounts = (m for m in component_of(pod, "etcd")["volumeMounts"] if m.get("name") in paths and not m.get("readOnly"))
     line = next((n for n, text in enumerate(facts.manifest.content.splitlines(), 1) if "--data-dir" in text), 0)
-    volumes = tuple(f"{paths[m['name']]} at {m.get('mountPath')}" for m in mounts)
-    return Unmounted(posixpath.normpath(facts.data_flag), facts.manifest.path, line, volumes)
+    pairs = [(str(paths[m["name"]]), str(m.get("mountPath"))) for m in mounts]
+    places = tuple(each for each in pairs if not facts.cert_file.startswith(f"{each[0]}/"))
+    return Unmounted(
+        posixpath.normpath(facts.data_flag), facts.manifest.path, line, tuple(map(" at ".join, pairs)), places
+    )

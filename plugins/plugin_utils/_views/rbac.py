@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = [
     "JOIN_ACCESS",
     "SHOWN",
+    "START_EMPTY",
     "RbacView",
     "apiserver_version",
     "forbids_probes",
@@ -44,6 +45,7 @@ __all__ = [
 SHOWN = 8  # names in a sentence, lines of evidence
 
 _CONFIG = "ConfigMap kube-system/kubeadm-config"
+START_EMPTY = "etcd.start_empty"  # a consent
 _BY_KUBEADM = "kubeadm.kubernetes.io/"  # annotations of the manifests that it writes
 _SET_UP = timedelta(hours=1)  # at most between its first and its last step
 _INFO = "kube-public/cluster-info"
@@ -203,6 +205,8 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
     otherwise that it has had more. None: that is not so, or not known.
     """
     seen = view(cluster)
+    if START_EMPTY in cluster.allow:  # the operator has given up what was there before
+        return None
     if isinstance(seen, str) or seen.facts.oldest is None or _knows_kubeadm(seen.defaults, seen.facts):
         return None
     manifests = [m.apiserver.manifest for m in cluster.masters if m.apiserver is not None]

@@ -26,7 +26,7 @@ KINDS = sorted(registry.KINDS)
 # As data flows: facts are read, put together, judged, planned, done. No stage imports a later one.
 STAGES = (
     *("__init__", "_sh", "_facts", "codec", "model", "_look", "_views", "_checks", "_repairs", "_scripts"),
-    *("_backup", "_run", "_calendar", "_report", "_remote"),
+    *("_backup", "_salvage", "_run", "_calendar", "_report", "_remote"),
 )
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from typing import Any
 
 from ansible.errors import AnsibleError
 
@@ -14,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     EtcdClient,
     PartFailed,
     did,
+    snapshot_into,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import later_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import keep
@@ -21,11 +23,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_so
     stored_members,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage import files_on, sender
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import blank, examine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Hopeless
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_replacement import heard
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.salvage_text import losses, saved
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["RESTART_CLIENTS", "apply"]
@@ -44,17 +50,59 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
     if why := step.args.get("certificates"):
         raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
-    if not step.args.get("archived"):
-        yield from _restore(work, step)
+    make = next((each for name, each in _MAKERS.items() if step.args.get(name)), None)
+    if make is None:
+        yield from _restore(work, step, step.args)
         return
     with workplace(work, "", "restore") as place:
-        path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
-        with unpacked(work) as unpacker:
-            stage(work, unpacker, unpacker.index.snapshot, path)
-        yield from _restore(work, replace(step, args={**step.args, "database": path}))
+        file, told = make(work, step, place)
+        yield did(False, *told)
+        yield from _restore(
+            work, replace(step, args={**step.args, **file}), step.args if "origin" in file else {**step.args, **file}
+        )
 
 
-def _restore(work: StepBase, step: Step) -> Iterator[Part]:
+# The arguments that name a file which was made in the workplace, and lines for the operator.
+_Made = tuple[dict[str, Any], list[str]]
+
+
+def _of_backup(work: StepBase, step: Step, place: str) -> _Made:
+    path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
+    with unpacked(work) as unpacker:
+        stage(work, unpacker, unpacker.index.snapshot, path)
+    return {"database": path}, []
+
+
+def _of_running(work: StepBase, step: Step, place: str) -> _Made:
+    """Not a copy of its data: its member list may have any name and address."""
+    return {"database": snapshot_into(work, step.args, place), "source": "snapshot", "foreign": True}, []
+
+
+def _salvaged(work: StepBase, step: Step, place: str) -> _Made:
+    """The files are only read. Refuses if less is left of them than the operator has agreed to."""
+    origin, path = step.args["database"], f"{place}/salvaged.db"
+    try:
+        remains = examine(files_on(work, step.host, origin))
+        found = remains.summary()
+        if found.gaps > step.args["salvaged"]["gaps"]:
+            raise Hopeless("more of it is destroyed than when it was inspected")
+        remains.write(found.revision + step.args["bump"], sender(work, path))
+    except Hopeless as error:
+        raise StepRefused("changed", f"{origin} could not be salvaged, because {error}: run again") from None
+    return {"database": path, "origin": origin}, [f"of {origin}, {saved(found)}", *losses(found)]
+
+
+def _of_nothing(work: StepBase, step: Step, place: str) -> _Made:
+    path = f"{place}/empty.db"
+    blank(step.args["bump"], sender(work, path))
+    return {"database": path, "origin": path}, []
+
+
+_MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged, "empty": _of_nothing}
+
+
+def _restore(work: StepBase, step: Step, searched: dict[str, Any]) -> Iterator[Part]:
+    """searched: the arguments with the file that still has the list of members."""
     yield from copy_held(work, step)
     etcd = EtcdClient(work, step.args)
     own = [str(step.args["peer_endpoint"])]
@@ -67,11 +115,14 @@ def _restore(work: StepBase, step: Step) -> Iterator[Part]:
         # One that was restarted without a quorum answers nothing; the plan has compared the databases.
         status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
         revision = str(status.revision) if status else "0"
-    others = {*step.args["other_urls"], *stored_members(work, step.args)}  # before anything is stopped or replaced
+    others = {
+        *step.args["other_urls"],
+        *(() if step.args.get("empty") else stored_members(work, searched)),
+    }  # before anything is stopped or replaced
     # Without a quorum, the whole trial can wait until all others are held: after a failure the data is as it was.
     rehearsal = {**step.args, "rehearsal": "whole" if step.args["has_quorum"] else "tools"}
     yield work.outcome(work.pipe(_RESTORE, rehearsal, _LIMIT), f"try {step.args['database']}")
-    if step.args["has_quorum"]:
+    if step.args["has_quorum"] and not step.args.get("running"):
         yield later_changes(etcd, step.args["source_revision"])
     with _released(work, step) as held:
         # Of a member with its data the next run knows by this what it was stopped for, whatever becomes of this one.

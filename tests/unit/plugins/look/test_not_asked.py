@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 
 _REPORTED = "the section is not read where the probe did not come so far"
 _FILE = "read from a file; one that cannot be read has a state of its own"
+_EXAMINED = "of files that were read to their end; otherwise the field why is set"
 _TABLE = "known of each runtime, and asked of no node"
 # Facts that are yes or no and nothing else, and why the default is not "nobody asked". Another one is `bool | None`.
 YES_OR_NO = {
@@ -74,6 +75,10 @@ YES_OR_NO = {
     "RuntimeFacts.config_secret": _FILE,
     "RuntimeFacts.live_restore": "no restart is made where it was not said",
     "RuntimeFacts.shim_runs": f"/proc needs no tool, and {_REPORTED}",
+    "Salvage.has_log_end": _EXAMINED,
+    "Salvage.is_damaged": _EXAMINED,
+    "Salvage.is_of_kubernetes": _EXAMINED,
+    "Pair.signs": "a flag",
     "Status.learner": "as of a member",
     "User.other_way": _FILE,
 }

@@ -1,0 +1,42 @@
+"""What can be read of the files of an etcd member or of a snapshot. Names of objects, and never their content."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+__all__ = ["Salvage"]
+
+
+@dataclass(frozen=True)
+class Salvage:
+    """Lists are cut off; they end with how many more there are then."""
+
+    why: str = ""  # why nothing can be read; all else is empty then
+    revision: int = 0  # of about the last change
+    kinds: dict[str, int] = field(default_factory=dict)  # how many objects are saved of each resource
+    is_damaged: bool = False  # pages or entries of the log are destroyed, although nothing may be lost by that
+    is_of_kubernetes: bool = (
+        False  # it has the namespace kube-system, unlike an etcd for events or for a network plugin
+    )
+    gaps: int = 0  # places where changes are lost
+    first_gap: int = 0  # the revision at which the first one begins
+    lost_changes: int = 0  # of those since the last compaction, whose number is known
+    from_log: int = 0  # objects that only the write-ahead log has in their newest state
+    has_log_end: bool = False  # the log has all changes after those of the database
+    left_out: int = 0  # requests in the log that are not known to be committed, or are not understood
+    lost: tuple[str, ...] = ()  # objects that are named somewhere, and are lost or were deleted
+    older: tuple[str, ...] = ()  # objects of which a newer version is lost
+    doubtful: tuple[str, ...] = ()  # objects from pages that may have been freed, so they may have been deleted
+    orphans: int = 0  # objects from which a lost owner is removed
+    volumes: tuple[str, ...] = ()  # those that get the policy Retain, because their claim is lost
+    unread: int = 0  # encrypted objects, whose owners are unknown
+
+    @property
+    def objects(self) -> int:
+        """In all."""
+        return sum(self.kinds.values())
+
+    @property
+    def is_usable(self) -> bool:
+        """Whether a cluster can continue with it. Damage may have hit that namespace."""
+        return not self.why and (self.is_of_kubernetes or bool(self.gaps and self.kinds))

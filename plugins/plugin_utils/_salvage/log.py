@@ -1,0 +1,209 @@
+"""The write-ahead log of etcd: the requests in it, up to what raft has committed. Only records with a right checksum count."""
+
+from __future__ import annotations
+
+import importlib
+import re
+import zlib
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Hopeless, Stream, Value
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import (
+    Malformed,
+    Span,
+    fields,
+    first,
+    number,
+    part,
+)
+
+__all__ = ["Alarm", "Compare", "Delete", "Lease", "Log", "Put", "Request", "Txn", "Unknown", "read"]
+
+_ENTRY, _STATE, _CHECKSUM = 2, 3, 4
+_LARGEST = 1 << 28  # bytes of a file: etcd begins another one after 64 MB
+_FRAME = re.compile(rb"(?=[\s\S]{4}\0\0\0[\0\x81-\x87]\x08[\x01-\x05]\x10)")
+_DEEPEST = 8
+
+
+class Put(NamedTuple):
+    """Writes an object."""
+
+    key: bytes
+    value: Value
+    lease: int
+
+
+class Delete(NamedTuple):
+    """Removes one, or all up to the end."""
+
+    key: bytes
+    end: bytes
+
+
+class Compare(NamedTuple):
+    """That a number of an object is equal to this one. target: 0 its count of versions, 1 its first revision, 2 its last."""
+
+    key: bytes
+    target: int
+    number: int
+
+
+class Txn(NamedTuple):
+    """If all comparisons hold, the one list; else the other."""
+
+    compares: tuple[Compare, ...]
+    then: tuple[Request, ...]
+    otherwise: tuple[Request, ...]
+
+
+class Lease(NamedTuple):
+    """Grants one for so many seconds; None revokes it, with its objects."""
+
+    id: int
+    seconds: int | None
+
+
+class Alarm(NamedTuple):
+    """Raises or disarms one. While there is any, nothing can be written."""
+
+    which: tuple[int, int]  # member and kind
+    is_raised: bool
+
+
+class Unknown(NamedTuple):
+    """A change that Kubernetes does not make, and that is not understood here."""
+
+
+Request = Put | Delete | Txn | Lease | Alarm | Unknown
+
+
+@dataclass
+class Log:
+    """What could be read."""
+
+    entries: list[tuple[int, Request | None]] = field(default_factory=list)  # by index; None: it changes no object
+    commit: int = 0
+
+    def add(self, index: int, request: Request | None) -> None:
+        """A new leader overwrites what was not committed."""
+        while self.entries and self.entries[-1][0] >= index:
+            self.entries.pop()
+        self.entries.append((index, request))
+
+
+def read(stream: Stream, files: Files) -> Log:
+    """Raises Hopeless."""
+    log, base = Log(), files.database
+    for size in files.logs:
+        if size > _LARGEST:
+            raise Hopeless(f"a file of its write-ahead log has {size} bytes, which etcd never writes")
+        data = stream.get(base, size)
+        for kind, span in _records(data):
+            try:
+                _take(log, kind, data, span, base)
+            except Malformed:  # then its index is missing, too
+                continue
+        base += size
+    return log
+
+
+def _take(log: Log, kind: int, data: bytes, span: Span, base: int) -> None:
+    if kind == _STATE:
+        log.commit = max(log.commit, number(first(data, span), 3))
+    elif kind == _ENTRY:
+        entry = first(data, span)
+        log.add(number(entry, 3), None if number(entry, 1) else _request(data, part(entry, 4), base))
+
+
+def _extend() -> Callable[[int, bytes], int]:
+    try:
+        extend: Callable[[int, bytes], int] = importlib.import_module("google_crc32c").extend
+    except ImportError:
+        raise Hopeless(
+            "the controller lacks a Python package for its write-ahead log: pip install google-crc32c"
+        ) from None
+    return extend
+
+
+def _records(data: bytes) -> Iterator[tuple[int, Span]]:
+    """Each checksum continues the one before. After damage, a record only counts if it continues one that was found."""
+    extend, at, budget = _extend(), 0, 4 * len(data)
+    before: int | None = None
+    while budget > 0:
+        record = _record(data, at)
+        if record is not None:
+            kind, checksum, span, end = record
+            budget -= end - at
+            if kind == _CHECKSUM or (before is not None and extend(before, data[span[0] : span[1]]) == checksum):
+                yield kind, span
+            before, at = checksum, end
+            continue
+        found = (
+            _FRAME.search(data, at + 1)
+            if data[at : at + 4096].strip(b"\0") or data.count(0, at) < len(data) - at
+            else None
+        )
+        if found is None:
+            return
+        before, at, budget = None, found.start(), budget - 64
+
+
+def _record(data: bytes, at: int) -> tuple[int, int, Span, int] | None:
+    """Kind, checksum, data, and where the next one begins."""
+    head = int.from_bytes(data[at : at + 8], "little")
+    length, padding = head & (1 << 56) - 1, (head >> 56) & 7
+    if at % 8 or not length or (length + padding) % 8 or at + 8 + length > len(data):
+        return None
+    try:
+        message = first(data, (at + 8, at + 8 + length))
+        return number(message, 1), number(message, 2) & 0xFFFFFFFF, part(message, 3), at + 8 + length + padding
+    except Malformed:
+        return None
+
+
+def _request(data: bytes, span: Span, base: int) -> Request | None:
+    """Of the message InternalRaftRequest. One of the old API, which Kubernetes does not use, has the field 2."""
+    message = first(data, span)
+    if 2 in message:
+        return None
+    if kind := next((each for each in (4, 5, 6) if each in message), 0):
+        return _change(kind - 2, data, part(message, kind), base, 0)
+    kind = next((each for each in (8, 9, 10) if each in message), 0)
+    own = first(data, part(message, kind))
+    if kind == 10:
+        return Alarm((number(own, 2), number(own, 3)), number(own, 1) == 1) if number(own, 1) else None
+    return Lease(number(own, 2), number(own, 1)) if kind == 8 else Lease(number(own, 1), None) if kind == 9 else None
+
+
+def _change(kind: int, data: bytes, span: Span, base: int, depth: int) -> Request:
+    """kind: as in the message RequestOp."""
+    if kind == 4:
+        return _txn(data, span, base, depth) if depth < _DEEPEST else Unknown()
+    message = first(data, span)
+    key, (begin, end) = data[slice(*part(message, 1))], part(message, 2)
+    if kind == 3:
+        return Delete(key, data[begin:end])
+    if number(message, 5) or number(message, 6):  # it keeps the value or the lease
+        return Unknown()
+    return Put(key, Value(base + begin, end - begin, zlib.crc32(memoryview(data)[begin:end])), number(message, 3))
+
+
+def _txn(data: bytes, span: Span, base: int, depth: int) -> Request:
+    compares, lists = list[Compare | None](), {2: list[Request](), 3: list[Request]()}
+    for place, value, __ in fields(data, span):
+        message = first(data, part({0: value}, 0))
+        if place == 1:
+            target = number(message, 2)
+            is_plain = not number(message, 1) and target <= 2 and 64 not in message
+            compares.append(
+                Compare(data[slice(*part(message, 3))], target, number(message, 4 + target)) if is_plain else None
+            )
+        elif place in lists:
+            lists[place] += [
+                _change(kind, data, part(message, kind), base, depth + 1) for kind in (2, 3, 4) if kind in message
+            ]
+    if None in compares and (lists[2] or lists[3]):
+        return Unknown()
+    return Txn(tuple(each for each in compares if each is not None), tuple(lists[2]), tuple(lists[3]))

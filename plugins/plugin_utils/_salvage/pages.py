@@ -1,0 +1,220 @@
+"""The pages of a bbolt file, whether its tree still leads to them or not.
+
+A page begins with its own number, its kind, its count of entries, and the count of further pages that it takes. Only the two meta pages
+have a checksum, so damage shows in what does not fit together.
+"""
+
+from __future__ import annotations
+
+import struct
+import zlib
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Hopeless, Stream, Value
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import Malformed, first, number, part
+
+__all__ = [
+    "BRANCH",
+    "HEAD",
+    "LEAF",
+    "MAGIC",
+    "META",
+    "Branch",
+    "Leaf",
+    "Pages",
+    "Version",
+    "fnv",
+    "inline",
+    "revision_of",
+    "scan",
+]
+
+MAGIC = 0xED0CDAED
+BRANCH, LEAF = 1, 2
+HEAD = struct.Struct("<QHHI")
+META = struct.Struct(
+    "<IIIIQQQQQ"
+)  # magic, version, page size, flags, root, sequence, free list, pages in use, transaction
+_SIZES = (4096, 8192, 16384, 32768, 65536)
+_LARGEST = 1 << 26  # bytes of a node: a few values of the largest size that etcd takes
+_SMALL = 1 << 18  # bytes of a node of the other buckets
+_SECTOR = 512
+
+
+class Version(NamedTuple):
+    """One change of one object."""
+
+    place: bytes  # its key in the bucket: the revision
+    key: bytes
+    value: Value | None  # None: it was deleted
+    writes: int = 0  # etcd's "version"
+    lease: int = 0
+
+    @property
+    def revision(self) -> int:
+        """Of the change."""
+        return revision_of(self.place)
+
+
+@dataclass(frozen=True, slots=True)
+class Leaf:
+    """It has versions, or, in another bucket, pairs."""
+
+    pages: int
+    versions: tuple[Version | None, ...] = ()  # None: that entry is damaged
+    pairs: tuple[tuple[bytes, bytes, int], ...] = ()  # key, value, and where the value lies
+    lost: tuple[bytes, ...] = ()  # the objects whose entry is damaged, where that is known
+
+
+@dataclass(frozen=True, slots=True)
+class Branch:
+    """The first key and the page of each child."""
+
+    pages: int
+    children: tuple[tuple[bytes, int], ...]
+
+
+@dataclass
+class Pages:
+    """All that look whole by themselves."""
+
+    roots: list[int] = field(default_factory=list)  # by the valid meta pages, the newest first
+    nodes: dict[int, Leaf | Branch] = field(default_factory=dict)
+
+
+def revision_of(place: bytes) -> int:
+    """The main part of it."""
+    return int.from_bytes(place[:8], "big")
+
+
+def fnv(data: bytes) -> int:
+    """The checksum of a meta page: FNV-1a."""
+    found = 0xCBF29CE484222325
+    for byte in data:
+        found = (found ^ byte) * 0x100000001B3 & 0xFFFFFFFFFFFFFFFF
+    return found
+
+
+def scan(stream: Stream, size: int) -> Pages:
+    """Raises Hopeless."""
+    head = stream.get(0, min(size, 1 << 22))
+    page = _page_size(head)
+    metas = sorted(filter(None, (_meta(head, at) for at in (0, page))), key=lambda meta: -meta[8])
+    found, budget = Pages([meta[4] for meta in metas]), 16 * size
+    for place in range(2, size // page):
+        own, kind, count, more = HEAD.unpack(stream.get(place * page, HEAD.size))
+        length = min((1 + more) * page, size - place * page)
+        if own != place or kind not in (BRANCH, LEAF) or HEAD.size * (1 + count) > length or length > _LARGEST:
+            continue
+        if (budget := budget - length) < 0:
+            raise Hopeless("its pages overlap as those of no database do")
+        data = stream.get(place * page, length)
+        node = _branch(data, count, 1 + more) if kind == BRANCH else _leaf(data, count, place * page, page)
+        if node is not None:
+            found.nodes[place] = node
+    return found
+
+
+def inline(bucket: bytes, at: int) -> Leaf | None:
+    """The entries of a small bucket, which follow its header. at: where that lies."""
+    if len(bucket) < 32 or HEAD.unpack_from(bucket, 16)[1] != LEAF:
+        return None
+    count = HEAD.unpack_from(bucket, 16)[2]
+    return _leaf(bucket[16:], count, at + 16, len(bucket)) if HEAD.size * (2 + count) <= len(bucket) else None
+
+
+def _meta(head: bytes, at: int) -> tuple[int, ...] | None:
+    body = head[at + HEAD.size :][: META.size + 8]
+    if len(body) < META.size + 8 or int.from_bytes(body[-8:], "little") != fnv(body[:-8]):
+        return None
+    found = META.unpack_from(body)
+    return found if found[0] == MAGIC and found[2] in _SIZES and at in (0, found[2]) else None
+
+
+def _page_size(head: bytes) -> int:
+    """Without a meta page, the one with which most pages have their own number."""
+    if meta := next(filter(None, (_meta(head, at) for at in (0, *_SIZES))), None):
+        return meta[2]
+    fits = {size: sum(HEAD.unpack_from(head, n * size)[0] == n for n in range(2, len(head) // size)) for size in _SIZES}
+    if not any(fits.values()):
+        raise Hopeless("it is no database of etcd, or nothing of its beginning is left")
+    return max(fits, key=lambda size: fits[size])
+
+
+def _branch(data: bytes, count: int, pages: int) -> Branch | None:
+    children, end = [], HEAD.size * (1 + count)
+    for at in range(HEAD.size, HEAD.size * (1 + count), HEAD.size):
+        start, length, child = struct.unpack_from("<IIQ", data, at)
+        if at + start != end or not length or end + length > len(data):
+            return None
+        children.append((data[end : end + length], child))
+        end += length
+    keys = [key for key, __ in children]
+    return Branch(pages, tuple(children)) if keys and keys == sorted(set(keys)) else None
+
+
+def _leaf(data: bytes, count: int, base: int, page: int) -> Leaf | None:
+    """base: where it lies. Its entries follow each other without a gap."""
+    entries, end = [], HEAD.size * (1 + count)
+    for at in range(HEAD.size, HEAD.size * (1 + count), HEAD.size):
+        __, start, key, value = struct.unpack_from("<IIII", data, at)
+        if at + start != end or not key or value > _LARGEST:
+            return None
+        entries.append((end, end + key, end + key + value))
+        end += key + value
+    pages = -(-len(data) // page)
+    if not entries or not _is_place(data[entries[0][0] : entries[0][1]]):
+        pairs = tuple((data[a:b], data[b:c], base + b) for a, b, c in entries)
+        return Leaf(pages, pairs=pairs) if end <= min(len(data), _SMALL) else None
+    foreign = [at for at in range(page, len(data) - HEAD.size, page) if _is_head(data, at, (base + at) // page)]
+    # What follows the head of another node may be that node's.
+    whole = min([len(data), *foreign])
+    versions = [_version(data, *each, base) if each[2] <= whole else None for each in entries]
+    lost = (
+        _key(data, each[1], min(each[2], whole)) for each, version in zip(entries, versions, strict=True) if not version
+    )
+    return Leaf(pages, tuple(versions), lost=tuple(filter(None, lost)))
+
+
+def _is_place(key: bytes) -> bool:
+    return key[8:9] == b"_" and key[17:] in (b"", b"t") and len(key) >= 17
+
+
+def _is_head(data: bytes, at: int, place: int) -> bool:
+    own, kind, __, __ = HEAD.unpack_from(data, at)
+    return own == place and kind in (BRANCH, LEAF, 0x10)
+
+
+def _key(data: bytes, start: int, end: int) -> bytes:
+    """Of a damaged entry, if its beginning is there."""
+    key = data[start + 2 : start + 2 + data[start + 1]] if start + 2 < end and data[start] == 0x0A else b""
+    return key if start + 2 + len(key) <= end and key.startswith(b"/") and b"\0" not in key else b""
+
+
+def _version(data: bytes, start: int, middle: int, end: int, base: int) -> Version | None:
+    """Of the message mvccpb.KeyValue."""
+    place = data[start:middle]
+    try:
+        message = first(data, (middle, end))
+        key, (begin, stop) = data[slice(*part(message, 1))], part(message, 5)
+        if not key or not _is_place(place):
+            return None
+        if place[17:]:
+            return Version(place, key, None)
+        if number(message, 3) != revision_of(place) or _has_hole(data, begin, stop, base):
+            return None
+        value = Value(base + begin, stop - begin, zlib.crc32(memoryview(data)[begin:stop]))
+        return Version(place, key, value, number(message, 4), number(message, 6))
+    except Malformed:
+        return None
+
+
+def _has_hole(data: bytes, begin: int, end: int, base: int) -> bool:
+    """Whether a part of the value was never written. Text and encrypted data have no sector of zeros; other values may have a few."""
+    unit = _SECTOR if data.startswith((b"{", b"k8s:enc:"), begin) else _SIZES[0]
+    zeros = bytes(unit)
+    for at in range(begin + -(base + begin) % unit, end, unit):
+        if data[at] == 0 and data.startswith(zeros, at):  # also the one in which the value ends, with what follows it
+            return end - at > 16 or data.startswith((b"{", b"k8s"), begin)
+    return False

@@ -1,0 +1,219 @@
+"""Real databases and logs of etcd 3.4, 3.5 and 3.6 with seeded damage. No cluster: each etcd runs on this machine."""
+
+from __future__ import annotations
+
+import random
+import re
+import struct
+import time
+import tracemalloc
+from contextlib import suppress
+from dataclasses import dataclass
+
+import pytest
+from builders.real_etcd import RECIPES, Etcd, files_of, restored, running
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Hopeless
+
+PAGE = 4096
+EVENT, ENDED = b"/registry/events/shop/e", b"/registry/events/shop/ended"
+
+
+@dataclass(frozen=True)
+class Member:
+    version: str
+    etcd: Etcd
+    database: bytes
+    log: bytes
+    earlier: bytes  # its database, some hundred changes before
+
+
+@pytest.fixture(scope="module", params=list(RECIPES))
+def member(request, tmp_path_factory) -> Member:
+    data, chance = tmp_path_factory.mktemp("member") / "data", random.Random(59)
+    with running(request.param, data) as etcd:
+        etcd.churn(chance, 1500)
+        assert "header" in etcd.ask("kv/compaction", revision=etcd.revision - 100, physical=True)
+        etcd.churn(chance, 200)
+    earlier, history = (data / "member/snap/db").read_bytes(), etcd.history
+    with running(request.param, data) as etcd:
+        etcd.history = history
+        for lease, key in ((7, EVENT), (8, ENDED)):
+            etcd.ask("lease/grant", ID=lease, TTL=9000)
+            etcd.write(key, b"{}", lease=lease)
+        etcd.ask("lease/revoke", ID=8)
+        etcd.history[ENDED].append((etcd.revision + 1, None))
+        etcd.churn(chance, 300)
+        assert etcd.objects() == etcd.expected
+    (log,) = (data / "member/wal").glob("*.wal")
+    written = log.read_bytes().rstrip(b"\0") + bytes(PAGE)
+    return Member(request.param, etcd, (data / "member/snap/db").read_bytes(), written, earlier)
+
+
+def saved(database, *logs):
+    remains, found = examine(files_of(database, *logs)), {}
+    remains.files.read(lambda stream: found.update(remains.values(stream)))
+    return found, remains.summary()
+
+
+def tree_of(database):
+    """Read without the product: the branches of the bucket "key", and each leaf with its count of pages and its revisions."""
+    meta = max((struct.unpack_from("<QQQQQ", database, at + 32) for at in (0, PAGE)), key=lambda each: each[4])
+    top = database[meta[0] * PAGE :]
+    entries = ((at + struct.unpack_from("<I", top, at + 4)[0]) for at in range(16, 16 + 16 * top[10], 16))
+    left = [next(struct.unpack_from("<Q", top, at + 3)[0] for at in entries if top[at : at + 3] == b"key")]
+    branches, leaves = [], {}
+    while left:
+        base = (page := left.pop()) * PAGE
+        _, kind, count, more = struct.unpack_from("<QHHI", database, base)
+        heads = range(base + 16, base + 16 + 16 * count, 16)
+        if kind == 1:
+            branches.append(page)
+            left += [struct.unpack_from("<Q", database, at + 8)[0] for at in heads]
+        else:
+            keys = (at + struct.unpack_from("<I", database, at + 4)[0] for at in heads)
+            leaves[page] = (1 + more, {struct.unpack_from(">Q", database, at)[0] for at in keys})
+    return branches, leaves
+
+
+def destroyed(database, pages, fill=lambda: bytes(PAGE)):
+    data = bytearray(database)
+    for page in pages:
+        data[page * PAGE : (page + 1) * PAGE] = fill()
+    return bytes(data)
+
+
+def invented(member, found):
+    return [key for key, value in found.items() if value not in (each for _, each in member.etcd.history.get(key, ()))]
+
+
+def test_a_whole_database_loses_nothing(member):
+    for logs in ((), (member.log,)):
+        found, summary = saved(member.database, *logs)
+        assert found == member.etcd.expected
+        assert (summary.is_damaged, summary.from_log, summary.has_log_end) == (False, 0, bool(logs))
+        assert (summary.revision, summary.objects) == (member.etcd.revision, len(found))
+
+
+def test_the_log_brings_an_earlier_database_up_to_date(member):
+    found, summary = saved(member.earlier, member.log)
+    assert found == member.etcd.expected != saved(member.earlier)[0]
+    assert (summary.gaps, summary.has_log_end, summary.revision) == (0, True, member.etcd.revision)
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_with_a_hundredth_of_the_leaves_destroyed_all_else_comes_back(member, seed):
+    chance, (_, leaves) = random.Random(seed), tree_of(member.database)
+    pages = chance.sample(sorted(leaves), -(-len(leaves) // 100))
+    fills = (
+        lambda: bytes(PAGE),
+        lambda: chance.randbytes(PAGE),
+        lambda: member.database[chance.choice(list(leaves)) * PAGE :][:PAGE],
+    )
+    database, gone = (
+        destroyed(member.database, pages, fills[seed % 3]),
+        set().union(*(leaves[page][1] for page in pages)),
+    )
+    intact = {key: own[-1][1] for key, own in member.etcd.history.items() if own[-1][0] not in gone}
+    found, summary = saved(database)
+    assert {key: found.get(key) for key in intact} == intact  # what was deleted stays so, too
+    assert invented(member, found) == []
+    assert found == member.etcd.expected or summary.gaps > 0
+    found, summary = saved(database, member.log)
+    assert found == member.etcd.expected
+
+
+def test_a_value_with_a_page_of_zeros_is_named_and_not_used(member):
+    value, key = max((value, key) for key, value in member.etcd.expected.items() if len(value) > 2 * PAGE + 500)
+    copies = [found.start() // PAGE + 1 for found in re.finditer(re.escape(value[:40]), member.database)]
+    found, summary = saved(destroyed(member.database, copies))
+    assert (found.get(key) != value, invented(member, found)) == (True, [])
+    assert key.decode().removeprefix("/registry/") in (*summary.lost, *summary.older)
+
+
+@pytest.mark.parametrize("what", ["a branch", "the root", "both meta pages"])
+def test_what_is_cut_off_comes_back_and_deleted_objects_only_with_their_names(member, what):
+    branches, _ = tree_of(member.database)
+    found, summary = saved(
+        destroyed(member.database, {"a branch": branches[-1:], "the root": branches[:1]}.get(what, (0, 1)))
+    )
+    assert {key: found.get(key) for key in member.etcd.expected} == member.etcd.expected
+    back = {key.decode().removeprefix("/registry/") for key in set(found) - set(member.etcd.expected)}
+    assert back <= set(summary.doubtful) or summary.doubtful[-1].endswith(" more")
+    assert (summary.is_damaged, invented(member, found)) == (True, [])
+
+
+def test_damage_in_the_log_is_stepped_over_and_reported(member):
+    at = len(member.log) - 200_000
+    found, summary = saved(member.earlier, member.log[:at] + bytes(3000) + member.log[at + 3000 :])
+    wrong = [key for key in {*found, *member.etcd.expected} if found.get(key) != member.etcd.expected.get(key)]
+    assert (len(wrong) <= 8, invented(member, found), summary.gaps, summary.has_log_end) == (True, [], 1, False)
+
+
+def test_etcd_serves_the_fresh_database(member, tmp_path):
+    _, leaves = tree_of(member.database)
+    remains = examine(files_of(destroyed(member.database, sorted(leaves)[::50]), member.log))
+
+    def store(size, chunks):
+        assert (tmp_path / "fresh.db").write_bytes(b"".join(chunks)) == size
+
+    remains.write(10**9, store)
+    with running(member.version, restored(member.version, tmp_path / "fresh.db", tmp_path / "data")) as etcd:
+        assert etcd.objects() == member.etcd.expected
+        assert int(etcd.ask("lease/timetolive", ID=7, keys=True)["grantedTTL"]) == 9000
+        assert "compacted" in str(etcd.ask("kv/range", key="AA==", revision=member.etcd.revision))
+        assert "header" in etcd.ask("kv/deleterange", key="Lw==", range_end="MA==")
+        assert etcd.write(b"/new", b"x")
+        assert "header" in etcd.ask("kv/compaction", revision=etcd.revision, physical=True)
+        assert (etcd.objects(), etcd.revision > 10**9) == ({b"/new": b"x"}, True)
+
+
+def test_files_that_change_between_two_passes_are_noticed(member):
+    remains = examine(files_of(member.database))
+    remains.files = files_of(member.earlier.ljust(len(member.database), b"\0"))
+    with pytest.raises(Hopeless, match="have changed"):
+        remains.write(0, lambda size, chunks: list(chunks))
+
+
+def test_any_bytes_give_a_result_or_one_sentence_in_bounded_time_and_memory(member):
+    chance, (branches, leaves) = random.Random(member.version), tree_of(member.earlier)
+    log = member.log[:300_000]
+    heads = [page * PAGE for page in (0, 1, *branches * 20, *leaves)]
+    tracemalloc.start()
+    try:
+        for _ in range(6):
+            database, cut = bytearray(member.earlier[: max(heads) + PAGE]), bytearray(log)
+            for _ in range(chance.choice((3, 300))):
+                junk = chance.choice(
+                    (b"\xff" * 4, bytes(4), chance.randbytes(4), struct.pack("<I", chance.choice(branches)))
+                )
+                at = chance.choice(heads) + 4 * chance.randrange(24)
+                database[at : at + 4] = junk
+                at = chance.randrange(len(cut))
+                cut[at : at + 4] = junk
+            began = time.process_time()
+            with suppress(Hopeless):
+                examine(
+                    files_of(
+                        bytes(database[: chance.choice((None, None, chance.randrange(len(database))))]), bytes(cut)
+                    )
+                ).write(0, lambda size, chunks: list(chunks))
+            assert time.process_time() - began < 20
+        assert tracemalloc.get_traced_memory()[1] < 12 * len(member.earlier)
+    finally:
+        tracemalloc.stop()
+
+
+@pytest.mark.parametrize(
+    "data", [b"", bytes(1 << 16), b"\xff" * 70_000, b"text\n" * 9000], ids=["empty", "zeros", "ones", "text"]
+)
+def test_another_file_is_called_so(data):
+    with pytest.raises(Hopeless, match="no database of etcd"):
+        examine(files_of(data, data))
+
+
+def test_pages_that_all_claim_the_rest_of_the_file_end_soon():
+    pages = (struct.pack("<QHHI", page, 2, 0, 4000).ljust(PAGE, b"\0") for page in range(4000))
+    with pytest.raises(Hopeless, match="overlap"):
+        examine(files_of(b"".join(pages)))
