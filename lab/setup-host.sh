@@ -6,7 +6,8 @@ set -eu
 packages="podman runc containernetworking-plugins mmdebstrap xfsprogs e2fsprogs haproxy iproute2 iptables
     openssh-client util-linux kmod gcc libc6-dev conntrack keepalived nftables openssl curl python3-venv"
 if [ "${1:-}" = --tests ]; then
-    packages="$packages age etcd-server etcd-client dash busybox shellcheck prometheus systemd chromium fonts-dejavu-core"
+    packages="$packages age etcd-server etcd-client dash busybox shellcheck prometheus systemd"
+    packages="$packages chromium fonts-dejavu-core"
 fi
 
 if [ "$(id -u)" -ne 0 ]; then

@@ -12,7 +12,10 @@ plugin_routing:
   # One action takes all repairs: plugins/action/step.py. The lines below are generated.
   action:
     addon_finish: {redirect: kuberevive.cluster.step}
+    addon_follow: {redirect: kuberevive.cluster.step}
     addon_restore: {redirect: kuberevive.cluster.step}
+    address_follow: {redirect: kuberevive.cluster.step}
+    address_members: {redirect: kuberevive.cluster.step}
     address_move: {redirect: kuberevive.cluster.step}
     apiserver_etcd_servers: {redirect: kuberevive.cluster.step}
     apiserver_probes: {redirect: kuberevive.cluster.step}
@@ -47,6 +50,7 @@ plugin_routing:
     image_copy: {redirect: kuberevive.cluster.step}
     ip_forward: {redirect: kuberevive.cluster.step}
     key_mode: {redirect: kuberevive.cluster.step}
+    keys_new: {redirect: kuberevive.cluster.step}
     keys_restore: {redirect: kuberevive.cluster.step}
     kubeadm_config: {redirect: kuberevive.cluster.step}
     kubeconfig_refresh: {redirect: kuberevive.cluster.step}

@@ -12,7 +12,6 @@
     - controllers.kubeconfig_rewritten
     - controllers.lease_stale
     - etcd.member_unreachable
-    - etcd.quorum_lost
     - etcd.start_overdue
     - etcd.start_unsafe
     - kubelet.bootstrap_kubeconfig_missing
@@ -60,7 +59,6 @@
     - node.takes_no_pods
     - node.unlisted_not_ready
     - pki.account_key_lost
-    - pki.ca_expired
     - pki.kubeconfig_server_silent
     - pki.loaded_before_renewal
     - pki.other_cert_damaged
@@ -81,5 +79,13 @@
     - etcd.data_inconsistent
 - reason: Reported only, from one value that the probe reads; unit tests judge it.
   codes:
-    - etcd.unit_damaged
     - host.ipv6_forward_off
+- reason: They appear between the steps of a run, so the scenarios of a rebuild, a move and new keys pass through them.
+  codes:
+    - addon.change_unfinished
+    - etcd.address_outdated
+    - host.rebuild_unfinished
+    - kubelet.address_outdated
+- reason: The lab's etcd host loses its unit too, so it is reported as having nothing of Kubernetes. Unit tests judge one that keeps it.
+  codes:
+    - etcd.host_reset

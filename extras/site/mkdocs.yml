@@ -32,6 +32,7 @@ nav:
       - compatibility.md
       - safety.md
       - undo.md
+      - backup.md
       - limits.md
       - catalogue.md
       - comparison.md

@@ -3,12 +3,12 @@ says: |
   panics. The ConfigMap only-in-wal is only in the write-ahead log.
 nodes: [m1]
 steps:
+  - fault: etcd.snapshot_saved
   - sh: |
       manifest=/etc/kubernetes/manifests/etcd.yaml snap=/var/lib/etcd/member/snap
-      "/proc/$(pgrep -xo etcd)/root/usr/local/bin/etcdctl" --endpoints https://127.0.0.1:2379 --cacert $ETCD_CA --cert $ETCD_CERT \
-        --key $ETCD_KEY snapshot save /root/db >/dev/null 2>&1
+      mv /var/backups/etcd/nightly.db /root/db
       truncate -s -32 /root/db
-      kubectl -n default create configmap only-in-wal --from-literal=a=b >/dev/null
+      kubectl --kubeconfig $ADMIN -n default create configmap only-in-wal --from-literal=a=b >/dev/null
       # A low snapshot count stands in for hours of uptime.
       cp -p $manifest /root/etcd.yaml
       sed '/--snapshot-count=/d; s|^    - etcd$|&\n    - --snapshot-count=20|' $manifest >/root/edit

@@ -70,6 +70,11 @@ def haproxy_config(lab: Lab) -> str:
     """One TCP frontend; a master whose apiserver is not ready gets no traffic."""
     masters = [node for node in lab.nodes if node.role == "master"]
     servers = "\n".join(f"    server {node.name} {node.ip}:6443" for node in masters)
+    # Where faults move them to: the operator of a balancer would change it by hand.
+    moved = ((node.name, *node.ip.rpartition(".")) for node in masters)
+    servers += "".join(
+        f"\n    server {name}-moved {net}.{int(last) + 100}:6443 backup" for name, net, __, last in moved
+    )
     return _HAPROXY.format(ip=lab.balancer_ip, servers=servers)
 
 

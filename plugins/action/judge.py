@@ -16,6 +16,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.key_search import search_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.precheck import obstacles, with_obstacles
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage import examine_sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
@@ -149,7 +150,7 @@ class ActionModule(ActionBase):
     def _looks_closer(self, variables: dict[str, Any], cluster: Cluster, judgement: Judgement) -> bool:
         """Reads what only matters with these findings. Returns whether there is anything new to judge."""
         with self._work(variables) as work:
-            is_new = examine_sources(work, cluster, judgement.findings)
+            is_new = examine_sources(work, cluster, judgement.findings) | search_keys(work, cluster, judgement)
         return second_look(self, variables, cluster, judgement.findings) or is_new
 
     @contextmanager

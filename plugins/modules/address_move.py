@@ -6,16 +6,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: address_move
-short_description: Move the control plane of a node to its new IP address
+short_description: Move a node to its new IP address
 version_added: 1.0.0
 description:
-  - For a node that cannot get its old address back. Needs the consent C(host.address_move=HOST:ADDRESS), and a quorum of the
-    other etcd members. The member keeps its ID and its data.
-  - Saves a verified snapshot, adds the new address to the certificates that have the old one, and updates the peer URL in the
-    member list. Then replaces the address in the kubeconfigs, in the settings of the kubelet and in the static pod manifests. At
-    the end, all members must have the same data. The next run continues after an interrupted one.
-  - Refused if etcd still answers at the old address, if other nodes connect to it, or if the play works on several hosts at once
-    (C(serial)). Load balancers, DNS and other nodes are not changed.
+  - For a node that cannot get its old address back, also the only control plane node, or all of them. Needs the consent
+    C(host.address_move=HOST:ADDRESS) or C(host.addresses_move). Its etcd member keeps its ID and its data.
+  - Adds the new address to the certificates that have the old one. Then replaces the address in the kubeconfigs, in the settings
+    of the kubelet, in the static pod manifests, and for the names of the control plane in C(/etc/hosts). The next run continues
+    after an interrupted one.
+  - If the rest of the cluster works without the node, a verified snapshot is saved and the etcd member list is changed first, and
+    the play must work on one host at a time (C(serial)). Otherwise M(kuberevive.cluster.address_follow),
+    M(kuberevive.cluster.address_members) and M(kuberevive.cluster.addon_follow) finish the move.
+  - Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not changed.
 options:
   allow:
     description:
@@ -27,7 +29,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Move the control plane of a node to its new IP address
+- name: Move a node to its new IP address
   kuberevive.cluster.address_move: {}
 """
 

@@ -6,13 +6,13 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ca_renew
-short_description: Renew the certificate of a CA that expires soon, with the same key and subject
+short_description: Renew the certificate of a CA that has expired or soon will, with the same key and subject
 version_added: 1.0.0
 description:
-  - Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the old one
-    expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all nodes.
-  - Needs the consent C(pki.ca_renew_same_key). Refused for a CA that has expired, that another CA has issued, or whose key is on
-    no node.
+  - "Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the old one
+    expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all nodes. After the
+    expiry it needs no API server: M(kuberevive.cluster.addon_follow) changes the ConfigMap, and replaces the system pods."
+  - Needs the consent C(pki.ca_renew_same_key). Refused for a CA that another CA has issued, or whose key is on no node.
   - Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old one
     expires.
 options:
@@ -26,7 +26,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Renew the certificate of a CA that expires soon, with the same key and subject
+- name: Renew the certificate of a CA that has expired or soon will, with the same key and subject
   kuberevive.cluster.ca_renew: {}
 """
 

@@ -11,7 +11,7 @@ version_added: 1.0.0
 description:
   - etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which
     linearizable reads confirm immediately before. Waits until it serves again.
-  - One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key).
+  - One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or C(pki.new_keys).
 options:
   allow:
     description:

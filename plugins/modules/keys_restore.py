@@ -11,8 +11,9 @@ version_added: 1.0.0
 description:
   - Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only
     written if it has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
-  - Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. The backup of
-    the run comes last.
+  - Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then the
+    control plane nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on all
+    control plane nodes are only put back with the consent C(pki.old_keys).
   - If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the
     same wrong key, if a control plane node was not inspected, or if the node may belong to another cluster, the consent
     C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.

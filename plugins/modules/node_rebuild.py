@@ -12,7 +12,8 @@ description:
   - "The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the
     files that they name, such as the encryption configuration and the audit policy. Each certificate that names that node is
     issued again, with a new key. A worker gets no key of a CA or of an administrator. Without such a node, the machine gets its
-    own files from the backup, and must have the same address and host name as then."
+    own files from the backup, and must have the same host name as then, and the same address unless the run has the consent to
+    move it."
   - Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver still
     runs there. Its etcd member and the API server beside it are kept from starting. Later phases renew expired certificates,
     start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and taints.

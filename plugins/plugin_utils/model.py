@@ -130,6 +130,8 @@ class Cluster:
     backup: Backup | None = None  # the one that the operator has given this run, with its key
     # By host and path: what the files of etcd have. They are only read if the cluster may have to continue with one.
     salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
+    # By host and public key: the path of a copy of a private key. They are only searched if the cluster has lost one.
+    found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
 
     def node(self, name: str) -> Node:
         """The node of that inventory name (KeyError when there is none)."""

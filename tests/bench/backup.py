@@ -100,7 +100,10 @@ def main() -> None:
             took["by hand"].append(seconds(bench.by_hand))
         for _ in range(max(1, runs // 2)):
             took["restore"].append(bench.restore(is_ours=True))
+            bench.ours()  # the worker has seen the revisions of the restore, so the next one must begin above them
             took["script"].append(bench.restore(is_ours=False))
+            if len(took["script"]) < runs // 2:
+                bench.ours()
     print_table(
         [
             line(f"backup of {size} MiB without its trial", took["backup"], took["by hand"], "etcdctl, ssh and age"),

@@ -10,7 +10,8 @@ age -d -i "$key" "$archive" | ssh -F "$config" m1 '
   ctr -n k8s.io images mount "$image" /var/tmp/image >/dev/null
   peer=https://$(hostname -i):2380
   /var/tmp/image/usr/local/bin/etcdutl snapshot restore etcd/snapshot.db --data-dir /var/lib/etcd/new --name m1 \
-    --initial-cluster "m1=$peer" --initial-advertise-peer-urls "$peer" --bump-revision 1000000000 --mark-compacted 2>/dev/null
+    --initial-cluster "m1=$peer" --initial-advertise-peer-urls "$peer" \
+    --bump-revision 1000000000 --mark-compacted 2>/dev/null
   mv /var/lib/etcd/new/member /var/lib/etcd/
   ctr -n k8s.io images unmount --rm /var/tmp/image >/dev/null
   cp -a nodes/m1/etc/kubernetes /etc/ && cp -a nodes/m1/var/lib/kubelet /var/lib/ && cp -a nodes/m1/root/.kube /root/

@@ -17,7 +17,7 @@ _STALE = Member("9", "old", ("https://10.77.1.99:2380",), ("https://10.77.1.99:2
 
 
 def refusing() -> Cluster:
-    """A state file that may assign CPUs to pods, an etcd member of no host, and a CA that has expired."""
+    """A state file that may assign CPUs to pods, an etcd member of no host, and an expired CA from another issuer."""
     plain = captured("current", "healthy")
     return replace(plain, nodes=tuple(_awkward(node, plain) for node in plain.nodes))
 
@@ -27,7 +27,9 @@ def _awkward(node: Node, cluster: Cluster) -> Node:
         assert node.etcd
         assert node.pki
         over = cluster.now - timedelta(days=1)
-        certs = tuple(replace(c, not_after=over) if c.name == "front-proxy-ca" else c for c in node.pki.certs)
+        certs = tuple(
+            replace(c, not_after=over, issuer="CN=root") if c.name == "front-proxy-ca" else c for c in node.pki.certs
+        )
         etcd = replace(node.etcd, members=(*node.etcd.members, _STALE))
         return replace(node, etcd=etcd, pki=replace(node.pki, certs=certs))
     assert node.kubelet

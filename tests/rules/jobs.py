@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import tempfile
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
@@ -49,4 +50,4 @@ def _report() -> reports.Report:
         found = reports.read(Path(name), 100.0)
     assert found
     assert found.certificates
-    return found
+    return replace(found, last_backup=50.0)

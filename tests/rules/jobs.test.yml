@@ -156,16 +156,23 @@ tests:
               description: *lost
 
   # The job "diagnose" only knows of an earlier backup.
+  - name: a backup that is always recent
+    interval: 1m
+    input_series:
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="shop"}', values: "0+60x130"}
+    alert_rule_test:
+      - {alertname: KubereviveBackupOld, eval_time: 2h, exp_alerts: []}
+
   - name: a backup that is not followed by another
     interval: 1m
     input_series:
-      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="shop"}', values: "3600x3200"}
-      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="diagnose", cluster="shop"}', values: "60x3200"}
-      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="fresh"}', values: "0+60x3200"}
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="shop"}', values: "-176400x130"}
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="diagnose", cluster="shop"}', values: "-180000x130"}
+      - {series: 'kuberevive_backup_last_proven_timestamp_seconds{job_name="backup", cluster="fresh"}', values: "0+60x130"}
     alert_rule_test:
-      - {alertname: KubereviveBackupOld, eval_time: 50h30m, exp_alerts: []}
+      - {alertname: KubereviveBackupOld, eval_time: 30m, exp_alerts: []}
       - alertname: KubereviveBackupOld
-        eval_time: 52h
+        eval_time: 2h
         exp_alerts:
           - exp_labels: {cluster: shop, severity: warning}
             exp_annotations:

@@ -1,4 +1,4 @@
-"""Nodes that a fault gave another address: until the repair, the operator and the tests log in there."""
+"""Nodes that have another address, and clusters that have other keys: the operator and the tests have to follow."""
 
 from __future__ import annotations
 
@@ -26,7 +26,13 @@ def follow(story: Story) -> None:
 
 
 def home(story: Story) -> None:
-    """They have their old addresses again, if that was the repair."""
+    """They have their old addresses again, if that was the repair. After a move to new keys, the lab's kubectl needs them."""
+    if "pki.new_keys" in story.allow:
+        admin = yaml.safe_load(lab("exec", "--name", story.lab, "m1", "cat", "/etc/kubernetes/admin.conf"))
+        for kind, inner in (("clusters", "cluster"), ("users", "user")):
+            (entry,) = admin[kind]
+            for key in (key for key in entry[inner] if key.endswith("-data")):
+                lab("kubectl", "--name", story.lab, "config", "set", f"{kind}.{entry['name']}.{key}", entry[inner][key])
     if "host.address_changed" in story.allow:
         story.inventory.write_text(lab("inventory", "--name", story.lab, "--user", story.user), encoding="utf-8")
         forget(story)

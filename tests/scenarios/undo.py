@@ -10,7 +10,7 @@ from scenarios.nodes import ask, digest
 from scenarios.runs import Run, play
 from scenarios.story import Story
 
-__all__ = ["AfterUndo", "after_undo", "attributes", "hashes", "undo"]
+__all__ = ["AfterUndo", "after_undo", "attributes", "hashes", "of_killed_runs", "undo"]
 
 _HOMES = "/var/lib/kuberevive /run/kuberevive /dev/shm/kuberevive"
 _JOURNALS = f"find {_HOMES} -maxdepth 2 -name journal -exec cat {{}} +"
@@ -55,3 +55,10 @@ def undo(story: Story, repair: Run) -> bool:
 def after_undo(story: Story, name: str) -> AfterUndo:
     """What undo() has recorded of that node."""
     return AfterUndo(**json.loads((story.out / "rollback" / f"{name}.json").read_text(encoding="utf-8")))
+
+
+def of_killed_runs(story: Story) -> set[tuple[str, str]]:
+    """Kind and host of the steps in the journals, if runs were killed: those have no report, and may have finished a step."""
+    names = story.on if story.interrupt else ()
+    rows = (line.split("\t") for name in names for line in ask(story, name, f"{_JOURNALS} 2>/dev/null; :").splitlines())
+    return {(row[1].partition("@")[0], row[1].partition("@")[2]) for row in rows if len(row) > 2}

@@ -13,6 +13,7 @@ from scenarios.leaks import disguises, encryption_keys, left_on_nodes
 from scenarios.nodes import ask, ballast, digest, key_material
 from scenarios.runs import report_of
 from scenarios.story import Story
+from scenarios.undo import of_killed_runs
 
 
 def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
@@ -20,7 +21,7 @@ def test_the_steps_are_those_that_were_predicted(story: Story) -> None:
     failed = [s for s in done if s["state"] not in ("done", "refused")]
     assert {(s["kind"], s["host"]) for s in failed} == story.fails, [(s["kind"], s["host"], s["msg"]) for s in failed]
     taken = story.placed((s["kind"], s["host"]) for s in done)
-    assert story.steps - taken == set()
+    assert story.steps - taken - of_killed_runs(story) == set()
     assert {(kind, host) for kind, host in taken - story.steps if kind not in story.also} == set()
 
 

@@ -11,7 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import CERTIFICATES, changes_of, title_of
 from scenarios.runs import report_of
 from scenarios.story import Story
-from scenarios.undo import after_undo, attributes, hashes
+from scenarios.undo import after_undo, attributes, hashes, of_killed_runs
 
 pytestmark = pytest.mark.only.with_args(lambda story: story.is_undone)
 _RESTORE = "etcd_quorum_restore"
@@ -58,6 +58,7 @@ def _broken(story: Story, name: str) -> list[str]:
 def _recorded(story: Story, name: str) -> set[str]:
     """The paths in the journal of repairs that are not undone."""
     kept = {step["kind"] for step in _steps(story, "never") if name == step["host"] or step["kind"] != CERTIFICATES}
+    kept |= {kind for kind, __ in of_killed_runs(story) & story.steps if registry.KINDS[kind].undo.when == "never"}
     kept |= {"etcd_member_replace"} if _RESTORE in kept else set()
     changes = changes_of(after_undo(story, name).journal)
     return {word for each in changes if each.kind in kept or _HELD in each.text for word in each.text.split()}

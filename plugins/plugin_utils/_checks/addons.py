@@ -24,7 +24,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master, started_empty
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import (
+    MOVED,
+    OF_ADDONS,
+    marks,
+    unfinished,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
@@ -133,7 +138,13 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
     on="masters",
     needs=("controllers",),
     reported_by=lambda cluster: next((n for n in cluster.masters if n.controllers and n.controllers.unreached), None),
-    explained_by=("kubelet.endpoint_unreachable@any", "network.blocked@any", "host.balancer_stopped@any"),
+    explained_by=(
+        "addon.change_unfinished@any",
+        "host.address_changed@master",
+        "kubelet.endpoint_unreachable@any",
+        "network.blocked@any",
+        "host.balancer_stopped@any",
+    ),
 )
 def _proxy(node: Node, cluster: Cluster) -> Verdict:
     """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server has changed:
@@ -178,3 +189,25 @@ def _unfinished(node: Node, cluster: Cluster) -> list[Verdict]:
         )
         for each in unfinished(node, cluster, OF_ADDONS)
     ] or [Ok()]
+
+
+def _follower(cluster: Cluster) -> Node | None:
+    """One that can change objects, if there is any."""
+    marked = [master for master in cluster.masters if marks(master)]
+    return next(iter((*serving(cluster), *marked)), None) if marked else None
+
+
+@check("addon.change_unfinished", layer="controllers", on="masters", needs=("host",), reported_by=_follower)
+def _not_followed(node: Node, cluster: Cluster) -> Verdict:
+    """A run has given the control plane another CA or address. ConfigMaps, tokens in Secrets and running pods still have the earlier one.
+
+    Repair: `addon_follow`, with the consent of that change.
+    """
+    found = [(master.name, each) for master in cluster.masters for each in marks(master)]
+    if not found or cluster.locked_by is not None or cluster.would("addon_follow"):
+        return Ok()
+    what = " and ".join(sorted({"address" if each.name.startswith(MOVED) else "CA" for __, each in found}))
+    evidence = tuple(
+        f"if you have corrected that yourself, remove {each.path} on {host}" for host, each in found if each.path
+    )
+    return Found("warning", f"ConfigMaps and pods may still have the earlier {what} of the API server", evidence)

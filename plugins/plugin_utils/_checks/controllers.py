@@ -49,7 +49,7 @@ _NO_WRITES = ("etcd.no_space@any", "etcd.data_corrupt@any")
     "controllers.unauthorized",
     on="masters",
     needs=("controllers",),
-    explained_by=("pki.kubeconfig_expired", "pki.cert_untrusted", "pki.ca_differs"),
+    explained_by=("pki.kubeconfig_expired", "pki.cert_untrusted", "pki.ca_differs", "pki.ca_expired"),
 )
 def unauthorized(node: Node, cluster: Cluster) -> Verdict:
     """kube-controller-manager or kube-scheduler is running, but the API server rejects it (401), because it only reads its

@@ -55,6 +55,8 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
     needs=("kubelet",),
     explained_by=(
         "host.address_changed",
+        "kubelet.address_outdated",
+        "host.address_changed@master",
         "host.balancer_stopped",
         "kubelet.manifest_broken",
         "host.balancer_stopped@any",

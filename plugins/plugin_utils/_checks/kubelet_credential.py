@@ -115,6 +115,8 @@ def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
     if cert.state != "ok" or not kubelet.ca_public:
         return NotApplicable("there is no certificate or no CA to compare it with")
     if cert.signed_by:
+        cert = _rotated(kubelet, cluster) or cert
+    if cert.signed_by:
         return Ok()
     if (proof := dispute(cluster, "ca")) is not None and proof.key not in kubelet.ca_public:
         return CouldNotTell("the CA on this node may not be that of the cluster")
@@ -126,6 +128,14 @@ def client_cert_untrusted(node: Node, cluster: Cluster) -> Verdict:
         "the kubelet's client certificate was not signed by this cluster's CA",
         (f"{cert.path}: issuer {cert.issuer}, subject {cert.subject}",),
     )
+
+
+def _rotated(kubelet: KubeletFacts, cluster: Cluster) -> Cert | None:
+    """A kubelet that rotates its certificate prefers the newest valid one in its directory to the one in its kubeconfig."""
+    if kubelet.kubeconfig_cert != "embedded" or not kubelet.rotates:
+        return None
+    valid = (each for each in kubelet.spare_clients if each.state == "ok" and not each.expired(cluster.now))
+    return max(valid, key=lambda each: str(each.not_before), default=None)
 
 
 @check("kubelet.client_cert_near_expiry", needs=("kubelet",))

@@ -60,6 +60,7 @@ __all__ = ["node_not_ready"]
         "kubelet.endpoint_unresolved",
         "kubelet.endpoint_unreachable",
         "host.address_changed",
+        "kubelet.address_outdated",
         "kubelet.host_name_changed",
         "kubelet.network_config_missing",
         "host.disk_full",
@@ -71,6 +72,8 @@ __all__ = ["node_not_ready"]
         "apiserver.not_ready",
         "apiserver.down@any",
         "apiserver.not_ready@any",
+        "pki.ca_differs@master",
+        "pki.ca_expired@master",
     ),
     also={
         "node.object_missing": (

@@ -235,12 +235,13 @@ def cert_unreadable(node: Node, cluster: Cluster) -> Verdict:
     "pki.ca_expired",
     on="control_plane",
     needs=("pki",),
+    explained_by=("pki.ca_copy_outdated",),
     vital="it is unknown when the CAs expire; with an expired CA, all connections in the cluster fail",
 )
 def ca_expired(node: Node, cluster: Cluster) -> Verdict:
     """A CA has expired.
 
-    Repair: refused, because every node would have to trust a new CA.
+    Repair: `ca_renew`, with consent: a new certificate for the same key and name.
     """
     cas = [c for c in facts_of(node, PkiFacts).certs if c.kind == "ca"]
     over = [c for c in cas if c.expired(cluster.now)]

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity
     dispute,
     has_other,
     keys_of,
+    lost_ca,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import (
@@ -62,7 +63,8 @@ def ca_differs(node: Node, cluster: Cluster) -> Verdict:
     """The CA, front-proxy CA or etcd CA of a control plane node is not that of the cluster, for example after `kubeadm init` was run
     again or the wrong backup was restored. The right one is proven by what it has signed, never by how many nodes have it.
 
-    Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one.
+    Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one. If it was
+    replaced on all of them: `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
     """
     proofs = {name: proof for name in CAS if (proof := _against(node, cluster, name))}
     if not proofs:
@@ -72,6 +74,8 @@ def ca_differs(node: Node, cluster: Cluster) -> Verdict:
     summary = (
         f"{node.name} has another CA than the cluster" if is_proven else "the control plane nodes have different CAs"
     )
+    if (lost := lost_ca(cluster)) is not None and "ca" in proofs and proofs["ca"].key == lost.public_sha256:
+        summary = f"the CA of the cluster was replaced on {node.name}, and kubelets still have the earlier one"
     evidence = tuple(line for name, proof in proofs.items() for line in _evidence(node, cluster, name, proof))
     return Found("critical", f"{summary}: {names}", evidence)
 
@@ -174,12 +178,12 @@ def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
     return Found("warning", summary, evidence)
 
 
-@check("pki.account_key_lost", needs=("pki",))
+@check("pki.account_key_lost", needs=("pki",), explained_by=("pki.ca_differs@master",))
 def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
     """Pods of kube-system have tokens of a service account key that no control plane node has any more: sa.key was replaced. An API
     server that has not been restarted since still uses the old key, and a restarted one rejects these tokens.
 
-    Repair: reported only: restore the key from a backup. If it was replaced on purpose, restart the control plane, and then these pods.
+    Repair: on a control plane node, `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
     """
     tokens = unknown_tokens(node, cluster)
     if not tokens:

@@ -60,7 +60,7 @@ def certs_copied(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-@check("pki.names_missing", on="masters", needs=("pki",), explained_by=("pki.certs_copied",))
+@check("pki.names_missing", on="masters", needs=("pki",), explained_by=("pki.certs_copied", "host.address_changed"))
 def names_missing(node: Node, cluster: Cluster) -> Verdict:
     """A serving certificate of kube-apiserver or etcd lacks a name or address that clients use, usually that of the load
     balancer: some connections fail.

@@ -17,13 +17,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import STALE, heartbeats
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
-    OF_PODS,
-    home,
-    lost,
-    move_consent,
-    named_in,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     damaged_units,
@@ -40,43 +33,6 @@ __all__: list[str] = []
 _DROP_INS = "/etc/containerd/conf.d/*.toml"  # which a new containerd names by default
 
 _FEW = 3  # free addresses; a pod that is replaced needs a second one for a moment
-
-
-@check("host.address_changed", layer="kubelet", needs=("kubelet",))
-def _address(node: Node, cluster: Cluster) -> Verdict:
-    """The node no longer has an IP address that etcd, kube-apiserver or the kubelet are configured with, for example because DHCP
-    gave it another one: they cannot start. The data of etcd is not affected.
-
-    Repair: `host_address`, with consent: adds the old address again until the next boot, if no other machine has it. Or
-    `address_move`, with consent and a quorum: moves a control plane node to its new address.
-    """
-    kubelet = facts_of(node, KubeletFacts)
-    if not kubelet.addresses or kubelet.addresses_cut:
-        return NotApplicable("the addresses of the node could not be listed")
-    old = list(dict.fromkeys(each.address for each in lost(node)))
-    if not old:
-        return Ok()
-    now = briefly([f"{address} on {name}" for name, address in kubelet.addresses if not name.startswith(OF_PODS)])
-    is_movable = node.is_master and len(cluster.masters) > 2
-    move = f". If the old address is gone for good, allow {move_consent(node, 'NEW_ADDRESS')}" if is_movable else ""
-    return Found(
-        "critical",
-        f"{node.name} no longer has the address {' and '.join(old)}, which its components use; it has {now}",
-        tuple(line for each in old for line in (*named_in(each, node, cluster), _way_back(each, node) + move)),
-    )
-
-
-def _way_back(old: str, node: Node) -> str:
-    """The temporary fix, and where to configure the address for the next boot."""
-    place = home(old, node)
-    if place is None:
-        return (
-            f"no interface has an address in the network of {old}: check cables, VLANs and the names of the interfaces"
-        )
-    where = f"{place.interface} ({place.tool})" if place.tool else place.interface
-    command = f"ip address add {old}/32 dev {place.interface}"
-    lasting = f"reserve it on the DHCP server, or configure {where} with it instead of {place.now}"
-    return f"give it back until the next boot: {command}; to keep it, {lasting}"
 
 
 @check(

@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
+    CouldNotTell,
     Found,
     NotApplicable,
     Ok,
     Verdict,
     check,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     is_half_rebuilt,
     lost_etcd_setup,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
 
@@ -29,7 +31,7 @@ def _rebuild_unfinished(node: Node, cluster: Cluster) -> Verdict:
     return Found("critical", f"the rebuild of {node.name} was interrupted", ("some of its files may be missing",))
 
 
-@check("etcd.host_reset", on="control_plane", needs=("etcd", "pki"))
+@check("etcd.host_reset", on="control_plane", needs=("etcd",))
 def _host_reset(node: Node, cluster: Cluster) -> Verdict:
     """A machine that only runs etcd has lost its settings, its certificates and its data.
 
@@ -37,6 +39,8 @@ def _host_reset(node: Node, cluster: Cluster) -> Verdict:
     """
     if not node.is_etcd_only:
         return NotApplicable("it is a node of Kubernetes")
+    if node.pki is None and not facts_of(node, EtcdFacts).parses:
+        return CouldNotTell("its certificates could not be inspected")
     if not lost_etcd_setup(node):
         return Ok()
     return Found(

@@ -12,7 +12,7 @@ RUNBOOKS = {
     "a-file-system-is-not-mounted": "host.mount_missing",
     "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
     "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
-    "cannot-assign-requested-address": "host.address_changed",
+    "cannot-assign-requested-address": "host.address_changed kubelet.address_outdated etcd.address_outdated",
     "certificate-has-expired": "pki.cert_expired pki.kubeconfig_expired pki.ca_expired pki.served_cert_stale",
     "certificate-is-not-yet-valid": "host.clock_wrong pki.cert_not_yet_valid kubelet.client_cert_not_yet_valid",
     "certificate-signed-by-unknown-authority": (
@@ -26,6 +26,7 @@ RUNBOOKS = {
     ),
     "encryption-provider-config-is-missing": "apiserver.encryption_config_invalid apiserver.encryption_config_missing",
     "etcd-lost-its-quorum": "etcd.cluster_empty etcd.quorum_lost",
+    "etcd-database-is-damaged": "etcd.quorum_lost",
     "etcdserver-corrupt-cluster": "etcd.data_corrupt etcd.data_inconsistent",
     "failed-calling-webhook": (
         "apiserver.admission_failing apiserver.conversion_failing apiserver.webhook_unavailable "

@@ -255,7 +255,7 @@ _DATA = (
 
 # Only checked for free space. Red Hat's tmp.mount is loaded and mounted nowhere.
 _LAST = re.compile(r"([0-9]{1,10}) (.{1,500})")
-_MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z-]+)")
+_MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z0-9.-]+)")
 TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 
 

@@ -7,6 +7,7 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems, public_sha256
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import moved_url
 
 __all__ = ["scanned", "stored_members"]
 
@@ -27,7 +28,7 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
     """
     answer = work.pipe("etcd_scan.sh etcd_names.sh", {"db": args["database"], "nodes": False})
     found = scanned(args["database"], answer).get("members", "")
-    urls = [url for __, url in initial_members(found.split()) if url]
+    urls = [moved_url(url, args.get("moves", {})) for __, url in initial_members(found.split()) if url]
     if args["source"] == "snapshot" and (why := _foreign(work, args, urls)):
         if args["foreign"]:
             return []  # the members of that cluster may keep running

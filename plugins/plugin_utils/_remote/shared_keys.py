@@ -39,7 +39,7 @@ def fetched(work: StepBase, host: str, paths: Iterable[str]) -> dict[str, bytes]
         raise StepRefused("not_fetched", f"the keys of {host} could not be read: {error}") from None
 
 
-def put(work: StepBase, files: Iterable[NewFile], what: str, title: str, always: bool = False) -> Part:
+def put(work: StepBase, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> Part:
     """what: a few words before each path. always: also components that are older than the old file have to be restarted."""
     rows = [
         "|".join(
@@ -47,4 +47,4 @@ def put(work: StepBase, files: Iterable[NewFile], what: str, title: str, always:
         )
         for f in files
     ]
-    return work.outcome(work.pipe("api.sh keys_put.sh", {"rows": rows, "what": what, "always": always}), title)
+    return work.outcome(work.pipe("api.sh keys_put.sh", {"rows": rows, "what": what, "always": always}, at=at), title)

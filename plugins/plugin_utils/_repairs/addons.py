@@ -23,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__: list[str] = []
+__all__ = ["check_all_included"]
 
 
 def _is_restorable(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -38,7 +38,8 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     )
 
 
-def _check_all_included(cluster: Cluster) -> None:
+def check_all_included(cluster: Cluster) -> None:
+    """Refuses if --limit leaves out a node."""
     down = expected_down(cluster.settings)
     if any(n.outside for n in cluster.nodes) or any(n.name not in down for n in cluster.unseen):
         raise Refuse("kube-proxy would be restarted on all nodes: run this without --limit")
@@ -47,7 +48,7 @@ def _check_all_included(cluster: Cluster) -> None:
 def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     found = unfinished(node, cluster, OF_ADDONS)
     if any(each.name == "proxy-pods" for each in found):
-        _check_all_included(cluster)
+        check_all_included(cluster)
     return Planned(
         "finish the interrupted repair of an add-on", {**admin_args(node), "marks": [each.path for each in found]}
     )
@@ -57,7 +58,7 @@ def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     """The kubelet of a control plane node may use the API server of its own node."""
     if causes := sorted({f.cause for f in findings if f.cause}):
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
-    _check_all_included(cluster)
+    check_all_included(cluster)
     beats, old = heartbeats(cluster), f"https://{facts_of(node, ControllersFacts).proxy_server}"
     alive = [n for n in cluster.workers or cluster.masters if beats and (pulse := beats.node(n)) and pulse.fresh]
     servers = {n.kubelet.kubeconfig_server for n in alive if n.kubelet is not None}

@@ -7,7 +7,11 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert, names_issuers_serial
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
+    Cert,
+    is_signed_by,
+    names_issuers_serial,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import READERS, with_unloaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
@@ -31,6 +35,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, ca_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import CA_RENEWED, with_mark
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -54,7 +59,7 @@ def _to_renew(node: Node, cluster: Cluster) -> list[Cert]:
         held = [
             (m, own) for m in cluster.masters if (own := ca_of(m, ca.name)) and own.public_sha256 == ca.public_sha256
         ]
-        first, __ = min(held, key=lambda each: (each[1].key_state != "ok", each[0].outside))
+        first, __ = min(held or [(node, ca)], key=lambda each: (each[1].key_state != "ok", each[0].outside))
         found += [ca] if first is node else []
     return found
 
@@ -64,11 +69,6 @@ def _is_first(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    if any(finding.code == "pki.ca_expired" for finding in findings):
-        raise Refuse(
-            "an expired CA is not renewed automatically: put a new certificate for the same key and subject into its file on all"
-            " nodes, and into all kubeconfigs, then run again"
-        )
     cas = _to_renew(node, cluster)
     for ca in cas:
         if ca.subject != ca.issuer or len(ca_keys(node, ca.name)) > 1:
@@ -83,16 +83,23 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         if why := ca_unproven(node, cluster, ca.name):
             raise Refuse(why)
     names = ", ".join(ca.name for ca in cas)
+    has_expired = any(ca.expired(cluster.now) for ca in cas)
     if _CONSENT not in cluster.allow:
+        pods = ", and replaces the pods of kube-system and of the network plugin that use the API" * has_expired
         raise Refuse(
-            f"renewing {names} restarts etcd, the control plane and all kubelets, one after the other", _CONSENT
+            f"renewing {names} restarts etcd, the control plane and all kubelets, one after the other{pods}", _CONSENT
         )
-    if unwell := [m.name for m in cluster.masters if m.apiserver is None or not m.apiserver.serves]:
-        raise Refuse(f"a CA is only renewed while all API servers are ready, and that of {briefly(unwell)} is not")
+    unwell = [m.name for m in cluster.masters if m.apiserver is None or not m.apiserver.serves]
+    if unwell and not has_expired:
+        raise Refuse(
+            f"a CA is only renewed early while all API servers are ready, and that of {briefly(unwell)} is not"
+        )
     rows = [
         {"name": ca.name, "path": ca.path, "key": ca.key_path, "pem": ca.pem, "readers": READERS[ca.name]} for ca in cas
     ]
-    args = {"cas": to_plain(rows), "not_after": (cluster.now + _LIFE).isoformat(), **admin_args(node)}
+    args = {"cas": to_plain(rows), "not_after": (cluster.now + _LIFE).isoformat()}
+    # After the expiry nobody can log in, so the objects of the API follow later.
+    args |= {"mark": CA_RENEWED} if has_expired else admin_args(node)
     return Planned(f"renew {names} for ten years, with the same key and subject", args, _CONSENT)
 
 
@@ -101,7 +108,7 @@ def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
         old = ca_of(node, each["name"])
         new = replace(old, not_after=datetime.fromisoformat(args["not_after"])) if old is not None else None
         node = with_unloaded(_with_copy(node, each["path"], new), each["readers"]) if new is not None else node
-    return node
+    return with_mark(node, args.get("mark", ""))
 
 
 register(
@@ -111,16 +118,17 @@ register(
         20,
         _plan_renew,
         _renewed,
-        answers=("pki.ca_expired", Case("pki.ca_near_expiry", when=_is_first)),
+        answers=(Case("pki.ca_expired", when=_is_first), Case("pki.ca_near_expiry", when=_is_first)),
         limit=120,
         signs=True,
         undo=Undoing("never", "the new certificate is valid wherever the old one was"),
-        doc="""Renew the certificate of a CA that expires soon, with the same key and subject.
+        doc="""Renew the certificate of a CA that has expired or soon will, with the same key and subject.
 
 Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the old one expires.
 The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all nodes.
+After the expiry it needs no API server: M(kuberevive.cluster.addon_follow) changes the ConfigMap, and replaces the system pods.
 
-Needs the consent C(pki.ca_renew_same_key). Refused for a CA that has expired, that another CA has issued, or whose key is on no node.
+Needs the consent C(pki.ca_renew_same_key). Refused for a CA that another CA has issued, or whose key is on no node.
 
 Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old one expires.
 """,
@@ -166,7 +174,10 @@ def _with_copy(node: Node, path: str, ca: Cert) -> Node:
         return replace(ca, name=cert.name, path=path, key_path=cert.key_path, key_state=cert.key_state)
 
     if kubelet is not None and kubelet.ca is not None and kubelet.ca.path == path:
-        kubelet = replace(kubelet, ca=after(kubelet.ca), ca_public=(ca.public_sha256,))
+        client = kubelet.client
+        if client is not None and client.state == "ok" and ca.public_sha256 not in kubelet.ca_public:
+            client = replace(client, signed_by="ca" if is_signed_by(client, ca) else "")
+        kubelet = replace(kubelet, ca=after(kubelet.ca), ca_public=(ca.public_sha256,), client=client)
     if kubelet is not None and kubelet.kubeconfig is not None and kubelet.kubeconfig.path == path:
         kubelet = replace(kubelet, kubeconfig_authority="")
     return replace(

@@ -35,6 +35,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import seen_of, unit_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import COMPONENTS, RUNTIME, failure_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
+    former,
+    lost,
+    marked,
+    moves_to,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import upgraded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
@@ -87,6 +93,8 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
     node = cluster.node(host)
     if node.history is None or is_torn(cluster, node, component):
         return ()
+    if marked(node) or (former(node, cluster) and (moves_to(node, cluster) or not lost(node))):
+        return ()  # its edits are a part of a move to a new address
     kubelet = node.kubelet if component == "kubelet" else None
     if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
         return ()

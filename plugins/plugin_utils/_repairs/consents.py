@@ -15,7 +15,7 @@ CONSENTS: dict[str, str] = {
     "addon.proxy_server_unreachable": "set the API server of the kubelets in the ConfigMap of kube-proxy, and restart its pods",
     "addon.repair_unfinished": (
         "give CoreDNS or kube-proxy the settings that it had before an interrupted repair, even if somebody has edited them since, or "
-        "restart the pods of kube-proxy"
+        "replace the pods that still have an earlier CA or address of the API server"
     ),
     "apiserver.encryption_config_not_loaded": (
         "restart an API server although its encryption configuration, which was modified after it started, is proven to be "
@@ -82,8 +82,11 @@ CONSENTS: dict[str, str] = {
         "server gives it to no other machine meanwhile"
     ),
     "host.address_move=HOST:ADDRESS": (
-        "move the etcd member, the certificates and the manifests of a control plane node to its new IPv4 address. Make sure that the node "
-        "keeps this address"
+        "move a node to its new IPv4 address: its etcd member, certificates and manifests, and the kubeconfigs of all nodes and the "
+        "ConfigMaps that have the old one. Make sure that the node keeps this address"
+    ),
+    "host.addresses_move": (
+        "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding names"
     ),
     "node.gone=HOST": (
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
@@ -123,13 +126,22 @@ CONSENTS: dict[str, str] = {
     ),
     "pki.admin_conf_missing": "create admin.conf again on a control plane node, although somebody may have removed it on purpose",
     "pki.ca_renew_same_key": (
-        "renew a CA that expires soon with the same key, give its certificate to all nodes, and restart etcd, the control plane and the "
-        "kubelets one after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs elsewhere and running "
-        "pods need the certificate, too, before the old one expires"
+        "renew a CA with the same key, give its certificate to all nodes, and restart etcd, the control plane and the kubelets one "
+        "after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs elsewhere and running pods need the "
+        "certificate, too; if the old one has expired, the system pods that use the API are replaced"
     ),
     "pki.keys_from=HOST": (
         "replace the CAs and service account keys that differ on other control plane nodes with those of this host, unless others are "
         "proven to be right. What the replaced keys have signed is rejected afterwards"
+    ),
+    "pki.new_keys": (
+        "move all nodes of the inventory to the CAs and service account keys that the control plane has now, and make new ones for those "
+        "that are lost. All components restart, and pods with a service account of their own are replaced, unless they have an emptyDir. "
+        "Kubeconfigs and tokens outside the nodes stop working"
+    ),
+    "pki.old_keys": (
+        "put back the CA and the service account key from before they were replaced, restart the control plane, and replace the system "
+        "pods that use the API. What the newer keys have signed is rejected afterwards; they are backed up"
     ),
     "pki.user_kubeconfig": (
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: check "

@@ -36,6 +36,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sou
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_split import clusters
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_stale_members import gone_hosts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import moves
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import gone_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import START_EMPTY, started_empty
@@ -130,6 +131,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "source_revision": best.revision if is_earlier and not is_foreign else 0,
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
         "foreign": is_foreign,
+        "moves": moves(cluster),
         "bump": _bump(best, cluster),
         "unfenced": not all(each.reachable for each in cluster.control_plane),
     }

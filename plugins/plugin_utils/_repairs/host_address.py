@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_ser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
     holder,
     home,
+    likely_address,
     lost,
     move_begun,
     move_consent,
@@ -90,6 +91,13 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
     return replace(node, kubelet=replace(kubelet, addresses=addresses))
 
 
+def _may_return(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Otherwise only a move can help."""
+    gone = lost(node)
+    can_move = len({each.address for each in gone}) == 1 and likely_address(node, gone[0].address)
+    return bool(gone) and not moves_to(node, cluster) and not (can_move and home(gone[0].address, node) is None)
+
+
 # Before a firewall is opened for the addresses that the nodes have.
 register(
     StepKind(
@@ -98,7 +106,7 @@ register(
         3,
         _plan,
         _effect,
-        answers=(Case("host.address_changed", when=lambda __, node, cluster: not moves_to(node, cluster)),),
+        answers=(Case("host.address_changed", when=_may_return),),
         limit=120,
         alone=True,
         precheck="host_address.sh",

@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import ACCOUNTS, dispute
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import (
     has_not_loaded,
     rejected_tokens,
@@ -65,7 +66,7 @@ def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> dict[s
 
 def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     args = {
-        **quorum_args(node, cluster, "pki.ca_renew_same_key" in cluster.allow),
+        **quorum_args(node, cluster, bool(cluster.allow & {"pki.ca_renew_same_key", TO_NEW})),
         **restart_args(node, cluster, ("etcd",)),
     }
     return Planned(
@@ -88,7 +89,7 @@ register(
 etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which linearizable reads
 confirm immediately before. Waits until it serves again.
 
-One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key).
+One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or C(pki.new_keys).
 """,
     )
 )

@@ -42,12 +42,21 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity
     keys_of,
     takes_several,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import (
+    TO_NEW,
+    TO_OLD,
+    copy_of,
+    replaced_account_key,
+    trusted_cas,
+    wanted_key,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import SharedFile, damaged, files_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OLD_KEYS, with_mark
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
-__all__: list[str] = []
+__all__ = ["beyond_restore"]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -69,7 +78,27 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     held = (
         unheld_of_etcd(node, cluster) or unheld(node, cluster) if any(f["role"] == "certificate" for f in files) else ""
     )
-    return Planned(title, {"files": files, "unheld": held})
+    args = {"files": files, "unheld": held}
+    replaced = [each["path"] for each in files if each["is_replaced"]]
+    if replaced and TO_OLD not in cluster.allow:
+        sources = briefly(list(dict.fromkeys(f"{f['source']} on {f['host']}" for f in files if f["source"])))
+        raise Refuse(
+            f"{briefly(replaced)} may have been replaced on purpose. The keys that the cluster still relies on can be put back: they are"
+            f" in {sources}. To move all nodes to the new keys instead, allow {TO_NEW}",
+            TO_OLD,
+        )
+    return Planned(title, {**args, "mark": OLD_KEYS}, TO_OLD) if replaced else Planned(title, args)
+
+
+def beyond_restore(node: Node, cluster: Cluster) -> list[str]:
+    """The CAs, and ACCOUNTS, that are damaged on this node, and of which no other node, no copy and no backup has what is lacking."""
+    found = []
+    for name in dict.fromkeys(file.name for file in damaged(node)):
+        try:
+            list(_restored(node, cluster, name))
+        except Refuse as no:
+            found += [name] if no.consent == TO_NEW else []
+    return found
 
 
 def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
@@ -81,7 +110,7 @@ def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any
         # Without its certificate, a key that cannot be read is in no finding.
         is_lost_too = own is None and file.role == "key" and not file.key and name != ACCOUNTS
         is_lost_too = (
-            is_lost_too and any(each.name == name for each in unusable) and bool(_saved(node, cluster, file, key))
+            is_lost_too and any(each.name == name for each in unusable) and bool(_kept(node, cluster, file, key))
         )
         if file in unusable or is_lost_too or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
             # A damaged file was not loaded, and a CA's key is only read to sign.
@@ -92,6 +121,7 @@ def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any
                 **_source(node, cluster, file, key),
                 "readers": list(READERS[name]) if is_loaded else _started_without(node, name, file.role),
                 "retired": retired if is_loaded else "",
+                "is_replaced": is_wrong and all(key not in keys_of(m, name) for m in cluster.masters),
             }
 
 
@@ -105,7 +135,7 @@ def _proven(node: Node, cluster: Cluster, name: str) -> str:
     """The right key; empty if all agree. Refuses if it is not known, or if the other one may be there on purpose."""
     proof = dispute(cluster, name)
     if proof is None:
-        return ""
+        return _earlier_account_key(node, cluster) if name == ACCOUNTS else ""
     if proof.is_rotation:
         raise Refuse(f"a rotation of {name} is unfinished, because {proof.why}: finish it on all control plane nodes")
     if not proof.key:
@@ -133,6 +163,13 @@ def _proven(node: Node, cluster: Cluster, name: str) -> str:
                 f"{' and '.join(alike)} have the same other keys, so somebody may have begun to replace them", consent
             )
     return proof.key
+
+
+def _earlier_account_key(node: Node, cluster: Cluster) -> str:
+    """That from before it was replaced on all control plane nodes, if there is a copy of it."""
+    key = "" if any(map(takes_several, cluster.masters)) else replaced_account_key(cluster)
+    own = [file for file in files_of(node, ACCOUNTS) if file.role == "key"]
+    return key if key and own and _kept(node, cluster, own[0], key) else ""
 
 
 def _has_joined(node: Node, right: Node) -> bool:
@@ -168,12 +205,26 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
     if file.role == "certificate" and own and (ca := next((c for c in embedded if c.public_sha256 == own.key), None)):
         return {"host": node.name, "source": "", "key": own.key, "ca": to_plain(ca)}
-    if saved := _saved(node, cluster, file, key):
-        return saved
+    if kept := _kept(node, cluster, file, key):
+        return kept
+    is_certain = all(m.pki is not None for m in cluster.masters) and not any(n.is_master for n in cluster.unseen)
+    anew = ". If no copy is left anywhere, the whole cluster can move to new keys"
     raise Refuse(
         f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
-        f" restart the control plane before{backup_hint(cluster)}"
+        f" restart the control plane before{backup_hint(cluster)}{anew * is_certain}",
+        TO_NEW * is_certain,
     )
+
+
+def _kept(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+    """A copy that somebody has left on a node, else the backup. The certificate for such a key is the one that the kubelets trust."""
+    wanted = key or wanted_key(cluster, file.name)
+    found, ca = copy_of(cluster, wanted), trusted_cas(cluster).get(wanted)
+    if found is not None and file.role != "certificate":
+        return {"host": found[0], "source": found[1], "key": wanted, "ca": None}
+    if found is not None and ca is not None:
+        return {"host": node.name, "source": "", "key": wanted, "ca": to_plain(ca)}
+    return _saved(node, cluster, file, key)
 
 
 def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
@@ -220,7 +271,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
             trusting = replace(kubelet, ca=replace(ca, path=each["path"]), ca_public=(each["key"],), client=client)
             node = replace(node, kubelet=trusting)
         node = with_unloaded(node, each["readers"])
-    return node
+    return with_mark(node, args.get("mark", ""))
 
 
 def _after(cert: Cert, file: Mapping[str, Any], ca: Cert | None) -> Cert:
@@ -243,6 +294,10 @@ def _is_unusable(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return bool(unusable_cas(node))
 
 
+def _has_earlier_key(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return node.is_master and bool(_earlier_account_key(node, cluster))
+
+
 register(
     StepKind(
         "keys_restore",
@@ -255,6 +310,7 @@ register(
             "pki.account_key_differs",
             "pki.shared_key_damaged",
             Case("pki.ca_missing", when=_is_unusable),
+            Case("pki.account_key_lost", when=_has_earlier_key),
         ),
         limit=120,
         undo=Undoing(
@@ -265,8 +321,9 @@ register(
 Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only written if it
 has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
 
-Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. The backup of the
-run comes last.
+Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then the control plane
+nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on all control plane nodes are only put
+back with the consent C(pki.old_keys).
 
 If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the same
 wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,

@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, ca_of, dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, kubelet_version
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import MOVE_ALL, moves_to
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.machines import unfit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, is_blank
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
@@ -55,6 +56,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     common["stopped"] = ["kube-apiserver", *([] if common["keeps_etcd"] else ["etcd"])]
     if machine is not None and (peer is None or not _works(peer) or not _is_alike(peer, node, cluster)):
         args = {**common, **_of_backup(machine), "source": BACKUP}
+        if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
+            args["addresses"] = []
         return Planned(f"rebuild {node.name} from {of_when(cluster)}", args, _consent(node, cluster, is_saved=True))
     if peer is None:
         lacks = ", and the backup does not have it" if cluster.backup is not None else ""
@@ -220,7 +223,7 @@ register(
 The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the files that they
 name, such as the encryption configuration and the audit policy. Each certificate that names that node is issued again, with a new key.
 A worker gets no key of a CA or of an administrator. Without such a node, the machine gets its own files from the backup, and must have
-the same address and host name as then.
+the same host name as then, and the same address unless the run has the consent to move it.
 
 Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver still runs there.
 Its etcd member and the API server beside it are kept from starting. Later phases renew expired certificates, start the kubelet, and

@@ -10,6 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.prerequisites import skipped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_split import wrong_cluster
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
     clock_problem,
     exclusion,
@@ -28,7 +29,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
 __all__ = ["if_allowed", "plan", "rounds"]
 
 # These consents change the findings themselves, so planning again with the same findings says nothing about them.
-_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty")
+_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
+_OF_KUBELETS = ("kubelet", "controllers", "kubelet_serving")  # phases whose steps may start a kubelet
 
 
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
@@ -149,8 +151,15 @@ def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> Non
         raise Refuse(f"no node is changed: {names} are the same machine: remove one of them from the inventory")
     if why := exclusion(node, holds=kind.holds):
         raise Refuse(f"this node is not changed: {why}")
+    if kind.phase in _OF_KUBELETS and not _runs_etcd(kind, node) and (why := wrong_cluster(cluster)):
+        raise Refuse(f"{why}, so a kubelet that starts would stop its pods: restore etcd first", later=True)
     if kind.signs and (why := clock_problem(node, cluster)):
         raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
+
+
+def _runs_etcd(kind: registry.StepKind, node: Node) -> bool:
+    """The restore needs the kubelets of the control plane, but no restart of one that works."""
+    return node.is_master and not (kind.phase != "controllers" and node.kubelet is not None and node.kubelet.healthy)
 
 
 def _codes(findings: tuple[Finding, ...]) -> tuple[str, ...]:

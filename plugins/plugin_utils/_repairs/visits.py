@@ -27,10 +27,14 @@ _AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "cont
 _ALL_AFTER = {
     "etcd_quorum_restore": ("controllers",),
     "keys_restore": _AFTER_KEYS,
+    "keys_new": _AFTER_KEYS,
     "ca_renew": _AFTER_KEYS,
+    "address_move": _AFTER_KEYS[1:],
+    "address_members": ("apiserver", "controllers"),
     "etcd_volume": ("controllers",),
 }
 _AFTER_RESTORE = (
+    "kubelet",
     "etcd",
     "apiserver",
     "rbac",

@@ -93,6 +93,7 @@ _ADVICE = {
     "node.missing": Advice("start that machine, or delete its Node object if it is gone", "kubectl get nodes -o wide"),
     "node.pod": Advice("remove the cause of the warnings about its pods", _EVENTS),
     "node.canary_failed": Advice("remove the cause of the warnings about its pods", _EVENTS),
+    "addon.change_unfinished": Advice("finish the change on all nodes", "ls /var/lib/kuberevive/*/unfinished-*"),
     "addon.": Advice("find out why its pods do not run", _PODS),
 }
 

@@ -78,13 +78,17 @@ def as_text(
         lines = [line for each in sections if each for line in _lines(each, columns)]
     has_plan = show == "diagnosis" and any(not inside or step.host in inside for step in judgement.steps)
     would = sum(step.state == "would" for step in done)
-    if show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]:
-        first = next_steps(judgement, cluster, done, inside, again)[:1]
-        lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
     if show == "diagnosis":
         lines += [Line(""), *map(Line, filled(plain(last_line(cluster)), columns))]
+    has_next = show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]
+    if has_next:
+        first = next_steps(judgement, cluster, done, inside, again)[:1]
+        lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
     if is_last:
-        lines += [*[Line("")] * (show != "diagnosis"), Line(verdict(judgement, cluster), tone(judgement))]
+        lines += [
+            *[Line("")] * bool(show != "diagnosis" or has_next),
+            Line(verdict(judgement, cluster), tone(judgement)),
+        ]
     if has_plan:
         return printed([*lines, Line("To repair it:"), *command(again, columns)], paint)
     return printed([*lines, Line("")], paint)

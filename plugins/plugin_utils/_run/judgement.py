@@ -111,6 +111,7 @@ def cluster_of(
         encryption=store.encryption(),
         backup=store.backup(),
         salvages=store.note("salvages") or {},
+        found_keys=store.note("found-keys") or {},
         renew_all=frozenset(names) - renewed if wanted else frozenset(),
         attempts={(s.kind, s.host): s.state for s in store.steps() if s.state != "would"},
         locked_by=locked_by(seen.values(), store, str(settings.get("kuberevive_break_lock") or "")),

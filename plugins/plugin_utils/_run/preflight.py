@@ -126,7 +126,9 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
             continue
         named = re.fullmatch(_VALUES[forms[word].partition("=")[2]], value) if word in forms else None
         among: tuple[str, ...] = (
-            ("masters", "workers") if word in ("host.gone", "node.gone", "node.rebuild") else ("masters",)
+            ("masters", "workers")
+            if word in ("host.gone", "host.address_move", "node.gone", "node.rebuild")
+            else ("masters",)
         )
         among += ("etcd",) if groups.get("etcd") and word.startswith(("etcd.", "host.", "node.rebuild")) else ()
         if word in forms and (named is None or not any(named[1] in groups.get(group, ()) for group in among)):

@@ -1,42 +1,19 @@
 # shellcheck shell=sh
-# Replaces the IPv4 address KR_ARG_OLD with KR_ARG_NEW in KR_ARG_FILES, in the files of the kubelet's unit and, last, in
-# etcd's KR_ARG_MANIFEST. KR_ARG_DO: try (refuses unless each of KR_ARG_FLAGS can be changed) | move.
-# Needs etcd_hold.sh and kubelet_lib.sh.
-# Writes only: the address of the node, in the settings of its own components.
+# Replaces the addresses KR_ARG_OLD with KR_ARG_NEW in KR_ARG_FILES, in the files of the kubelet's unit, in the lines of
+# /etc/hosts for KR_ARG_NAMES and, last, in etcd's KR_ARG_MANIFEST. KR_ARG_STOPPED: the static pods that have to read
+# them again. KR_ARG_DO: try (refuses unless each of KR_ARG_FLAGS can be changed) | move.
+# Needs etcd_hold.sh, kubelet_lib.sh and address_text.sh.
+# Writes only: the addresses of nodes, in the settings of this node's own components.
 # Requires: do
-# Optional: files flags manifest new old
+# Optional: files flags manifest names new old starts stopped
 kr_ignore_changes # it decides by the present content of its files
-
-# Only where it says how the node is reached. The name of an image, or the issuer of tokens, must stay what it is.
-KR_MOVE_FLAGS='--([a-z-]*address|node-ip|master|endpoints|etcd-servers[a-z-]*|initial-cluster|[a-z-]+-urls)[= ]'
-KR_MOVE_KEYS='(host|server|address|healthzBindAddress|kubeadm[.]kubernetes[.]io/[a-z.-]+)"?: *'
-
-# kr_move_text text|settings [OLD NEW] <FILE: the text with the new address, or the settings that have the old one.
-kr_move_text() {
-  awk -v old="${2:-$KR_ARG_OLD}" -v new="${3:-$KR_ARG_NEW}" -v show="$1" -v setting="$KR_MOVE_FLAGS|$KR_MOVE_KEYS" '
-    function moved(text,   out, word) {
-      while (match(text, /[0-9A-Za-z.-]+/)) {
-        word = substr(text, RSTART, RLENGTH)
-        out = out substr(text, 1, RSTART - 1) (word == old ? new : word)
-        text = substr(text, RSTART + RLENGTH)
-      }
-      return out text
-    }
-    { line = ""; rest = $0
-      while ($0 !~ /^[ \t]*#/ && match(rest, "(" setting ")[\"\047]?([^ \t\"\047,]|,[^- \t\"\047])+")) {
-        line = line substr(rest, 1, RSTART - 1); one = substr(rest, RSTART, RLENGTH)
-        rest = substr(rest, RSTART + RLENGTH)
-        line = line moved(one)
-        if (show == "settings" && moved(one) != one) { sub(/[=: ].*/, "", one); print one }
-      }
-      if (show == "text") print line rest }'
-}
+KR_HOSTS=/etc/hosts
 
 kr_move_files() {
   printf '%s\n' "$KR_ARG_FILES"
   kr_kubelet_env_files
   kr_limit 10 systemctl show --no-pager -p FragmentPath -p DropInPaths kubelet.service | cut -d= -f2- | tr ' ' '\n'
-  printf '%s\n' "$KR_ARG_MANIFEST"
+  printf '%s\n' "$KR_HOSTS" "$KR_ARG_MANIFEST"
 }
 
 # kr_move_settings: those with the old address, and those that an interrupted run has moved.
@@ -50,40 +27,56 @@ kr_move_settings() {
 
 kr_move_try() {
   kr_settings=$(kr_move_settings)
-  for kr_flag in $KR_ARG_FLAGS; do
+  for kr_flag in ${KR_ARG_FLAGS:-}; do
     printf '%s\n' "$kr_settings" | grep -qxF -- "$kr_flag" || kr_refuse flag_elsewhere \
       "$kr_flag is not written with $KR_ARG_OLD in a manifest or in the kubelet's unit: move the node by hand"
   done
 }
 
+# kr_move_new PATH: its new text. Another machine may have the old address by now, and a line of its own in /etc/hosts.
+kr_move_new() {
+  [ "$1" = "$KR_HOSTS" ] || { kr_move_text text <"$1"; return; }
+  KR_FROM=$KR_ARG_OLD KR_TO=$KR_ARG_NEW KR_NAMES=${KR_ARG_NAMES:-} awk '
+    BEGIN {
+      split(ENVIRON["KR_TO"], to); for (n = split(ENVIRON["KR_FROM"], from); n; n--) new[from[n]] = to[n]
+      for (n = split(ENVIRON["KR_NAMES"], names); n; n--) ours[names[n]]
+    }
+    $1 in new { for (i = 2; i <= NF && $i !~ /^#/; i++) if ($i in ours) { sub(/[0-9.]+/, new[$1]); break } }
+    { print }' "$1"
+}
+
+kr_move_is_due() { [ -f "$1" ] && [ "$(kr_move_new "$1")" != "$(cat "$1")" ]; }
+kr_move_due() { kr_move_files | while IFS= read -r kr_file; do ! kr_move_is_due "$kr_file" || echo "$kr_file"; done; }
+
 # kr_move_file PATH
 kr_move_file() {
-  [ -f "$1" ] && [ -n "$(kr_move_text settings <"$1")" ] || return 0
-  kr_text=$(kr_move_text text <"$1") && kr_meta=$(stat -L -c '%a %u:%g' "$1") || kr_fail "$1 could not be read"
+  kr_move_is_due "$1" || return 0
+  kr_text=$(kr_move_new "$1") && kr_meta=$(stat -L -c '%a %u:%g' "$1") || kr_fail "$1 could not be read"
   kr_backup "$1"
   kr_how=kr_put
-  [ "${1%/*}" != "${KR_ARG_MANIFEST%/*}" ] || kr_how=kr_put_manifest
+  case ${1%/*} in "${KR_ARG_MANIFEST%/*}" | */manifests) kr_how=kr_put_manifest ;; esac
   printf '%s\n' "$kr_text" | "$kr_how" "$1" "${kr_meta% *}" "${kr_meta#* }" || exit 4
-  kr_did "replaced $KR_ARG_OLD with $KR_ARG_NEW in $1"
+  kr_did "replaced the old address in $1"
+  [ "$1" = "$KR_HOSTS" ] || ! grep -qswF -e "$KR_ARG_OLD" "$1" ||
+    kr_note "$1 still has an old address in other settings: check them"
 }
 
 kr_move_pids() { kr_own_pids "$kr_component" static; }
 
 kr_move_node() {
+  [ -n "$(kr_move_due)" ] || return 0
   kr_alone control_plane 300
   kr_kubelet_stop
   # Controllers read their kubeconfigs only once, and an API server without etcd keeps the kubelet from starting it.
-  for kr_component in kube-controller-manager kube-scheduler kube-apiserver; do
-    kr_end kr_move_pids "$kr_component" 15
+  for kr_component in ${KR_ARG_STOPPED:-}; do
+    if [ "$kr_component" = etcd ]; then kr_end kr_etcd_pids etcd 15; else kr_end kr_move_pids "$kr_component" 15; fi
   done
-  kr_end kr_etcd_pids etcd 15
   kr_move_files | while IFS= read -r kr_file; do
-    [ "$kr_file" != "$KR_ARG_MANIFEST" ] || kr_reload_units
+    [ "$kr_file" != "$KR_HOSTS" ] || kr_reload_units
     kr_move_file "$kr_file" </dev/null
-    ! grep -qswF "$KR_ARG_OLD" "$kr_file" || kr_note "$kr_file still has $KR_ARG_OLD in other settings: check them"
   done || exit 4
-  kr_kubelet_start
-  kr_wait 240 "etcd to start" kr_some kr_etcd_pids || kr_fail "the kubelet did not start etcd within $KR_WAITED s"
+  # Without KR_ARG_STARTS, one that was stopped is left to its own repair, which knows whether it may start.
+  case $KR_WAS:${KR_ARG_STARTS:-} in active:* | activating:* | reloading:* | *:?*) kr_kubelet_start ;; esac
 }
 
 kr_move_try </dev/null

@@ -2,13 +2,13 @@
 # The place on a node where a backup is made, tried or unpacked: KR_ARG_PLACE. Needs etcd_tools.sh. KR_ARG_DO:
 # begin  creates it, and removes those that killed runs have left
 # try    starts an etcd of its own on the snapshot KR_ARG_FILE, and says its port. It listens at KR_ARG_ADDRESS, and
-#        lets in only clients of the CA KR_ARG_PEER_CA, like the member whose KR_ARG_PEER_CERT and KR_ARG_PEER_KEY it has
+#        lets in only clients of KR_ARG_PEER_CA, like the member whose KR_ARG_PEER_CERT and KR_ARG_PEER_KEY it has
 # end    ends that etcd, and removes the place
 # note   remembers the last proven backup, KR_ARG_LAST, for later diagnoses
 # Writes only: below /var/lib/kuberevive.
-# Requires: do
-# Optional: address file last peer_ca peer_cert peer_key place
 # shellcheck disable=SC2034 # lib.sh and etcd_tools.sh read them
+# Requires: do
+# Optional: address file last name peer_ca peer_cert peer_key peer_urls place
 KR_NO_JOURNAL=1 KR_TRIAL=${KR_ARG_PLACE:-}/trial
 ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
 export ETCDCTL_API
@@ -20,7 +20,8 @@ kr_work_home() {
 
 # kr_work_remove PLACE
 kr_work_remove() {
-  if read -r kr_pid 2>/dev/null <"$1/trial/pid" && [ "$(readlink "/proc/$kr_pid/exe")" = "$(readlink -f "$1")/trial/trial" ]
+  if read -r kr_pid 2>/dev/null <"$1/trial/pid" &&
+    [ "$(readlink "/proc/$kr_pid/exe")" = "$(readlink -f "$1")/trial/trial" ]
   then kill -9 "$kr_pid"; fi
   rm -rf "$1"
 }
@@ -64,12 +65,12 @@ kr_trial_answers() {
     --key "$KR_ARG_PEER_KEY" -d '{"key":"AA=="}' "$kr_url/v3/kv/range" >/dev/null </dev/null
 }
 kr_trial_settled() { kr_trial_answers || ! kr_is_running "$KR_LIMITER"; }
-kr_trial_loaded() { kr_loaded "$(cat "$KR_TRIAL/pid" 2>/dev/null)"; }
+kr_work_loaded() { kr_loaded "$(cat "$KR_TRIAL/pid" 2>/dev/null)"; }
 
 kr_work_try() {
   KR_BYTES=$(stat -c %s "$KR_ARG_FILE") && mkdir "$KR_TRIAL" || kr_fail "could not create $KR_TRIAL"
-  kr_all=$(kr_df "$KR_TRIAL" 2)
-  kr_room "$KR_TRIAL" $((KR_BYTES / 1024 + 262144)) $((${kr_all:-0} / 10)) "the trial of the snapshot"
+  kr_disk=$(kr_df "$KR_TRIAL" 2)
+  kr_room "$KR_TRIAL" $((KR_BYTES / 1024 + 262144)) $((${kr_disk:-0} / 10)) "the trial of the snapshot"
   kr_work_programs
   kr_port=$(kr_free_port 23800)
   kr_url=https://$KR_ARG_ADDRESS:$kr_port KR_ARG_NAME=trial
@@ -84,10 +85,11 @@ kr_work_try() {
   done
   # It outlives this script, and ends by itself if the run is killed.
   # shellcheck disable=SC2016,SC2086 # the inner shell expands it; one word or none
-  env -i PATH="$PATH" $KR_ARCH setsid timeout -s KILL $((3600 * KR_FACTOR)) sh -c 'echo $$ >"$0/pid"; exec "$0/trial" "$@"' \
+  env -i PATH="$PATH" $KR_ARCH setsid timeout -s KILL $((3600 * KR_FACTOR)) \
+    sh -c 'echo $$ >"$0/pid"; exec "$0/trial" "$@"' \
     "$KR_TRIAL" "$@" >"$KR_TRIAL/log" 2>&1 </dev/null 5<&- 8>&- 9>&- &
   KR_LIMITER=$!
-  kr_wait_on kr_trial_loaded "$KR_BYTES" 180 "the start of etcd with the snapshot" kr_trial_settled
+  kr_wait_on kr_work_loaded "$KR_BYTES" 180 "the start of etcd with the snapshot" kr_trial_settled
   kr_trial_answers || kr_fail "etcd does not start with the snapshot: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
   kr_value endpoint "$kr_url"
 }

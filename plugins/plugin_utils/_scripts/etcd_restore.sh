@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Makes this node's etcd member the only one of its cluster (needs etcd_{hold,keep,user,tools}.sh) while all others
-# are held. The new data is made beside the old, which it replaces only when it is proven; the old is kept, and after any
+# are held. The new data is made beside the old, which it replaces only when proven; the old is kept, and after any
 # failure all is as it was, unless the data turns out to be damaged.
 # KR_ARG_SOURCE: member, which runs: etcd itself does it with a copy (--force-new-cluster), and the copy must answer a
 # linearizable read. KR_ARG_REVISION: what the member had; KR_ARG_ENDPOINT, KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: how it
@@ -10,8 +10,8 @@
 # keeps its cluster ID and its revision, so that they learn of their removal if they ever return.
 # KR_ARG_REHEARSAL: nothing is stopped or replaced. tools: there are room and a program for it; whole: the file can be
 # restored, too.
-# Optional: apiserver_manifest bump ca cert data_dir database endpoint held_dir key manifest name peer_urls rehearsal
-# Optional: origin revision runtime source unfenced
+# Optional: apiserver_manifest bump ca cert data_dir database endpoint held_dir key manifest origin peer_urls
+# Optional: rehearsal revision runtime source unfenced
 
 KR_TRIAL=$KR_ARG_DATA_DIR/kuberevive-restore
 ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
@@ -143,7 +143,7 @@ kr_bump() {
   kr_idle=$(kr_df "$KR_TRIAL" 4)
   [ -z "${KR_ARG_UNFENCED:-}" ] && [ "${kr_idle:-0}" -gt $((2 * ${kr_need:-0} + 262144)) ] || return 0
   kr_choose_tool
-  case $kr_can in *--bump-revision*) ;; *) return 0 ;; esac
+  case $KR_CAN in *--bump-revision*) ;; *) return 0 ;; esac
   [ "$(kr_tool version | kr_minor_version)" = "$("$KR_TRIAL/etcd" --version | kr_minor_version)" ] || return 0
   kr_proven_at=$kr_revision
   if kr_restore_file "$KR_TRIAL/member/snap/db" --skip-hash-check && kr_restored_status &&

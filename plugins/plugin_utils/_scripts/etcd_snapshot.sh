@@ -67,7 +67,7 @@ kr_save() {
   return 1
 }
 
-[ -z "${KR_ARG_INTO:-}" ] || KR_NO_JOURNAL=1 KR_BACKUP=$KR_ARG_INTO
+[ -z "${KR_ARG_INTO:-}" ] || KR_NO_JOURNAL=1
 kr_alone etcd_snapshot 320 kr_saved_so_far # the other run's is good for this one, too
 for kr_old in "${KR_ARG_OWN:-}" /var/lib/kuberevive/*/etcd-snapshot.db; do
   [ -z "${KR_ARG_INTO:-}" ] || break
@@ -82,7 +82,7 @@ for kr_old in "${KR_ARG_OWN:-}" /var/lib/kuberevive/*/etcd-snapshot.db; do
 done
 kr_have curl || kr_refuse no_curl "there is no curl on this node to take a snapshot with: install it"
 rm -f /var/lib/kuberevive/*/etcd-snapshot.db.part* # of runs that were killed
-kr_v=$(kr_backup_dir) ||
+kr_v=${KR_ARG_INTO:-$(kr_backup_dir)} ||
   kr_refuse no_room "there is no place for an etcd snapshot on this node: free some space first"
 case $kr_v in
   /var/lib/kuberevive/*) ;;

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What makes this machine a part of its cluster, keys included: runs without watchdog.sh, so that its output goes only to
+# What makes this machine a part of its cluster, keys included: without watchdog.sh, so its output goes only to
 # the controller's memory. Needs programs.sh. After the line @data, a line for each thing; its last word is in base64.
 # KR_ARG_FILES; KR_ARG_TREES: directories with all that is in them; KR_ARG_PLACES: directories without it;
 # KR_ARG_UNITS: names of units, for their files; KR_ARG_PROGRAMS: for their versions.
@@ -41,7 +41,9 @@ kr_give_unit() {
 kr_give_program() { ! kr_found=$(kr_program_at "$1") || echo "program =$(kr_version_of "$kr_found") $(kr_coded "$1")"; }
 
 # kr_give_each FUNCTION LINES
-kr_give_each() { printf '%s\n' "$2" | while IFS= read -r kr_one; do [ -z "$kr_one" ] || "$1" "$kr_one" </dev/null; done; }
+kr_give_each() {
+  printf '%s\n' "$2" | while IFS= read -r kr_one; do [ -z "$kr_one" ] || "$1" "$kr_one" </dev/null; done
+}
 
 printf '\n@data\n'
 echo "hostname $(kr_coded "$(uname -n)")"

@@ -1,8 +1,8 @@
 # shellcheck shell=sh disable=SC2030,SC2031 # the fields of a row are only used within its loop
 # Gives a blank machine the files of a node. Needs programs.sh and unit_hold.sh. KR_ARG_DO:
-# check   refuses unless it has the programs KR_ARG_PROGRAMS ("VERSION PROGRAM"; - for any version), the users and groups
+# check   refuses unless it has the programs KR_ARG_PROGRAMS ("VERSION PROGRAM"; - for any), the users and groups
 #         KR_ARG_OWNERS, the name KR_ARG_HOSTNAME and one of KR_ARG_ADDRESSES; says its name and its addresses
-# put     writes KR_ARG_UNIT_ROWS, keeps the units KR_ARG_HELD from starting, writes KR_ARG_ROWS, enables KR_ARG_UNITS and
+# put     writes KR_ARG_UNIT_ROWS, holds the units KR_ARG_HELD, writes KR_ARG_ROWS, enables KR_ARG_UNITS and
 #         starts them, except for the kubelet. A row: kind|mode|owner|keep: one that is there stays|base64|path
 # hold    only keeps KR_ARG_HELD from starting
 # finish  notes that the node has all its files
@@ -27,7 +27,7 @@ kr_lacking_programs() {
 
 kr_is_known() { case $2 in *[!0-9]*) getent "$1" "$2" >/dev/null 2>&1 || grep -q "^$2:" "/etc/$1" ;; esac; }
 
-kr_machine_check() {
+kr_machine_fits() {
   { kr_wrong=$(kr_lacking_programs); } 4>&1
   [ -z "$kr_wrong" ] || kr_refuse packages "install the packages of $KR_ARG_SOURCE first: ${kr_wrong#; }"
   for kr_owner in ${KR_ARG_OWNERS:-}; do
@@ -38,12 +38,15 @@ kr_machine_check() {
   [ -z "${KR_ARG_HOSTNAME:-}" ] || [ "$(echo "$kr_name" | tr '[:upper:]' '[:lower:]')" = "$KR_ARG_HOSTNAME" ] ||
     kr_refuse hostname "the machine is called $kr_name, and its node $KR_ARG_HOSTNAME: give it that host name first"
   [ -z "${KR_ARG_ADDRESSES:-}" ] || echo "$kr_own" | cut -d' ' -f2 | grep -qxF -e "$KR_ARG_ADDRESSES" ||
-    kr_refuse address "the machine lacks the address that it has in $KR_ARG_SOURCE: give it ${KR_ARG_ADDRESSES%%"$NL"*}"
+    kr_refuse address "the machine lacks the address that it has in $KR_ARG_SOURCE: give it \
+${KR_ARG_ADDRESSES%%"$NL"*}, or also allow host.addresses_move"
   for kr_process in ${KR_ARG_STOPPED:-}; do
     ! kr_find_own "$kr_process" || kr_refuse running \
       "$kr_process still runs here, and may have the only copy of data or keys: save them, then reboot the machine"
   done
-  kr_no_obstacle
+}
+
+kr_machine_check() {
   kr_value hostname "$kr_name"
   kr_value addresses "$(echo "$kr_own" | tr '\n' ',')"
 }
@@ -104,4 +107,6 @@ kr_machine_finish() {
   for kr_root in $KR_BACKUP_ROOTS; do ! kr_private "$kr_root" || rm -f "$kr_root"/*/unfinished-rebuild; done
 }
 
+[ "$KR_ARG_DO" != check ] || kr_machine_fits
+kr_no_obstacle
 "kr_machine_$KR_ARG_DO"

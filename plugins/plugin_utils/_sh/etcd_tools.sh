@@ -6,12 +6,12 @@
 # kr_tool WORD…: the one of the two that restores snapshots (etcdctl no longer does since 3.6).
 kr_tool() { kr_bulk "restore of the etcd database" "$KR_BYTES" "$KR_TRIAL/$KR_RESTORES" "$@"; }
 
-# kr_find_restorer: its name into KR_RESTORES, and what it says of itself into kr_can.
+# kr_find_restorer: its name into KR_RESTORES, and what it says of itself into KR_CAN.
 kr_find_restorer() {
-  KR_RESTORES='' kr_can=''
+  KR_RESTORES='' KR_CAN=''
   for kr_name in etcdctl etcdutl; do
     kr_help=$(kr_limit 20 "$KR_TRIAL/$kr_name" snapshot restore --help 2>&1)
-    case $kr_help in *--skip-hash-check*) KR_RESTORES=$kr_name kr_can=$kr_help ;; esac
+    case $kr_help in *--skip-hash-check*) KR_RESTORES=$kr_name KR_CAN=$kr_help ;; esac
   done
   [ -n "$KR_RESTORES" ]
 }
@@ -21,7 +21,7 @@ kr_restore_file() {
   kr_cluster=$(printf '%s\n' "$KR_ARG_PEER_URLS" | sed "s#^#$KR_ARG_NAME=#" | tr '\n' ',')
   kr_urls=$(printf '%s\n' "$KR_ARG_PEER_URLS" | tr '\n' ',')
   # Watchers must not mistake a new revision for one they have seen.
-  case ${KR_ARG_BUMP:+$kr_can} in
+  case ${KR_ARG_BUMP:+$KR_CAN} in
     *--bump-revision*) KR_BUMPED=yes; set -- "$@" --bump-revision "$KR_ARG_BUMP" --mark-compacted ;;
   esac
   # Without a token of its own, the first member gets its old IDs again, and old members that return overwrite its data.

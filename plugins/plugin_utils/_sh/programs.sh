@@ -11,7 +11,8 @@ kr_program_at() {
 # kr_version_of FILE: only of programs that are known to do nothing else with that flag.
 kr_version_of() {
   case ${1##*/} in
-    kubelet | kube-apiserver | kube-controller-manager | kube-scheduler | kube-proxy | etcd | containerd | dockerd | crio)
+    kubelet | kube-apiserver | kube-controller-manager | kube-scheduler | kube-proxy | \
+      etcd | containerd | dockerd | crio)
       kr_limit 20 "$1" --version 2>/dev/null </dev/null | grep -oE '[0-9]+\.[0-9]+\.[0-9]+' | head -n 1 ;;
   esac
 }

@@ -13,6 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, ca_of, dispute
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import is_rekeyed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = ["Copy", "cluster_ca", "ends_soon", "foreign_copies", "newest", "outdated_copies"]
@@ -89,4 +90,5 @@ def foreign_copies(node: Node, cluster: Cluster) -> tuple[Copy, ...]:
     found = tuple(copy for copy in alike if copy.held.public_sha256 != ca.public_sha256)
     client = node.kubelet.client if node.kubelet is not None else None
     # A worker without a certificate from the cluster may belong to another one.
-    return found if found and (node.is_master or (client is not None and is_signed_by(client, ca))) else ()
+    is_ours = node.is_master or is_rekeyed(cluster)
+    return found if found and (is_ours or (client is not None and is_signed_by(client, ca))) else ()

@@ -9,9 +9,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import is_rekeyed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["ca_keys", "ca_unproven", "copied_from", "is_foreign", "missing_names"]
+__all__ = ["ca_keys", "ca_unproven", "copied_from", "is_foreign", "missing_names", "san_of"]
 
 
 def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
@@ -61,7 +62,7 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
     """Names that at least two peers have (a single peer's may be its own) and any kubeconfig uses: a name that
     nobody uses may be on its way out, one control plane node after the other.
     """
-    used = {_san(host).lower() for host, *__ in _endpoints(cluster)}
+    used = {san_of(host).lower() for host, *__ in _endpoints(cluster)}
     others = [names for other in cluster.masters if other is not node and (names := _names(other, "apiserver"))]
     return (
         frozenset(n for n in frozenset.intersection(*others) if n.lower() in used) if len(others) > 1 else frozenset()
@@ -84,7 +85,7 @@ def _balancers(cluster: Cluster) -> frozenset[str]:
     """Names that kubelets use, and that do not lead to one control plane node."""
     endpoints = {n.kubelet.endpoint for n in cluster.nodes if n.kubelet is not None}
     resolved = (each for each in endpoints if each is not None and each.address)
-    return frozenset(_san(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
+    return frozenset(san_of(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
 
 
 def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
@@ -101,7 +102,7 @@ def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
     }
     here = own | moving
     near = [(host, address) for host, port, address in _endpoints(cluster) if port == api.port]
-    return frozenset(_san(host) for host, address in near if plain(address) in here or holds(node, address))
+    return frozenset(san_of(host) for host, address in near if plain(address) in here or holds(node, address))
 
 
 @once
@@ -140,10 +141,11 @@ def _own_hosts(node: Node, name: str) -> frozenset[str]:
     if node.etcd is None:
         return frozenset()
     urls = node.etcd.client_urls if name == "etcd-server" else node.etcd.peer_urls
-    return frozenset(_san(host) for host in hosts_of(u for u in urls if u.startswith("https:")) if host)
+    return frozenset(san_of(host) for host in hosts_of(u for u in urls if u.startswith("https:")) if host)
 
 
-def _san(host: str) -> str:
+def san_of(host: str) -> str:
+    """The entry of a certificate for that name or address."""
     return f"IP:{plain(host)}" if ":" in host or host.replace(".", "").isdigit() else f"DNS:{host}"
 
 
@@ -178,9 +180,12 @@ def ca_unproven(node: Node, cluster: Cluster, name: str) -> str:
     others = {m.name: keys for m in cluster.masters if m is not node and (keys := ca_keys(m, name))}
     if unlike := [other for other, keys in others.items() if ca.public_sha256 not in keys]:
         return f"{briefly(unlike)} trust a different CA than {ca.path} of {node.name}: restore the CA, or finish its rotation, first"
+    if is_rekeyed(cluster):
+        return ""
     if name == "ca" and (unlike := [host for host, keys in _trusting(cluster).items() if ca.public_sha256 not in keys]):
         return f"the kubelets of {briefly(unlike)} trust a different CA than {ca.path}: restore the CA, or finish its rotation, first"
-    if not others and not any(c.signed_by == name and c.kind != "ca" for c in node.pki.certs):
+    is_trusted = name == "ca" and any(w.name in _trusting(cluster) for w in cluster.workers)
+    if not others and not is_trusted and not any(c.signed_by == name and c.kind != "ca" for c in node.pki.certs):
         return (
             f"no certificate on {node.name} was signed by {ca.path}, so it may be the wrong one: restore the CA first"
         )

@@ -7,8 +7,10 @@ from urllib.parse import urlsplit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import san_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac_evidence import ADMINS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import versions
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import is_rekeyed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["template"]
@@ -28,7 +30,33 @@ def template(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
         values = _pair(theirs, node, peer)
         if values is not None:
             return values
-    return None
+    return _pair_of_kubeadm(cert, node, cluster) if is_rekeyed(cluster) else None
+
+
+def _pair_of_kubeadm(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
+    """With the names that the nodes are known to use. Others, such as those of certSANs, are lost: hence only with new keys."""
+    name, api = _node_name(node), node.apiserver
+    if api is None or not name:
+        return None
+    services = ("kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local")
+    first = [str(each.network_address + 1) for each in api.service_networks[:1]]
+    servers = [n.kubelet.kubeconfig_server for n in cluster.nodes if n.kubelet is not None]
+    servers += [each.server for each in facts_of(node, PkiFacts).certs if each.kind == "kubeconfig"]
+    resolved = [n.kubelet.endpoint.address for n in cluster.nodes if n.kubelet is not None and n.kubelet.endpoint]
+    of_api = (name, *resolved, *services, *first, _address(node), *(urlsplit(each).hostname for each in servers))
+    of_etcd = (name, "localhost", _etcd_host(node), "127.0.0.1", "::1")
+    admins = "kubeadm:cluster-admins" if _has_admin_group(node, cluster) else "system:masters"
+    known: dict[str, tuple[str, str, tuple[str | None, ...], str]] = {
+        "apiserver": ("kube-apiserver", "", of_api, "serverAuth"),
+        "apiserver-kubelet-client": ("kube-apiserver-kubelet-client", admins, (), "clientAuth"),
+        "apiserver-etcd-client": ("kube-apiserver-etcd-client", "", (), "clientAuth"),
+        "front-proxy-client": ("front-proxy-client", "", (), "clientAuth"),
+        **dict.fromkeys(("etcd-server", "etcd-peer"), (name, "", of_etcd, "serverAuth,clientAuth")),
+    }
+    if cert.name not in known:
+        return None
+    common, organization, hosts, usages = known[cert.name]
+    return [common, organization, ",".join(dict.fromkeys(san_of(host) for host in hosts if host)), usages, "", ""]
 
 
 def _pair(theirs: Cert, node: Node, peer: Node) -> list[str] | None:

@@ -85,7 +85,7 @@ def authority_problem(facts: PkiFacts, cert: Cert, now: datetime) -> str:
     if ca.state != "ok":
         return f"the CA certificate {ca.path} is {ca.state}: restore it from a backup"
     if ca.expired(now):
-        return f"the CA {ca.path} expired {age(ca.not_after, now)}, and a CA is never replaced automatically"
+        return f"the CA {ca.path} expired {age(ca.not_after, now)}, and must be renewed first"
     return _signing_problem(ca, now)
 
 

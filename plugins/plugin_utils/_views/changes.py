@@ -8,6 +8,7 @@ from functools import partial
 from typing import Literal
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History, Peer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import HOLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import saved
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import (
     Difference,
@@ -89,7 +90,8 @@ def changes_of(cluster: Cluster, node: Node, component: str) -> Changes:
 def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
     node = cluster.node(host)
     history = node.history or History()
-    files = (*files_of(node, component), *_lost_drop_ins(history, component))
+    # The drop-in with which a repair holds a unit is no edit, and no reference has it.
+    files = tuple(f for f in (*files_of(node, component), *_lost_drop_ins(history, component)) if _name(f.path) != HOLD)
     # Of a file that is empty or missing, all lines are known: it has none.
     texts = [f for f in files if f.form != "other" and f.state in ("ok", "empty", "missing", "nul")]
     texts = [f for f in texts if not (is_yaml(f.form) and f.text.lstrip().startswith("{"))]  # JSON comes as one line

@@ -9,9 +9,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_cor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition, runs_alone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import named_twice
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
-__all__ = ["clusters", "differences"]
+__all__ = ["clusters", "differences", "wrong_cluster"]
 
 
 @once
@@ -26,6 +27,14 @@ def clusters(cluster: Cluster) -> list[list[str]]:
         alone = [name for name in names if name not in named_twice(cluster) and _is_apart(cluster.node(name), cluster)]
         found += filter(None, ([name for name in names if name not in alone], *([name] for name in alone)))
     return found
+
+
+@once
+def wrong_cluster(cluster: Cluster) -> str:
+    """Why a kubelet that starts now may find a cluster without its pods, and stop them; empty: nothing suggests that."""
+    if started_empty(cluster):
+        return "the API server has a new, empty cluster"
+    return "the API servers have different clusters" if len(clusters(cluster)) > 1 else ""
 
 
 def _is_apart(node: Node, cluster: Cluster) -> bool:

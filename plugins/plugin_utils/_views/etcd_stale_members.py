@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_mem
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of, users_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import move_begun
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import former, marked, move_begun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_gone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import names_unseen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -62,7 +62,8 @@ def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
             continue
         if not node.reachable or node.etcd is None or not node.etcd.peer_urls:
             return ()
-        own |= hosts_of(node.etcd.peer_urls) | hosts_of(node.etcd.client_urls) | {move_begun(node, cluster)}
+        own |= hosts_of(node.etcd.peer_urls) | hosts_of(node.etcd.client_urls)
+        own |= {move_begun(node, cluster), *marked(node), *former(node, cluster)}
     beats = heartbeats(cluster)
     for name in names_unseen(cluster).values():  # outside --limit: only its Node object tells where it is
         there = beats.nodes.get(name) if beats is not None else None

@@ -17,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import authority_of, managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import is_rekeyed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -29,6 +30,7 @@ __all__ = [
     "dispute",
     "has_other",
     "keys_of",
+    "lost_ca",
     "takes_several",
 ]
 
@@ -127,17 +129,20 @@ def _account_candidates(cluster: Cluster) -> frozenset[str]:
 
 def _ca_candidates(cluster: Cluster, name: str) -> frozenset[str]:
     held = [keys for m in cluster.masters if (keys := ca_keys(m, name))]
-    if all(one & other for one in held for other in held) and not (name == "ca" and _lost_ca(cluster)):
+    if all(one & other for one in held for other in held) and not (name == "ca" and lost_ca(cluster)):
         return frozenset()
     return frozenset(_authorities(cluster, name))
 
 
 @once
-def _lost_ca(cluster: Cluster) -> Cert | None:
+def lost_ca(cluster: Cluster) -> Cert | None:
     """A CA of the same name that no control plane node has any more, although it signed for their kubelets, and a worker trusts it.
 
-    If no worker was inspected, the kubeconfigs of these kubelets stand in for it.
+    If no worker was inspected, the kubeconfigs of these kubelets stand in for it. Earlier certificates count: kubeadm writes a new one
+    into kubelet.conf, and leaves those that the kubelet has rotated.
     """
+    if is_rekeyed(cluster):
+        return None
     ours = {ca.subject for m in cluster.masters if (ca := ca_of(m, "ca"))}
     known = frozenset().union(*(ca_keys(m, "ca") for m in cluster.masters))
     kubelets = [m.kubelet for m in cluster.masters if m.kubelet is not None]
@@ -145,14 +150,16 @@ def _lost_ca(cluster: Cluster) -> Cert | None:
     trusted = [each.ca for each in workers if each.ca is not None and not known & set(each.ca_public)]
     trusted += [] if workers else [ca for each in kubelets for ca in embedded_cas(each.kubeconfig_authority)]
     for ca in (ca for ca in trusted if ca.subject in ours and ca.public_sha256 not in known):
-        signed = [each.client is not None and is_signed_by(each.client, ca) for each in kubelets]
+        signed = [
+            any(cert and is_signed_by(cert, ca) for cert in (each.client, *each.spare_clients)) for each in kubelets
+        ]
         if any(signed) and (workers or all(signed)):
             return ca
     return None
 
 
 def _authorities(cluster: Cluster, name: str) -> dict[str, Cert]:
-    cas = [*(ca_of(m, name) for m in cluster.masters), _lost_ca(cluster) if name == "ca" else None]
+    cas = [*(ca_of(m, name) for m in cluster.masters), lost_ca(cluster) if name == "ca" else None]
     return {ca.public_sha256: ca for ca in cas if ca is not None}
 
 

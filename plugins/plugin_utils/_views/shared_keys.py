@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity
     has_other,
     keys_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import is_rekeyed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
 
 __all__ = [
@@ -25,6 +26,7 @@ __all__ = [
     "has_not_loaded",
     "rejected_tokens",
     "retired",
+    "system_token_keys",
     "unknown_tokens",
     "with_loaded",
 ]
@@ -67,7 +69,8 @@ def files_of(node: Node, name: str) -> tuple[SharedFile, ...]:
 
 def damaged(node: Node) -> tuple[SharedFile, ...]:
     """Those that cannot be used. A pod may see a file under another path, so it is only missing from a directory that is known."""
-    known = {c.path.rpartition("/")[0] for c in node.pki.certs if c.state == "ok"} if node.pki is not None else set()
+    certs = node.pki.certs if node.pki is not None else ()
+    known = {c.path.rpartition("/")[0] for c in certs if c.state == "ok" or (c.name, c.state) == ("ca", "missing")}
     files = (
         file
         for name in (*CAS, ACCOUNTS)
@@ -83,12 +86,20 @@ def damaged(node: Node) -> tuple[SharedFile, ...]:
 def retired(cluster: Cluster) -> frozenset[str]:
     """The wrong service account keys (public_sha256), and the keys and CA certificates (sha256) that repairs have replaced."""
     found = {key for m in cluster.masters if m.pki is not None for key in m.pki.retired}
+    if is_rekeyed(cluster):
+        found |= system_token_keys(cluster)
     proof = dispute(cluster, ACCOUNTS)
     if proof is not None and proof.key:
         wrong = (m for m in cluster.masters if has_other(m, ACCOUNTS, proof.key))
         return frozenset(found.union(*(keys_of(m, ACCOUNTS) for m in wrong)) - {proof.key})
     in_use = {key for m in cluster.masters for key in keys_of(m, ACCOUNTS)}  # again, after an undo
     return frozenset(found - in_use - {c.sha256 for m in cluster.masters if m.pki is not None for c in m.pki.certs})
+
+
+def system_token_keys(cluster: Cluster) -> set[str]:
+    """The keys that have signed the tokens of pods in kube-system. Other pods may have tokens for another cluster."""
+    tokens = (token for node in cluster.nodes if node.pki is not None for token in node.pki.tokens)
+    return {token.key for token in tokens if token.pod.startswith("kube-system/")}
 
 
 def rejected_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:

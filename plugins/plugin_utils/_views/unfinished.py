@@ -3,12 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Unfinished
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["OF_ADDONS", "OF_IMAGES", "unfinished"]
+__all__ = [
+    "CA_RENEWED",
+    "MOVED",
+    "NEW_KEYS",
+    "OF_ADDONS",
+    "OF_IMAGES",
+    "OLD_KEYS",
+    "is_rekeyed",
+    "marks",
+    "unfinished",
+    "with_mark",
+]
 
+# Changes of the control plane that other nodes, objects and pods have to follow. MOVED is followed by OLD-NEW, two IPv4 addresses.
+CA_RENEWED, OLD_KEYS, NEW_KEYS, MOVED = "ca-renewed", "keys-old", "keys-new", "moved-"
 OF_IMAGES = ("images",)
 OF_ADDONS = {
     "coredns": "CoreDNS may have the default settings of kubeadm",
@@ -23,3 +37,22 @@ def unfinished(node: Node, cluster: Cluster, names: Collection[str]) -> list[Unf
     running = cluster.locked_by.run if cluster.locked_by is not None else ""
     found = (each for each in marks if each.name in names and each.run != running)
     return sorted(found, key=lambda each: each.run, reverse=True)
+
+
+def marks(node: Node) -> list[Unfinished]:
+    """Of the changes that others have to follow."""
+    found = node.host.unfinished if node.host is not None else ()
+    return [each for each in found if each.name in (CA_RENEWED, OLD_KEYS, NEW_KEYS) or each.name.startswith(MOVED)]
+
+
+@once
+def is_rekeyed(cluster: Cluster) -> bool:
+    """Whether a run has had the consent to move all nodes to the keys that the control plane has now, and has not finished that."""
+    return any(each.name == NEW_KEYS for master in cluster.masters for each in marks(master))
+
+
+def with_mark(node: Node, name: str) -> Node:
+    """The effect of mark.sh. name: empty for none."""
+    if node.host is None or not name:
+        return node
+    return replace(node, host=replace(node.host, unfinished=(*node.host.unfinished, Unfinished("", "", name))))

@@ -90,6 +90,7 @@ def test_the_balancer_asks_every_master_whether_it_is_ready() -> None:
         ["m1", "10.77.1.11:6443"],
         ["m2", "10.77.1.12:6443"],
         ["m3", "10.77.1.13:6443"],
+        *([f"m{n}-moved", f"10.77.1.11{n}:6443", "backup"] for n in (1, 2, 3)),
     ]
 
 

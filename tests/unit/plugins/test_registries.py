@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import RENEW_WITHIN
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW, TO_OLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import MAX_SKEW
 from scenarios.story import all_stories
 
@@ -116,6 +117,7 @@ def test_a_repair_that_the_catalogue_names_answers_that_finding() -> None:
 def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_asked_for() -> None:
     asked = {case.consent for kind in registry.KINDS.values() for case in kind.cases} - {""}
     asked |= {name for path in (PLUGINS / "plugin_utils").rglob("*.py") for name in _looked_up(path)}
+    asked |= {TO_NEW, TO_OLD}  # constants that other files ask for
     assert asked ^ set(CONSENTS) == set()
 
 
@@ -137,7 +139,7 @@ def _looked_up(path: Path) -> set[str]:
             given += [node.left] if node.comparators[0].attr == "allow" else []
         if isinstance(node, ast.Attribute) and node.attr == "replace":  # a consent that names a host or a run
             word = constants.get(node.value.id) if isinstance(node.value, ast.Name) else None
-            given += [word] if isinstance(word, ast.Constant) and re.search("=(HOST|RUN)", str(word.value)) else []
+            given += [word] if isinstance(word, ast.Constant) and re.search("=(HOST|RUN|TIME)", str(word.value)) else []
     found = [constants.get(v.id) if isinstance(v, ast.Name) else v for v in given]
     return {str(v.value) for v in found if isinstance(v, ast.Constant)}
 

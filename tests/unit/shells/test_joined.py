@@ -69,6 +69,8 @@ def sent(path: str, tree: ast.Module) -> Iterator[str]:
             isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute) and call.func.attr in ("pipe", "pull")
         ):
             continue
+        if not call.args:  # os.pipe
+            continue
         script = call.args[0]
         if isinstance(script, ast.Constant):
             yield str(script.value)

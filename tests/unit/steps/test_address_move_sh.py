@@ -50,7 +50,9 @@ def move(machine: Machine, do: str = "move", flags: str = "--listen-peer-urls --
     root = machine.root
     files = "\n".join(f"{root}/{name}" for name in ("scheduler.conf", "missing.conf", "manifests/kube-apiserver.yaml"))
     args = {"old": OLD, "new": NEW, "files": files, "manifest": root / "manifests/etcd.yaml", "flags": flags, "do": do}
-    return machine.run("unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_move.sh", _NO_PROCESSES, **args)
+    return machine.run(
+        "unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_text.sh address_move.sh", _NO_PROCESSES, **args
+    )
 
 
 def has(machine: Machine, address: str) -> None:
@@ -81,3 +83,16 @@ def test_nothing_is_moved_if_one_flag_cannot_be(machine: Machine) -> None:
     assert answer.refused is not None
     assert answer.refused[1].startswith("--bind-address is not written")
     has(machine, OLD)
+
+
+def test_several_addresses_move_at_once_and_only_the_lines_of_the_control_plane_in_hosts(machine: Machine) -> None:
+    hosts, other = machine.root / "hosts", "10.0.0.12"
+    hosts.write_text(f"{OLD} printer # m1\n{OLD}\tapi.example m1\n{other} m2\n")
+    args = {"old": f"{OLD}\n{other}", "new": f"{NEW}\n10.0.0.112", "names": "m1\nm2", "do": "try"}
+    answer = machine.run(
+        "unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_text.sh address_move.sh",
+        f"trap 'KR_HOSTS={hosts}; kr_move_new {hosts}; kr_move_new {machine.root}/manifests/etcd.yaml' EXIT",
+        **args,
+    )
+    assert answer.rest[:3] == [f"{OLD} printer # m1", f"{NEW}\tapi.example m1", "10.0.0.112 m2"]
+    assert f"m1=https://{NEW}:2380,m2=https://10.0.0.112:2380,m3=https://110.0.0.1:2380" in "".join(answer.rest)

@@ -12,8 +12,9 @@ import pytest
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import machines
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.node_rebuild import PUT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, unguarded
+
+PUT = "programs.sh unit_hold.sh machine_put.sh"
 
 
 @pytest.fixture

@@ -5,38 +5,60 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from functools import partial
+from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did, snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, did, snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_members import EtcdMembers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.kubeadm_stored import edit_stored
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.certs_renew import renew
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.address_move import MOVE_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
-_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_move.sh"
-
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Each part can be repeated, and the manifest of etcd is changed last: until then, the next run finds the old address."""
     args = dict(step.args)
-    certificates, admin = args.pop("certificates"), args.pop("admin")
+    certificates, admin = args.pop("certificates", None), args.pop("admin", None)
+    yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "try"}), step.title)
+    if admin is not None:
+        yield from _with_quorum(work, step, args, certificates, admin)
+    else:
+        if certificates is not None:
+            if there := EtcdClient(work, args).answering(
+                [url for url in args["old_urls"] if url not in args["peer_urls"]]
+            ):
+                raise StepRefused(
+                    "alive", f"a process still answers at {', '.join(there)}: this machine may be a clone of that one"
+                )
+            yield work.outcome(work.pipe("mark.sh", args), step.title)
+            yield renew(work, certificates, step.title)
+        yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "move"}), step.title)
+    yield did(False, args["left"])
+
+
+def _with_quorum(
+    work: StepBase, step: Step, args: dict[str, Any], certificates: dict[str, Any], admin: dict[str, Any]
+) -> Iterator[Part]:
     etcd = EtcdMembers(work, args)
-    yield work.outcome(work.pipe(_SCRIPTS, {**args, "do": "try"}), step.title)
     etcd.gate()
     etcd.movable()
     yield snapshot(work, args)
     yield renew(work, certificates, step.title)
     if admin:
-        why = {"why": f": its ClusterStatus has {args['new']}"}
-        edit = partial(_status, args["old"], args["new"])
+        why = {"why": f": its ClusterStatus has {args['to']}"}
+        edit = partial(_status, args["from"], args["to"])
         yield edit_stored(work, admin | why, step.title, "ClusterStatus", edit, at=etcd.peer)
     yield etcd.move()
-    yield work.outcome(work.pipe(_SCRIPTS, {**args, "do": "move"}), step.title)
+    yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "move"}), step.title)
+    progress = EtcdProgress(work, step.host, args["data_dir"])
+    wait(240, lambda: "" if etcd.reads(args["client_urls"][:1])[0].ok else "no answer", progress)
     yield etcd.prove()
-    yield did(False, args["left"])
 
 
 def _status(old: str, new: str, text: str) -> str:

@@ -35,7 +35,9 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             "changed", "the key of a CA is not an RSA or ECDSA key that matches its certificate"
         ) from None
     # First, because a later run that finds the file renewed does not come here again.
-    for ca in (ca for ca in cas if ca["name"] == "ca"):
+    if args.get("mark"):
+        yield work.outcome(work.pipe("mark.sh", args), step.title)
+    for ca in (ca for ca in cas if ca["name"] == "ca" and not args.get("mark")):
         words = {"old": coded(ca["pem"]), "new": coded(new["ca"])}
         yield work.outcome(work.pipe("api.sh x509.sh admin.sh cluster_info_ca.sh", {**args, **words}), step.title)
     yield put(

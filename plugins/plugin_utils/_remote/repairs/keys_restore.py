@@ -38,6 +38,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         new.append(
             NewFile(each["path"], content, each["readers"], each["role"] == "certificate", retired=each["retired"])
         )
+    if step.args.get("mark"):
+        yield work.outcome(work.pipe("mark.sh", {"mark": step.args["mark"]}), step.title)
     yield put(work, new, "restored", step.title)
 
 

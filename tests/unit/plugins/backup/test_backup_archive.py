@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Entry, Proof
 
-STORED = Path(__file__).parents[3] / "fixtures" / "stored" / "1.1.0"
+STORED = Path(__file__).parents[3] / "fixtures" / "archives" / "format-1"
 
 
 @pytest.fixture

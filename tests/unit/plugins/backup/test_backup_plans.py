@@ -82,7 +82,7 @@ def test_an_interrupted_rebuild_is_repeated_and_nothing_else_touches_the_node():
 
 def test_etcd_returns_to_the_backup_only_with_its_consent():
     _, (no,) = planned(without_data(), "etcd_quorum_restore")
-    assert (no.consent, "kuberevive_backup_key" in no.reason) == ("", True)
+    assert (no.consent, "kuberevive_backup_key" in no.reason) == ("etcd.start_empty", True)
     _, (no,) = planned(with_backup(without_data()), "etcd_quorum_restore")
     assert (no.consent, "2026-01-02 03:04 UTC (" in no.reason) == (RESTORE, True)
     (step,), _ = planned(with_backup(without_data(), allow=(RESTORE,)), "etcd_quorum_restore")

@@ -62,7 +62,9 @@ def test_a_kubelet_is_started_only_behind_the_hold_of_its_lost_member() -> None:
     )
     _, steps, _ = decide(subject)
     assert kinds(steps) == ["etcd_hold@m2", "etcd_hold@m3"]
-    assert registry.PHASES[0] == "etcd_hold", "nothing is made to run before it"
+    assert registry.PHASES[:2] == ("rebuild", "etcd_hold"), (
+        "only a rebuild, which holds its own member, comes before it"
+    )
 
 
 @pytest.mark.parametrize("kubelet", [{"running": True}, {"active": "activating"}, {}], ids=["runs", "tries", "stopped"])

@@ -44,7 +44,11 @@ def restored(**newest: Newest | None) -> Cluster:
 def test_it_is_one_critical_finding_that_explains_all_that_is_unknown() -> None:
     judgement = judged(restored())
     (finding,) = judgement.findings
-    assert (finding.id, finding.severity, finding.repair) == ("etcd.members_disagree@m1", "critical", "")
+    assert (finding.id, finding.severity, finding.repair) == (
+        "etcd.members_disagree@m1",
+        "critical",
+        "etcd_quorum_restore",
+    )
     assert finding.summary.endswith("3 different clusters: m1; m2; m3")
     assert finding.evidence[1].startswith("m2: cluster 7, revision 5001")
     assert {each.cause for each in judgement.unknown} == {finding.id}
@@ -69,3 +73,10 @@ def test_it_shows_what_only_one_cluster_has() -> None:
 def test_nothing_is_said_to_be_missing_from_a_list_that_was_not_read() -> None:
     subject = restored(m1=told({"configmaps/default/a": 4900}), m2=told({}), m3=told({}, http=500))
     assert "only here" not in str(judged(subject).findings)
+
+
+def test_the_consent_chooses_the_cluster_that_continues() -> None:
+    (refusal,) = judged(restored()).refusals
+    assert refusal.consent.startswith("etcd.quorum_restore=")
+    (step,) = judged(replace(restored(), allow=frozenset({"etcd.quorum_restore=m2"}))).steps
+    assert (step.id, step.args["running"], list(step.args["others"])) == ("etcd_quorum_restore@m2", True, ["m1", "m3"])

@@ -168,3 +168,19 @@ def test_no_kubelet_is_registered_with_the_empty_cluster() -> None:
     steps, refusals = plan(subject, tuple(f for f in judge(subject)[0] if f.code == "node.object_missing"))
     assert (steps, [each.kind for each in refusals]) == ((), ["node_register"])
     assert "restore etcd first" in refusals[0].reason
+
+
+def test_if_nothing_is_left_the_cluster_begins_anew_only_with_its_own_consent() -> None:
+    _, (refusal,) = plan(emptied(), found(emptied()))
+    assert refusal.consent == "etcd.start_empty"
+    assert not found(replace(emptied(), allow=frozenset((refusal.consent,))))  # so the usual repairs make it usable
+
+
+@pytest.mark.parametrize("kept", ["", "kube-system/kubeadm-config"])
+def test_no_kubelet_of_a_worker_is_started_against_the_empty_cluster(kept: str) -> None:
+    subject, worker = emptied(kept=kept), captured("current", "healthy").node("w1")
+    stopped = replace(facts_of(worker, KubeletFacts), running=False, healthz="", active="inactive")
+    subject = replace(subject, nodes=(*subject.nodes, replace(worker, kubelet=stopped)))
+    steps, refusals = plan(subject, tuple(f for f in judge(subject)[0] if f.code == "kubelet.down"))
+    assert [step.id for step in steps] == ["kubelet_start@w1"] * bool(kept)
+    assert ["would stop its pods" in each.reason for each in refusals] == [True] * (not kept)

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Refusal, Step, facts_of
 
@@ -77,7 +78,7 @@ def test_of_several_interfaces_that_with_an_address_of_the_network_is_named() ->
     assert f"{OLD}/32 dev eth1" in finding.evidence[-1]
     finding, steps, (refusal,) = decided(moved(other, pods, allow=CODE))
     assert "no interface has an address in the network" in finding.evidence[-1]
-    assert (steps, "may be in another network" in refusal.reason, refusal.consent) == ((), True, "")
+    assert (steps, refusal.kind, refusal.consent) == ((), "address_move", f"host.address_move=m3:{NEW}")
 
 
 def test_with_consent_the_old_address_is_added_and_nothing_is_wrong_any_more() -> None:
@@ -158,7 +159,7 @@ def test_with_the_other_consent_the_node_is_moved_also_into_another_network() ->
         ("host.address_move=m3:10.244.2.1", {}, "pod network"),
         (MOVE, {"m3": {"floating": (NEW,)}}, "virtual IP"),
         (MOVE, {"w1": {"addresses": (("eth0", NEW),)}}, "is also the address of w1"),
-        (MOVE, {"w1": {"kubeconfig_server": f"https://{OLD}:6443"}}, "is the endpoint of the cluster for w1"),
+        (MOVE, {"m2": {"addresses": (("eth0", OLD),)}}, "m3 and m2 have exchanged an address"),
     ],
 )
 def test_to_which_address_a_node_is_not_moved(allow: str, others: dict[str, Any], reason: str) -> None:
@@ -170,8 +171,11 @@ SILENT: dict[str, Any] = {"status": None, "linearizable": None, "listening": Fal
 EMPTY: dict[str, Any] = {**SILENT, "data_there": False, "wal_files": 0}
 
 
-def test_without_a_quorum_no_node_is_moved() -> None:
-    _, steps, (refusal,) = decided(with_etcd(with_etcd(moved(allow=MOVE), "m1", **SILENT), "m2", **EMPTY))
+def test_a_node_is_only_moved_if_there_can_be_a_quorum_with_it() -> None:
+    subject = with_etcd(moved(allow=MOVE), "m2", **EMPTY)
+    (step,) = decided(with_etcd(subject, "m1", **SILENT))[1]
+    assert (step.phase, step.args["mark"]) == ("pki_trust", f"moved-{OLD}-{NEW}")
+    _, steps, (refusal,) = decided(with_etcd(subject, "m1", **EMPTY))
     assert (steps, "have no quorum" in refusal.reason) == ((), True)
 
 
@@ -182,14 +186,60 @@ def test_no_member_is_replaced_at_an_address_that_its_node_does_not_have() -> No
     assert {each.kind for each in refusals} == {"address_move", "etcd_member_replace"}
 
 
-def test_the_endpoint_in_the_admin_conf_of_another_node_is_not_moved() -> None:
+def test_the_endpoint_in_the_admin_conf_of_another_node_follows_the_move() -> None:
     subject = moved(allow=MOVE)
     first = subject.nodes[0]
     assert first.pki is not None
     certs = tuple(replace(c, server=f"https://{OLD}:6443") if c.name == "admin.conf" else c for c in first.pki.certs)
     nodes = (replace(first, pki=replace(first.pki, certs=certs)), *subject.masters[1:])
-    _, steps, (refusal,) = decided(replace(subject, nodes=nodes))
-    assert (steps, "is the endpoint of the cluster for m1" in refusal.reason) == ((), True)
+    assert predicted(replace(subject, nodes=nodes)) == [
+        *("address_move@m3", "address_follow@m1", "address_members@m3", "addon_follow@m1")
+    ]
+
+
+def predicted(subject: Cluster) -> list[str]:
+    """The steps of a move, phase by phase."""
+    taken = []
+    for phase in registry.PHASES:
+        steps = [
+            s
+            for s in plan(subject, judge(subject)[0])[0]
+            if s.phase == phase and s.kind.startswith(("address", "addon"))
+        ]
+        subject = predict(subject, steps)
+        taken += [step.id for step in steps]
+    return taken
+
+
+def half_changed(allow: str = "") -> Cluster:
+    """m1 alone, with its address in all its settings. Its certificates and the worker have one that nobody has."""
+    whole, own, old = moved(), HOSTS["m1"], "10.77.1.111"
+    m1, w1 = whole.node("m1"), whole.node("w1")
+    certs = tuple(replace(c, sans=tuple(san.replace(own, old) for san in c.sans)) for c in m1.pki.certs)
+    members = tuple(replace(m, peer_urls=(f"https://{old}:2380",)) for m in m1.etcd.members if m.name == "m1")
+    m1 = replace(m1, pki=replace(m1.pki, certs=certs), etcd=replace(m1.etcd, members=members, hashes=()))
+    w1 = replace(w1, kubelet=replace(w1.kubelet, kubeconfig_server=f"https://{old}:6443", endpoint=None))
+    return replace(whole, nodes=(m1, w1), allow=frozenset(allow.split()))
+
+
+def test_an_address_that_was_replaced_in_the_settings_alone_is_known_by_the_certificates() -> None:
+    finding, steps, (refusal,) = decided(half_changed())
+    assert finding.summary == "m1 has moved from 10.77.1.111 to 10.77.1.11, and the move is unfinished"
+    assert (steps, refusal.consent) == ((), "host.address_move=m1:10.77.1.11")
+    assert "etcd.member_stale_entry" not in {each.code for each in judge(half_changed())[0]}
+    assert predicted(half_changed(refusal.consent)) == [
+        *("address_move@m1", "address_follow@w1", "address_members@m1", "addon_follow@m1")
+    ]
+
+
+def test_an_address_that_a_member_advertises_behind_nat_has_not_changed() -> None:
+    subject = with_etcd(half_changed(), "m1", peer_urls=("https://10.77.1.111:2380",))
+    assert CODE not in {each.code for each in judge(subject)[0]}
+
+
+def test_no_other_node_is_changed_before_the_move_has_begun() -> None:
+    subject = half_changed("host.addresses_move")
+    assert [step.id for step in plan(subject, judge(subject)[0])[0] if "follow" in step.kind] == []
 
 
 @pytest.mark.parametrize("listed", [NEW, "10.77.1.77"], ids=["its address", "one that it has lost, too"])
@@ -205,7 +255,7 @@ def test_a_move_that_was_interrupted_is_finished_and_its_entry_is_not_stale(list
     assert (step.kind, f"https://{listed}:2380" in step.args["old_urls"]) == ("address_move", True)
 
 
-@pytest.mark.parametrize("value", ["", "=m3", "=m3:NEW_ADDRESS", f"=w1:{NEW}"])
-def test_the_consent_names_a_control_plane_node_and_an_address(value: str) -> None:
+@pytest.mark.parametrize("value", ["", "=m3", "=m3:NEW_ADDRESS", f"=w9:{NEW}"])
+def test_the_consent_names_a_node_and_an_address(value: str) -> None:
     (problem,) = problems({"masters": ["m3"], "workers": ["w1"]}, [MOVE, f"host.address_move{value}"], "2.19.0")
     assert "write host.address_move=HOST:ADDRESS" in problem

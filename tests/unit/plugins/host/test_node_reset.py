@@ -70,18 +70,17 @@ def with_node(cluster: Cluster, node: Node) -> Cluster:
     return replace(cluster, nodes=tuple(node if n.name == node.name else n for n in cluster.nodes))
 
 
-@pytest.mark.parametrize(("name", "how"), [("m2", "kubeadm join --control-plane"), ("w1", "kubeadm join")])
+@pytest.mark.parametrize("name", ["m2", "w1"])
 @pytest.mark.parametrize("profile", ["current", "legacy"])
-def test_a_node_that_was_reset_is_named_as_that_and_nothing_is_built_on_it(profile: str, name: str, how: str) -> None:
+def test_a_node_that_was_reset_is_named_as_that_and_nothing_is_built_on_it(profile: str, name: str) -> None:
     healthy = captured(profile, "healthy")
     cluster = with_node(healthy, reset(healthy.node(name)))
     findings, _ = judge(cluster)
     assert [(f.code, f.host) for f in findings if not f.cause] == [("kubelet.node_reset", name)]
-    assert findings[0].summary.endswith(how)
     assert {"kubelet.config_missing", "kubelet.kubeconfig_missing"} <= {f.code for f in findings}
     steps, refusals = plan(cluster, findings)
     assert [s for s in steps if s.host == name] == []
-    assert [r for r in refusals if r.host == name] == []
+    assert [(r.kind, r.consent) for r in refusals if r.host == name] == [("node_rebuild", f"node.rebuild={name}")]
 
 
 @pytest.mark.parametrize(

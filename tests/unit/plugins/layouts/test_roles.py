@@ -8,7 +8,7 @@ import pytest
 import yaml
 from builders.etcd_nodes import EMPTY, NOW, SILENT, cluster, codes, decide, facts, kinds, members, url
 from builders.judged import judge
-from builders.parsed import parsed_apiserver, parsed_etcd
+from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import Position
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import observe
@@ -149,3 +149,10 @@ def test_the_inventory_gets_a_group_of_etcd_hosts():
         name: sorted(each["ansible_host"] for each in group["hosts"].values()) for name, group in groups.items()
     }
     assert addresses == {"masters": ["10.77.0.5"], "workers": [], "etcd": ["10.77.0.11", "10.77.0.12", "10.77.0.13"]}
+
+
+def test_only_an_etcd_host_without_a_member_and_certificates_was_reset():
+    subject = external(facts(1), parsed_etcd(present=False))
+    hosts = tuple(replace(each, pki=parsed_pki(), sections={"etcd": "ok", "pki": "ok"}) for each in subject.etcd_only)
+    found = [f.host for f in judge(replace(subject, etcd_only=hosts))[0] if f.code == "etcd.host_reset"]
+    assert found == ["e2"]

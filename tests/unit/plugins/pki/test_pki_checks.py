@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import datetime as dt
-import re
 from dataclasses import replace
 
 import pytest
@@ -178,15 +177,12 @@ def test_an_absent_ca_key_is_no_finding_until_something_must_be_signed(master: M
     assert f"except apiserver: the CA's key {PKI}/ca.key is missing" in steps[0].title
 
 
-def test_an_expired_ca_is_refused(master: Master) -> None:
+def test_an_expired_ca_signs_nothing_until_it_is_renewed_with_consent(master: Master) -> None:
     master.days = {"ca": -1, "apiserver": -1}
     found, steps, refused = decide(master.node())
     assert found == {"pki.ca_expired": "critical", "pki.cert_expired": "critical"}
     assert steps == ()
-    assert [r.kind for r in refused if re.search("(never replaced|not renewed) automatically", r.reason)] == [
-        "ca_renew",
-        "certs_renew",
-    ]
+    assert [(r.kind, r.consent) for r in refused] == [("ca_renew", "pki.ca_renew_same_key"), ("certs_renew", "")]
 
 
 def test_a_copy_of_another_clusters_admin_is_left_alone(master: Master) -> None:

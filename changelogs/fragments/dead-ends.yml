@@ -1,0 +1,11 @@
+---
+major_changes:
+  - A damaged database of etcd is salvaged from its whole pages and its write-ahead log. The report says what is saved and what is lost.
+  - With ``pki.old_keys`` or ``pki.new_keys``, a cluster whose CA was made anew or lost returns to a copy of it, or moves to new keys.
+  - The only control plane node, or with ``host.addresses_move`` the whole cluster, can be moved to new addresses, also by
+    ``restore-cluster.yml``. Other nodes and the ConfigMaps follow.
+minor_changes:
+  - "``pki.ca_renew_same_key`` also renews a CA that has expired."
+  - There is a way on, with consent, after a failed join, after a restore on each node alone, for a ``--data-dir`` outside its volume, and if
+    no data of etcd is left.
+  - The Python package google-crc32c is a new dependency.

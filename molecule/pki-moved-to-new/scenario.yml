@@ -1,0 +1,24 @@
+says: All keys of the only master were made anew, and the old ones are gone. The worker, cluster-info and the tokens move to the new ones.
+profile: current
+topology: 1+1
+breaks:
+  - {fault: pki.made_anew}
+  - {fault: pki.old_keys_deleted}
+settle: 45
+allow: [pki.new_keys]
+finds:
+  pki.ca_differs: [m1]
+follows: ["node.*", "pki.*", "kubelet.*", "addon.*"]
+steps:
+  keys_new: [m1]
+  ca_update: [w1]
+  kubelet_credential: [m1, w1]
+  addon_follow: [m1]
+also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_reload, kubelet_start, pod_tokens, auth_config_reset]
+changes: ["ConfigMap/*/kube-root-ca.crt"]
+prove:
+  - at: w1 # the API server accepts the token of a pod, which trusts it
+    sh: |
+      cd "$(dirname "$(ls -t /var/lib/kubelet/pods/*/volumes/*projected/*/token | head -n 1)")"
+      curl -sf --cacert ca.crt -H "Authorization: Bearer $(cat token)" https://m1:6443/api
+everyday: false # only in make test-all: unit tests plan it

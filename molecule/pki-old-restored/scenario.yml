@@ -1,0 +1,24 @@
+says: All keys of the only master were made anew. A copy of the old CA and service account key is found and proven, and put back.
+profile: current
+topology: 1+1
+breaks:
+  - {fault: pki.made_anew}
+settle: 45
+allow: [pki.old_keys]
+finds:
+  pki.ca_differs: [m1]
+follows: ["node.*", "pki.*", "kubelet.*", "addon.*"]
+steps:
+  keys_restore: [m1]
+  ca_update: [m1]
+  certs_renew: [m1]
+  kubelet_credential: [m1]
+  addon_follow: [m1]
+also: [kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, kubelet_reload, kubelet_start, pod_tokens, auth_config_reset]
+prove:
+  - {at: m1, sh: "cd /etc/kubernetes/pki && for file in ca.crt ca.key sa.key; do cmp $file /root/k8s-old/pki/$file || exit 1; done"}
+  - at: w1 # the API server accepts the token of a pod, which trusts it
+    sh: |
+      cd "$(dirname "$(ls -t /var/lib/kubelet/pods/*/volumes/*projected/*/token | head -n 1)")"
+      curl -sf --cacert ca.crt -H "Authorization: Bearer $(cat token)" https://m1:6443/api
+everyday: false # only in make test-all: unit tests plan it

@@ -1,0 +1,114 @@
+"""Repair addon_follow: the last step after a change of the CA or of the addresses of the control plane."""
+
+from __future__ import annotations
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.addons import check_all_included
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.rbac import admin_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
+    Planned,
+    Refuse,
+    StepKind,
+    Undoing,
+    register,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.ca_copies import foreign_copies, outdated_copies
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import (
+    MOVE_ALL,
+    former,
+    is_listed_at_old,
+    moves,
+    outdated,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW, TO_OLD
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import (
+    CA_RENEWED,
+    MOVED,
+    NEW_KEYS,
+    OLD_KEYS,
+    marks,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+
+__all__: list[str] = []
+
+_LATE = "addon.repair_unfinished"  # the consent, if that of the change is not given any more
+_ROOTS = "/root/.kube/config"
+_CONSENTS = {CA_RENEWED: "pki.ca_renew_same_key", OLD_KEYS: TO_OLD, NEW_KEYS: TO_NEW}
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """It removes the marks by which the nodes follow, so they come first."""
+    if waiting := [each.name for each in cluster.nodes if _is_behind(each, cluster)]:
+        raise Refuse(f"{briefly(waiting)} must follow the change first", later=True)
+    if node.apiserver is None or not node.apiserver.listening:
+        raise Refuse("no API server runs", later=True)
+    check_all_included(cluster)
+    names = {each.name for master in cluster.masters for each in marks(master)}
+    given = [_given(name, cluster) for name in sorted(names)]
+    if not all(given):
+        raise Refuse(
+            "pods would be replaced, and this run does not have the consent of the change that needs it", _LATE
+        )
+    args = {
+        **admin_args(node),
+        "old": list(moves(cluster)),
+        "new": list(moves(cluster).values()),
+        "new_ca": any(not name.startswith(MOVED) for name in names),
+        "new_keys": NEW_KEYS in names,
+        "root_copies": {
+            m.name: rows for m in cluster.masters if names & {OLD_KEYS, NEW_KEYS} and (rows := _root_copy(m))
+        },
+        "marks": {m.name: [each.path for each in marks(m)] for m in cluster.masters if marks(m)},
+    }
+    return Planned(
+        "update the ConfigMaps of the cluster, and replace the pods that have their earlier content", args, given[0]
+    )
+
+
+def _is_behind(node: Node, cluster: Cluster) -> bool:
+    is_moving = node.is_master and former(node, cluster)
+    has_old_ca = foreign_copies(node, cluster) or any(
+        c.held.expired(cluster.now) for c in outdated_copies(node, cluster)
+    )
+    return bool(is_moving or outdated(node, cluster) or has_old_ca) or is_listed_at_old(node, cluster)
+
+
+def _root_copy(node: Node) -> dict[str, str]:
+    """Root's kubeconfig, if it is a copy of admin.conf from the keys that the cluster no longer has."""
+    admin = node.pki.cert("admin.conf") if node.pki is not None else None
+    own = node.pki.cert(_ROOTS) if node.pki is not None else None
+    if admin is None or own is None or own.keeper != "root" or own.from_authority is not False:
+        return {}
+    return {"admin": admin.path, "copy": own.path} if (own.subject, own.server) == (admin.subject, admin.server) else {}
+
+
+def _given(mark: str, cluster: Cluster) -> str:
+    """The consent of this run that covers that change; else empty."""
+    own = (_CONSENTS[mark],) if mark in _CONSENTS else (MOVE_ALL, "host.address_move=")
+    return next((name for name in sorted(cluster.allow) if name.startswith((*own, _LATE))), "")
+
+
+register(
+    StepKind(
+        "addon_follow",
+        "controllers",
+        38,
+        _plan,
+        answers=("addon.change_unfinished",),
+        undo=Undoing("never", "the control plane does not have its earlier CA or address"),
+        doc="""Let the objects and pods of the cluster follow a new CA or address of its control plane.
+
+Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, replaces the pods of
+kube-proxy. After a change of the CA, replaces the pods with a service account of their own in kube-system, and those of DaemonSets in the
+network of their node.
+
+After M(kuberevive.cluster.keys_new), it does so in all namespaces, but for pods with an C(emptyDir). Secrets whose service account token
+is rejected get a new one.
+Root's copy of admin.conf is replaced on the control plane nodes.
+Pods that nothing would create again are never deleted: the result names those that are left.
+
+Needs C(kubectl) on the node, and the consent of that change or C(addon.repair_unfinished).
+""",
+    )
+)

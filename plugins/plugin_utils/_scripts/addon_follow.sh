@@ -1,0 +1,93 @@
+# shellcheck shell=sh
+# After a change of the control plane's addresses (KR_ARG_OLD, KR_ARG_NEW), its CA (KR_ARG_NEW_CA) or all its keys
+# (KR_ARG_NEW_KEYS). Needs addon_lib.sh and address_text.sh. KR_ARG_DO:
+# objects  changes the ConfigMaps and the rejected tokens in Secrets, and lists the running pods
+# pods     deletes KR_ARG_PODS ("NAMESPACE NAME"); KR_ARG_PROXY: those of kube-proxy are among them
+# Requires: do
+# Optional: ca new_ca new_keys old pods proxy
+
+# shellcheck disable=SC2034 # for kr_move_text: the entries of certSANs and of the endpoints of etcd
+KR_MOVE_ALSO='^ *- '
+KR_TOKENS=type=kubernetes.io/service-account-token
+
+kr_followed() {
+  if [ -n "${KR_ARG_OLD:-}" ]; then kr_move_text text; else cat; fi |
+    if [ -z "$KR_ARG_NEW_CA" ]; then cat; else
+      sed "s|\(certificate-authority-data: \)[A-Za-z0-9+/=]\{1,\}|\1$kr_ca|"
+    fi
+}
+
+# kr_follow_map NAMESPACE NAME: with the version that was read, so it fails if somebody has changed it since.
+kr_follow_map() {
+  kr_was=$(kr_kubectl -n "$1" get configmap "$2" --ignore-not-found -o yaml) || kr_fail "$1/$2 could not be read"
+  kr_text=$(printf '%s\n' "$kr_was" | kr_followed)
+  [ "$kr_text" != "$kr_was" ] || return 0
+  kr_addon_keep "$2" -n "$1" "configmap/$2"
+  printf '%s\n' "$kr_text" | kr_kubectl -n "$1" replace --validate=false -f - >/dev/null ||
+    kr_fail "ConfigMap $1/$2 could not be changed"
+  kr_did "updated ConfigMap $1/$2; the old one is in $KR_KEPT_MAP"
+}
+
+kr_token_of() { kr_kubectl -n "$1" get secret "$2" -o 'jsonpath={.data.token}' </dev/null; }
+kr_has_token() { [ -n "$(kr_token_of "$@")" ]; }
+
+# kr_is_rejected NAMESPACE NAME: only if the API server says so. The token is in no argument.
+kr_is_rejected() {
+  kr_token=$(kr_token_of "$@" | base64 -d | tr -cd 'A-Za-z0-9._-') && [ -n "$kr_token" ] || return 1
+  kr_said=$(printf '{"apiVersion":"authentication.k8s.io/v1","kind":"TokenReview","spec":{"token":"%s"}}' "$kr_token" |
+    kr_kubectl create --validate=false -f - -o 'jsonpath={.status.authenticated}' 2>/dev/null) && [ "$kr_said" != true ]
+}
+
+# kr_follow_tokens: kube-controller-manager fills a Secret that has no token. Its name stays, so pods still find it.
+kr_follow_tokens() {
+  kr_secrets=$(kr_kubectl get secrets -A --field-selector "$KR_TOKENS" \
+    -o 'jsonpath={range .items[*]}{.metadata.namespace} {.metadata.name}{"\n"}{end}') ||
+    kr_fail "the Secrets with tokens could not be listed"
+  printf '%s\n' "$kr_secrets" | {
+    kr_n=0
+    while read -r kr_space kr_name; do
+      kr_progress
+      [ -n "$kr_name" ] && kr_is_rejected "$kr_space" "$kr_name" || continue
+      kr_kubectl -n "$kr_space" patch secret "$kr_name" -p '{"data":{"token":null}}' >/dev/null </dev/null &&
+        kr_wait 120 "a new token" kr_has_token "$kr_space" "$kr_name" ||
+        kr_fail "Secret $kr_space/$kr_name did not get a new token"
+      kr_n=$((kr_n + 1))
+    done
+    [ "$kr_n" -eq 0 ] || kr_did "renewed the tokens in $kr_n Secrets"
+  } || exit $?
+}
+
+# kr_is_published: new pods get the CA from this ConfigMap, and before Kubernetes 1.20 from their Secret.
+kr_is_published() {
+  kr_root=$(kr_kubectl get configmap kube-root-ca.crt --ignore-not-found -o 'jsonpath={.data.ca\.crt}') || return 1
+  case $kr_root in '' | *"$(cat "$KR_ARG_CA")"*) ;; *) return 1 ;; esac
+}
+
+kr_follow_objects() {
+  kr_ca=$(base64 <"$KR_ARG_CA" | tr -d '\n')
+  kr_follow_map kube-public cluster-info
+  kr_follow_map kube-system kube-proxy
+  kr_follow_map kube-system kubeadm-config
+  [ -z "$KR_ARG_NEW_CA" ] || kr_wait 120 "kube-controller-manager to publish the CA" kr_is_published ||
+    kr_fail "ConfigMap kube-system/kube-root-ca.crt does not have $KR_ARG_CA: check --root-ca-file"
+  [ -z "$KR_ARG_NEW_KEYS" ] || kr_follow_tokens
+  kr_row='pod|{.metadata.namespace}|{.metadata.name}|{.metadata.ownerReferences[0].kind}|{.spec.serviceAccountName}'
+  kr_row="$kr_row|{.spec.hostNetwork}|{.spec.volumes[*].emptyDir}|{.metadata.labels.k8s-app}"
+  kr_kubectl get pods -A --field-selector status.phase=Running -o "jsonpath={range .items[*]}$kr_row{\"\\n\"}{end}" ||
+    kr_fail "the pods could not be listed"
+}
+
+kr_follow_pods() {
+  for kr_space in $(printf '%s\n' "$KR_ARG_PODS" | cut -d' ' -f1 | sort -u); do
+    printf '%s\n' "$KR_ARG_PODS" | sed -n "s/^$kr_space //p" | xargs -n 100 | while read -r kr_names; do
+      # shellcheck disable=SC2086 # names of pods have no blanks
+      kr_kubectl -n "$kr_space" delete pods --ignore-not-found --wait=false $kr_names >/dev/null </dev/null || exit 1
+      kr_progress
+    done || kr_fail "not all pods of $kr_space could be deleted"
+    kr_did "replaced $(printf '%s\n' "$KR_ARG_PODS" | grep -c "^$kr_space ") pods of $kr_space"
+  done
+  [ -z "${KR_ARG_PROXY:-}" ] || kr_wait 120 "a new pod of kube-proxy" kr_proxy_runs ||
+    kr_fail "no new pod of kube-proxy runs: kubectl -n kube-system describe daemonset kube-proxy"
+}
+
+"kr_follow_$KR_ARG_DO"

@@ -1,0 +1,23 @@
+# shellcheck shell=sh
+# Sends this node's connections to port KR_ARG_PORT of each address of KR_ARG_OLD to that of KR_ARG_NEW in the same
+# place. KR_ARG_DO: add | remove. The rules are not saved, so a reboot removes them.
+# Requires: do new old port
+kr_redirect() {
+  kr_limit 20 iptables -w -t nat "$1" OUTPUT -p tcp -d "$kr_old" --dport "$KR_ARG_PORT" \
+    -j DNAT --to-destination "$kr_new"
+}
+
+if ! kr_have iptables; then
+  [ "$KR_ARG_DO" = remove ] || kr_refuse no_iptables "etcd cannot be moved without iptables on each node: install it"
+fi
+# shellcheck disable=SC2086 # a list of addresses
+set -- $KR_ARG_NEW
+for kr_old in $KR_ARG_OLD; do
+  kr_new=$1
+  shift
+  if [ "$KR_ARG_DO" = remove ]; then
+    ! kr_redirect -C 2>/dev/null || kr_redirect -D || kr_fail "the rule for $kr_old could not be removed"
+  else
+    kr_redirect -C 2>/dev/null || kr_redirect -I || kr_fail "connections to $kr_old could not be sent to $kr_new"
+  fi
+done

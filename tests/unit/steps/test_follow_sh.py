@@ -1,0 +1,126 @@
+"""The small scripts of a change of keys or addresses, and those that backups and salvages begin with."""
+
+from __future__ import annotations
+
+import base64
+import subprocess
+from pathlib import Path
+
+import pytest
+from builders.small_steps import AT_ONCE, Machine
+
+KUBECTL = r"""
+echo "$*" >>"$0.asked"
+case $* in
+  *'get configmap kube-root-ca.crt'*) cat "${0%/*}/../ca.crt" ;;
+  *'get configmap '*) cat "$0.$(echo "$*" | sed 's/.*get configmap \([^ ]*\).*/\1/')" ;;
+  *replace*) cat >>"$0.replaced" ;;
+  *'get secrets'*) printf 'a good\nb bad\n' ;;
+  *'get secret '*) echo "$*" | sed 's/.*get secret \([^ ]*\).*/hunter2\1/' | base64 ;;
+  *create*) ! grep -q hunter2good || printf true ;;
+  *) echo '{}' ;;
+esac"""
+MAPS = {
+    "cluster-info": "certificate-authority-data: b2xk\nserver: https://@:6443\n",
+    "kube-proxy": "server: https://api.example:6443\n",
+    "kubeadm-config": "controlPlaneEndpoint: @:6443\nimageRepository: 10.0.0.1:5000\n  - @\n",
+}
+
+
+@pytest.fixture
+def machine(tmp_path: Path, shell: list[str]) -> Machine:
+    return Machine(tmp_path, shell)
+
+
+def test_maps_follow_and_only_a_rejected_token_is_renewed(machine):
+    root = machine.root
+    machine.program("kubectl", KUBECTL)
+    (root / "ca.crt").write_text("new\n")
+    for name, text in MAPS.items():
+        (root / f"bin/kubectl.{name}").write_text(text.replace("@", "10.0.0.1"))
+    args = {
+        "old": "10.0.0.1",
+        "new": "10.0.0.2",
+        "new_ca": "yes",
+        "new_keys": "yes",
+        "ca": root / "ca.crt",
+        "do": "objects",
+    }
+    answer = machine.run("api.sh x509.sh admin.sh addon_lib.sh address_text.sh addon_follow.sh", AT_ONCE, **args)
+    assert answer.done, vars(answer)
+    wanted = (MAPS["cluster-info"] + MAPS["kubeadm-config"]).replace("@", "10.0.0.2").replace("b2xk", "bmV3Cg==")
+    assert (root / "bin/kubectl.replaced").read_text() == wanted
+    asked = (root / "bin/kubectl.asked").read_text()
+    assert ("patch secret bad" in asked, "patch secret good" in asked) == (True, False)
+    assert "hunter2" not in asked + str(vars(answer))
+
+
+def test_a_mark_stays_until_it_is_removed(machine):
+    machine.places["/run/kuberevive"] = machine.root / "run"
+    (machine.root / "ca.crt").write_text("new")
+    since = "kr_since() { case $1 in old) KR_SINCE=1 ;; *) KR_SINCE=9999999999 ;; esac; }"
+    loaded = "\n".join(f"{name}|{machine.root}/ca.crt" for name in ("old", "young"))
+    assert machine.run("api.sh mark.sh keys_accept.sh", since, mark="keys-new", loaded=loaded).changed
+    (noted,) = machine.root.rglob("replaced-keys")
+    assert [line.split()[0] for line in noted.read_text().splitlines()] == ["old"]
+    (mark,) = machine.root.rglob("unfinished-keys-new")
+    assert (machine.run("mark.sh", finished=mark).done, mark.exists()) == (True, False)
+
+
+def test_only_the_public_half_of_a_copy_leaves_the_node(machine):
+    key = machine.root / "old/pki/ca.key.bak"
+    key.parent.mkdir(parents=True)
+    subprocess.run(["openssl", "ecparam", "-genkey", "-name", "prime256v1", "-noout", "-out", key], check=True)
+    (key.parent / "sa.key").write_text("no key")
+    public = subprocess.run(
+        ["openssl", "pkey", "-in", key, "-pubout", "-outform", "der"], check=True, capture_output=True
+    )
+    answer = machine.run("keys_find.sh", places=f"{machine.root}/old\n{machine.root}/missing")
+    assert (list(answer.values.values()), answer.changed) == (
+        [f"{base64.b64encode(public.stdout).decode()} {key}"],
+        False,
+    )
+
+
+@pytest.mark.parametrize("clusters", [1, 2])
+def test_roots_kubeconfig_is_only_replaced_if_it_has_nothing_else(machine, clusters):
+    copy, text = machine.root / "config", "server: a\n" * clusters + "client-certificate-data: b\n"
+    copy.write_text(text)
+    machine.program("chown", ":")
+    answer = machine.run("admin_copy.sh", admin=machine.root / "admin.conf", copy=copy)
+    assert (answer.changed, copy.read_text() == text) == (clusters == 1, clusters == 2)
+
+
+def test_a_redirection_is_added_once_and_removed(machine):
+    rules = machine.root / "rules"
+    rules.write_text("")
+    table = f'do=$4; shift 5; case $do in -C) grep -qxF -e "$*" {rules} ;; -I) echo "$*" >>{rules} ;; -D) sed -i "/$4 /d" {rules} ;; esac'
+    machine.program("iptables", table)
+    args = {"old": "10.0.0.1\n10.0.0.2", "new": "10.0.1.1\n10.0.1.2", "port": 2380}
+    for _ in range(2):
+        assert machine.run("peer_redirect.sh", do="add", **args).done
+    assert rules.read_text().splitlines() == [
+        f"-p tcp -d 10.0.0.{n} --dport 2380 -j DNAT --to-destination 10.0.1.{n}" for n in (1, 2)
+    ]
+    assert (machine.run("peer_redirect.sh", do="remove", **args).done, rules.read_text()) == (True, "")
+
+
+def test_the_files_of_a_member_come_in_whole_blocks(machine):
+    member = machine.root / "member"
+    for name, text in (("snap/db", "d" * 4097), ("wal/0.wal", "w")):
+        (member / name).parent.mkdir(parents=True)
+        (member / name).write_text(text)
+    rows = list(machine.run("etcd_give.sh", do="list", database=member / "snap/db").values.values())
+    assert rows == [f"2 {member}/snap/db", f"1 {member}/wal/0.wal"]
+    given = machine.run("etcd_give.sh", do="give", files="\n".join(rows)).rest
+    assert given[1].startswith("d" * 4097 + "\0" * 4095 + "w" + "\0" * 4095)
+
+
+def test_a_backup_removes_the_places_of_killed_ones_and_no_run(machine):
+    home = machine.root / "home"
+    machine.places["/var/lib/kuberevive "] = f"{home} "
+    for name in (".backup-1", "20260101T000000Z-1"):
+        (home / name).mkdir(parents=True)
+    skip = "kr_private() { :; }; cd " + str(home)
+    assert machine.run("etcd_tools.sh backup_work.sh", skip, do="begin", place=".backup-2").done
+    assert sorted(each.name for each in home.iterdir()) == [".backup-2", "20260101T000000Z-1"]
