@@ -20,7 +20,7 @@ class Nodes(Work):
     def __init__(self, shell: list[str], root: Path, *hosts: str) -> None:
         super().__init__(lambda *_: "")
         self.machines = {name: Machine(_made(root / name), shell) for name in ("m1", *hosts)}
-        self.store = SimpleNamespace(run_id="run1")  # type: ignore[assignment]  # only the id is read
+        self.store = SimpleNamespace(run_id="run1", backup=lambda: None)  # type: ignore[assignment]  # a test double
 
     def pipe(
         self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None

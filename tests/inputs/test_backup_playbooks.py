@@ -70,9 +70,8 @@ def test_a_bad_backup_stops_a_repair_before_any_change(tmp_path, fault):
 def test_a_bad_backup_does_not_stop_a_diagnosis(tmp_path):
     stored(Directory(str(tmp_path / "backups")), Key(tmp_path / "key"), OURS)
     _, text = play(tmp_path, "diagnose", backup_key=Key(tmp_path / "other").path)
-    assert ("was not encrypted for this key" in text, "Last backup: none is known. Verdict:" in text) == (True, True), (
-        text
-    )
+    due = ("was not encrypted for this key", "Last backup: none is known.", "Verdict:")
+    assert [words for words in due if words not in text] == [], text
 
 
 def free_ports(count):

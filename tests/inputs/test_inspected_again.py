@@ -36,7 +36,8 @@ def test_only_what_a_step_can_change_is_read_again_and_only_once(
     inventory = replayed(tmp_path, f"echo {answer}", "healthy")
     ssh, log = tmp_path / "ssh", tmp_path / "ssh.log"
     ssh.write_text(ssh.read_text(encoding="utf-8").replace("sed -e 1d", LOGGED), encoding="utf-8")
-    step = {"kind": kind, "phase": "host", "host": host, "title": "try it", "codes": [], "args": {}}
+    args = {"rows": "644|600|/etc/kubernetes/pki/ca.key"} if kind == "key_mode" else {}
+    step = {"kind": kind, "phase": "host", "host": host, "title": "try it", "codes": [], "args": args}
     repair = {
         "kuberevive.cluster.step": {"step": step},
         "when": f"inventory_hostname == '{host}'",

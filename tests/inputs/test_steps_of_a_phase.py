@@ -24,12 +24,18 @@ PLANNED = {
     "w3": [],
 }
 ROUNDS = [["swap_off", "ip_forward"], *([kind] for kind in PLANNED["m1"][1:])]
+REQUIRED = {  # by their scripts, which no node runs here
+    "component_restart": "components runtime",
+    "kubelet_config": "content path",
+    "kubelet_checkpoint": "paths",
+    "kubelet_start": "dead_etcd etcd_loose etcd_manifest etcd_wal healthz manifests",
+}
 FAILS = ("component_restart@m2", "kubelet_checkpoint@m3", "kubelet_start@m3", "kubelet_start@w1")
 
 
 def step(kind: str, host: str) -> dict[str, Any]:
     """As judge returns it."""
-    args = {"dead_etcd": ""} if kind == "kubelet_start" else {}
+    args = dict.fromkeys(REQUIRED.get(kind, "").split(), "")
     known = registry.KINDS[kind]
     planned = {"kind": kind, "phase": known.phase, "host": host, "title": f"try {kind}", "codes": [], "args": args}
     return {**planned, "alone": known.is_alone(args)}
