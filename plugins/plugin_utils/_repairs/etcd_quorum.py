@@ -49,6 +49,7 @@ __all__: list[str] = []
 
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
 _BUMP = 1_000_000_000  # revisions, as etcd.io recommends
+_BUSY = 1000  # revisions in a second: more than a cluster writes on average
 _OFFERS = {
     "member": (
         "etcd has lost its quorum. If no other member can be repaired, for example by mounting its disk, the cluster can continue with the "
@@ -181,7 +182,9 @@ def _bump(best: Source, cluster: Cluster) -> int:
     running = (each.etcd.status.revision for each in cluster.etcd_hosts if each.etcd and each.etcd.status)
     seen = max(best.newest, *running, *(each.revision for each in (best, *sources(cluster))))
     was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.etcd_hosts)
-    return seen - best.revision + _BUMP * (2 if was_rewound else 1)
+    # Machines that were lost again have no trace of an earlier restore from this backup. Only the time tells the two apart.
+    age = (cluster.now - cluster.backup.index.made).total_seconds() if best.is_archived and cluster.backup else 0
+    return seen - best.revision + _BUMP * (2 if was_rewound else 1) + _BUSY * max(0, int(age))
 
 
 def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 from builders.backups import INDEX, entry, with_backup
@@ -87,6 +88,13 @@ def test_etcd_returns_to_the_backup_only_with_its_consent():
     assert (no.consent, "2026-01-02 03:04 UTC (" in no.reason) == (RESTORE, True)
     (step,), _ = planned(with_backup(without_data(), allow=(RESTORE,)), "etcd_quorum_restore")
     assert (step.host, step.args["archived"]) == ("m1", True)
+
+
+def test_a_second_restore_of_a_backup_begins_above_all_that_was_written_since_the_first():
+    first = with_backup(without_data(), allow=(RESTORE,))
+    second = replace(first, now=first.now + timedelta(hours=1))
+    (earlier,), (later,) = (planned(each, "etcd_quorum_restore")[0] for each in (first, second))
+    assert later.args["bump"] - earlier.args["bump"] == 3_600_000
 
 
 @pytest.mark.parametrize(("revision", "first"), [(901, "/own.db"), (900, "/own.db"), (0, "/own.db"), (899, INDEX.name)])
