@@ -11,7 +11,7 @@ from scenarios import edits, files, torn_cuts
 from scenarios.recovery import ends_well
 from scenarios.story import is_first_shard_of_all
 
-_SEEDS = (("current", 1), ("current", 2), ("current", 3), ("legacy", 1), ("legacy", 2))
+_SEEDS = (("current", 1, 3), ("current", 2, 3), ("current", 3, 1), ("legacy", 1, 3), ("legacy", 2, 1))
 
 __test__ = is_first_shard_of_all()
 
@@ -31,7 +31,7 @@ def test_wrong_edits_are_named_and_taken_back() -> None:
     assert count["repaired"] >= 0.8 * count["broken"], rows
 
 
-@pytest.mark.parametrize(("profile", "seed"), _SEEDS)
-def test_a_torn_power_cut_is_repaired_or_refused_by_name(profile: str, seed: int) -> None:
-    cut = torn_cuts.played(profile, seed)
+@pytest.mark.parametrize(("profile", "seed", "masters"), _SEEDS)
+def test_a_torn_power_cut_is_repaired_or_refused_by_name(profile: str, seed: int, masters: int) -> None:
+    cut = torn_cuts.played(profile, seed, masters)
     assert ends_well(cut.result, cut.is_data_kept), cut.row()

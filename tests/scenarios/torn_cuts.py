@@ -1,6 +1,6 @@
 """Power cuts under load, on disks that acknowledge flushes too early: damage that nobody has chosen.
 
-    PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] SEED …
+    PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] [--masters 1] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not repeat its damage.
 Prints a table; docs/testing.md explains it.
@@ -41,6 +41,7 @@ class Cut:
     """One power cut, and what became of it."""
 
     profile: str
+    masters: int
     seed: int
     nodes: tuple[str, ...]  # whose disks were torn
     found: tuple[str, ...]  # CODE@HOST that were repaired, refused or left, without the usual consequences
@@ -53,17 +54,19 @@ class Cut:
         """In Markdown."""
         found, consents = (", ".join(f"`{each}`" for each in words) or "–" for words in (self.found, self.consents))
         data = KEPT[self.is_data_kept]
-        return f"| {self.profile} | {self.seed} | {' '.join(self.nodes)} | {found} | {self.runs} | {consents} | {self.result} | {data} |"
+        lab_and_cut = f"{self.profile} | {self.masters} | {self.seed} | {' '.join(self.nodes)}"
+        return f"| {lab_and_cut} | {found} | {self.runs} | {consents} | {self.result} | {data} |"
 
 
-def played(profile: str, seed: int, keep: bool = False) -> Cut:
-    """On a lab of its own. keep: an unexplained result is printed and ends the program, and its lab stays up."""
-    story = Story(f"torn-{profile}-{seed}", "", profile)
+def played(profile: str, seed: int, masters: int = 3, keep: bool = False) -> Cut:
+    """On a lab of its own. keep: a result that is not healthy is printed and ends the program, and its lab stays up."""
+    story = Story(f"torn-{profile}-{masters}-{seed}", "", profile, topology=f"{masters}+1")
     with on_a_lab(story, keep) as data:
         nodes = _cut(story, random.Random(seed))
         runs, consents = repaired(story)
-        cut = Cut(profile, seed, nodes, _found(runs), len(runs), consents, result_of(runs[-1]), is_kept(story, data))
-        if keep and cut.result == "unexplained":
+        result = result_of(runs[-1])
+        cut = Cut(profile, masters, seed, nodes, _found(runs), len(runs), consents, result, is_kept(story, data))
+        if keep and result != "healthy":
             raise SystemExit(cut.row())
         return cut
 
@@ -96,10 +99,13 @@ def _main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("seeds", nargs="+", type=int)
     parser.add_argument("--profile", default="current")
-    parser.add_argument("--keep", action="store_true", help="stop at an unexplained result, and leave its lab up")
+    parser.add_argument("--masters", type=int, default=3)
+    parser.add_argument(
+        "--keep", action="store_true", help="stop at a result that is not healthy, and leave its lab up"
+    )
     given = parser.parse_args()
     for seed in given.seeds:
-        print(played(given.profile, seed, given.keep).row(), flush=True)
+        print(played(given.profile, seed, given.masters, given.keep).row(), flush=True)
 
 
 if __name__ == "__main__":
