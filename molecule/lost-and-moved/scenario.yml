@@ -1,5 +1,6 @@
 like: lost-only-master
 says: The only master is lost, and all machines have other addresses. A blank one becomes it again from the backup.
+profile: current
 settings: {}
 backup: []
 breaks:

@@ -1,5 +1,5 @@
 says: The only master is lost. A blank machine without images becomes it again, from a backup whose certificates have expired since.
-profile: current
+profile: v1.31
 topology: "1+1"
 playbook: restore-cluster
 settings: {kuberevive_backup_images: true}

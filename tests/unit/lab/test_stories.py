@@ -29,6 +29,11 @@ def test_a_scenario_can_be_played(story: Story) -> None:
         assert (done.returncode, done.stderr) == (0, "")
 
 
+def test_make_test_compiles_no_kubernetes() -> None:
+    """CI has no time for that."""
+    assert {story.profile for story in STORIES if story.everyday} == {"v1.31", "legacy"}
+
+
 def test_a_story_says_where_and_when_it_is_interrupted(tmp_path: Path) -> None:
     path = tmp_path / "scenario.yml"
     path.write_text("says: x\nprofile: current\ninterrupt: [{at: m2, when: test -e /there}]\n")
