@@ -173,6 +173,7 @@ def test_roots_own_kubectl_works(story: Story) -> None:
     ]
 
 
+@pytest.mark.only.with_args(lambda story: "etcd.start_empty" not in story.allow)
 def test_every_object_is_still_there_and_the_same(story: Story) -> None:
     before = json.loads((story.out / "data.json").read_text(encoding="utf-8"))
     after = json.loads(lab("snapshot-data", "--name", story.lab))
