@@ -24,6 +24,8 @@ _ETCDCTL = (
     f"cd {_PKI}; /proc/$(pgrep -x etcd)/root/usr/local/bin/etcdctl --cacert ca.crt --cert server.crt --key server.key"
 )
 _KUBECTL = "kubectl --request-timeout=3s -n default"
+_UNSERVED = f"""{_KUBECTL} scale deployment finish --replicas=0
+while [ -n "$({_KUBECTL} get pods -l app=finish -o name)" ]; do sleep 0.5; done"""
 _SERVES = f"""until {_KUBECTL} scale deployment finish --replicas=1 >/dev/null 2>&1; do sleep 0.5; done
 until [ "$({_KUBECTL} get deployment finish -o jsonpath={{.status.readyReplicas}} 2>/dev/null)" = 1 ]; do sleep 0.5; done"""
 
@@ -74,7 +76,9 @@ class Bench:
         self.on("rm /var/tmp/plain.db")
 
     def restore(self, is_ours: bool) -> float:
-        """Seconds to the finish line."""
+        """Seconds to the finish line, from a new backup: the worker has seen the revisions of the last restore."""
+        self.on(_UNSERVED)
+        self.ours()
         archive = max((self.folder / "backups").glob("*.age"))
         lab("break", "host.reinstalled")
         consent = f"kuberevive_allow=backup.restore={archive.name.removesuffix('.tar.age').rpartition('-')[2]}"
@@ -100,10 +104,7 @@ def main() -> None:
             took["by hand"].append(seconds(bench.by_hand))
         for _ in range(max(1, runs // 2)):
             took["restore"].append(bench.restore(is_ours=True))
-            bench.ours()  # the worker has seen the revisions of the restore, so the next one must begin above them
             took["script"].append(bench.restore(is_ours=False))
-            if len(took["script"]) < runs // 2:
-                bench.ours()
     print_table(
         [
             line(f"backup of {size} MiB without its trial", took["backup"], took["by hand"], "etcdctl, ssh and age"),

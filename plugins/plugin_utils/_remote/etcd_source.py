@@ -42,11 +42,12 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
 
 def _foreign(work: StepBase, args: dict[str, Any], urls: list[str]) -> str:
     """By its CA, and by its members. Not by the cluster ID: a snapshot has none, and etcd derives it from the members' addresses."""
-    answer = work.pipe("etcd_scan.sh etcd_authority.sh", {"db": args["database"]})
-    words = scanned(args["database"], answer).get("authorities", "").split()
-    certs = load_pems("".join(f"-----BEGIN CERTIFICATE-----\n{word}\n-----END CERTIFICATE-----\n" for word in words))
-    if certs and args["authorities"] and not {*map(public_sha256, certs)} & {*args["authorities"]}:
-        return f"whose CA was created on {certs[0].not_valid_before_utc:%Y-%m-%d}"
+    if not args.get("archived"):  # the CA of a backup was compared when it was opened
+        answer = work.pipe("etcd_scan.sh etcd_authority.sh", {"db": args["database"]})
+        words = scanned(args["database"], answer).get("authorities", "").split()
+        certs = load_pems("".join(f"-----BEGIN CERTIFICATE-----\n{w}\n-----END CERTIFICATE-----\n" for w in words))
+        if certs and args["authorities"] and not {*map(public_sha256, certs)} & {*args["authorities"]}:
+            return f"whose CA was created on {certs[0].not_valid_before_utc:%Y-%m-%d}"
     if urls and not {*args["peer_urls"], *args["other_urls"]} & {*urls}:
         return f"with members at {', '.join(urls[:5])}"
     return ""

@@ -10,7 +10,8 @@
 # keeps its cluster ID and its revision, so that they learn of their removal if they ever return.
 # KR_ARG_REHEARSAL: nothing is stopped or replaced. tools: there are room and a program for it; whole: the file can be
 # restored, too.
-# Optional: apiserver_manifest bump ca cert data_dir database endpoint held_dir key manifest origin peer_urls
+# KR_ARG_ARCHIVED: the file is from a backup.
+# Optional: apiserver_manifest archived bump ca cert data_dir database endpoint held_dir key manifest origin peer_urls
 # Optional: rehearsal revision runtime source unfenced
 
 KR_TRIAL=$KR_ARG_DATA_DIR/kuberevive-restore
@@ -268,3 +269,7 @@ else
   kr_from_database
 fi
 kr_trial_swap
+# The scheduler of a rebuilt node has had no API server since it started, and waits up to a minute between its attempts
+# by now. The kubelet starts a new one.
+# shellcheck disable=SC2046 # a list of pids
+[ -z "${KR_ARG_ARCHIVED:-}" ] || kill $(kr_own_pids kube-scheduler static) 2>/dev/null || :

@@ -72,6 +72,12 @@ def test_a_search_that_was_not_finished_proves_nothing(script: str, ending: str)
         stored_members(work, {**args, "authorities": []})
 
 
+def test_the_snapshot_of_a_backup_is_only_searched_for_its_members() -> None:
+    work = Work(lambda name, *_: f"@value members m1={OWN} m2={OTHER}\n@done" if name == "etcd_names" else "@failed")
+    args = {"source": "snapshot", "database": "/x.db", "peer_urls": [OWN], "other_urls": [], "foreign": False}
+    assert stored_members(work, {**args, "authorities": ["a"], "archived": True}) == [OTHER]
+
+
 def gateway(monkeypatch: pytest.MonkeyPatch, revisions: dict[str, int], cut_at: str = "~") -> None:
     """An etcd of 8 GiB with these keys, which must never read more than a page of them."""
 
