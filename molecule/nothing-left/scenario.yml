@@ -8,11 +8,17 @@ breaks:
 allow: [etcd.start_empty, rbac.join_access, addon.missing]
 settle: 45 # then the new cluster is healthy
 finds:
-  etcd.cluster_empty: [m1]
-follows: ["controllers.*", "node.*", "rbac.*", "addon.*"]
+  rbac.kubeadm_object_missing: [m1]
+  rbac.kubeadm_config_missing: [m1]
+  addon.missing: [m1]
+  node.object_missing: [w1]
+follows: ["controllers.*", "node.*"]
 steps:
+  rbac_objects: [m1]
   kubeadm_config: [m1]
-also: [node_register, rbac_objects, addon_restore, kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart]
+  addon_restore: [m1]
+  node_register: [w1]
+also: [kubelet_start, kubelet_backoff_reset, controller_backoff_reset, controller_restart]
 prove:
   - {at: m1, sh: "kubectl -n kube-system get configmap/kubeadm-config daemonset/kube-proxy deployment/coredns"}
 everyday: false # only in make test-all: unit tests plan the same

@@ -11,7 +11,8 @@ version_added: 1.0.0
 description:
   - Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap,
     Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without
-    its ConfigMap, CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported.
+    its ConfigMap, CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported, unless the cluster begins anew
+    (C(etcd.start_empty)).
   - Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing).
 options:
   allow:

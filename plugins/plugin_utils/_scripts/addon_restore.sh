@@ -11,8 +11,8 @@ kr_addon_config() {
     "$KR_ARG_ADVERTISED" "$KR_ARG_PORT"
   echo "nodeRegistration: {criSocket: 'unix://$KR_ARG_SOCKET'}" # unused, but kubeadm fails if it detects several
   [ "$1" = kube-proxy ] || return 0
-  echo ---
-  kr_kubectl get configmap kube-proxy -o 'jsonpath={.data.config\.conf}'
+  kr_settings=$(kr_kubectl get configmap kube-proxy --ignore-not-found -o 'jsonpath={.data.config\.conf}') || return 1
+  [ -z "$kr_settings" ] || printf -- '---\n%s\n' "$kr_settings"
 }
 
 # kr_addon_absent KIND/NAME…: the paths of those that do not exist.

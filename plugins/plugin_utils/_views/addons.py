@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import begins_anew
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -83,11 +84,17 @@ def without_workload(node: Node) -> list[str]:
 
 
 def deleted(node: Node, cluster: Cluster) -> list[str]:
-    """The add-ons of kubeadm of which only the ConfigMap or a role is left, by the workloads that this node lists."""
+    """The add-ons of kubeadm of which only the ConfigMap or a role is left, by the workloads that this node lists; all of a cluster
+    that begins anew.
+    """
     return [
         name
         for name in without_workload(node)
-        if (_has_map(name, cluster) or (_has_role(name, cluster) and not _has_calico(name, cluster)))
+        if (
+            begins_anew(cluster)
+            or _has_map(name, cluster)
+            or (_has_role(name, cluster) and not _has_calico(name, cluster))
+        )
         and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
     ]
 
@@ -109,7 +116,7 @@ def doubt(name: str, cluster: Cluster) -> str:
     """What may have replaced a deleted add-on; empty: nothing suggests that."""
     if _has_calico(name, cluster):
         return "Calico replaces it (eBPF)"
-    return "" if _has_map(name, cluster) else "something outside kube-system replaces it"
+    return "" if begins_anew(cluster) or _has_map(name, cluster) else "something outside kube-system replaces it"
 
 
 def restorable(node: Node, cluster: Cluster) -> list[str]:

@@ -34,6 +34,7 @@ __all__ = [
     "START_EMPTY",
     "RbacView",
     "apiserver_version",
+    "begins_anew",
     "forbids_probes",
     "reporting_master",
     "restart_at",
@@ -117,7 +118,8 @@ def view(cluster: Cluster) -> RbacView | str:
     lacking = {
         key: _lacks(defaults.bootstrap[key], facts.objects[key]) for key in defaults.bootstrap if key in facts.objects
     }
-    gone = _kubeadm(defaults, facts)
+    is_kubeadms = _knows_kubeadm(defaults, facts) or begins_anew(cluster)
+    gone = _kubeadm(defaults, facts) if is_kubeadms else ()
     closed = () if JOIN_ACCESS in cluster.allow else _closed(defaults, gone)
     restarted = cluster.would("rbac_bootstrap") or cluster.would("rbac_autoupdate")
     open_to = {key: lacks for key, lacks in lacking.items() if lacks and facts.objects[key].autoupdate}
@@ -133,7 +135,7 @@ def view(cluster: Cluster) -> RbacView | str:
         opened,
         _unsure(defaults_of(minor), defaults, facts),
         doubt(minor, facts, cluster) or "the defaults of this exact version are unknown",
-        undecided(minor, facts, cluster) if _knows_kubeadm(defaults, facts) else {},
+        undecided(minor, facts, cluster) if is_kubeadms else {},
         _CONFIG not in gone or cluster.would("kubeadm_config"),
     )
 
@@ -184,8 +186,6 @@ def _described(atom: tuple[str, ...]) -> str:
 
 
 def _kubeadm(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
-    if not _knows_kubeadm(defaults, facts):
-        return ()
     missing = [key for key in defaults.kubeadm if key not in facts.objects]
     maps = [name for name in defaults.config_maps if name not in facts.config_maps]
     return (*missing, *(f"ConfigMap {name}" for name in maps))
@@ -196,6 +196,16 @@ def _knows_kubeadm(defaults: Defaults, facts: RbacFacts) -> bool:
     return any(key in facts.objects for key in defaults.kubeadm) or any(
         name in facts.config_maps for name in defaults.config_maps
     )
+
+
+def _is_set_up_by_kubeadm(cluster: Cluster) -> bool:
+    manifests = (m.apiserver.manifest for m in cluster.masters if m.apiserver is not None)
+    return any(each is not None and _BY_KUBEADM in each.content for each in manifests)
+
+
+def begins_anew(cluster: Cluster) -> bool:
+    """Whether all that kubeadm creates is due, although no trace of it is left: the operator has given up the data of etcd."""
+    return START_EMPTY in cluster.allow and _is_set_up_by_kubeadm(cluster)
 
 
 @once
@@ -209,12 +219,11 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
         return None
     if isinstance(seen, str) or seen.facts.oldest is None or _knows_kubeadm(seen.defaults, seen.facts):
         return None
-    manifests = [m.apiserver.manifest for m in cluster.masters if m.apiserver is not None]
     authorities = [
         m.kubelet.ca.not_before for m in cluster.masters if m.kubelet is not None and m.kubelet.ca is not None
     ]
     oldest = min((each for each in authorities if each is not None), default=None)
-    if oldest is None or not any(m is not None and _BY_KUBEADM in m.content for m in manifests):
+    if oldest is None or not _is_set_up_by_kubeadm(cluster):
         return None
     saved = (each.mtime for m in cluster.etcd_hosts if m.etcd is not None for each in m.etcd.snapshots)
     had_data = any(oldest.timestamp() < at < seen.facts.oldest.timestamp() for at in saved)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 from datetime import timedelta
 
@@ -23,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predic
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, facts_of
 
 CODE = "etcd.cluster_empty"
+ADDONS = re.compile("system:coredns|kubeadm:node-proxier")
 
 
 def emptied(
@@ -119,6 +121,8 @@ def test_in_the_first_hour_a_snapshot_between_the_ca_and_all_objects_proves_it(m
 def test_add_ons_are_not_created_in_the_new_cluster() -> None:
     """Seed 41 of tests/chaos: another API server still had the ConfigMap in its cache."""
     subject = changed(emptied(kept="kube-system/coredns"), "m1", "controllers", workloads=())
+    roles = facts_of(subject.node("m1"), RbacFacts).objects
+    subject = changed(subject, "m1", "rbac", objects={k: v for k, v in roles.items() if not ADDONS.search(k)})
     assert {f.code for f in judge(subject)[0]} & {CODE, "addon.missing"} == {CODE}
 
 
@@ -174,6 +178,16 @@ def test_if_nothing_is_left_the_cluster_begins_anew_only_with_its_own_consent() 
     _, (refusal,) = plan(emptied(), found(emptied()))
     assert refusal.consent == "etcd.start_empty"
     assert not found(replace(emptied(), allow=frozenset((refusal.consent,))))  # so the usual repairs make it usable
+
+
+@pytest.mark.parametrize("by_kubeadm", [True, False])
+def test_a_cluster_that_begins_anew_lacks_all_that_kubeadm_creates(by_kubeadm: bool) -> None:
+    subject = changed(emptied(by_kubeadm=by_kubeadm), "m1", "controllers", workloads=())
+    roles = facts_of(subject.node("m1"), RbacFacts).objects
+    subject = changed(subject, "m1", "rbac", objects={k: v for k, v in roles.items() if not ADDONS.search(k)})
+    findings, _ = judge(replace(subject, allow=frozenset(("etcd.start_empty",))))
+    due = {"rbac.kubeadm_object_missing", "rbac.kubeadm_config_missing", "addon.missing"}
+    assert due & {each.code for each in findings} == (due if by_kubeadm else set())
 
 
 @pytest.mark.parametrize("kept", ["", "kube-system/kubeadm-config"])
