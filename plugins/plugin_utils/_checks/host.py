@@ -295,7 +295,7 @@ def _locked(host: HostFacts) -> Iterator[Verdict]:
 @check("host.filesystem_corrupted", on="machines", needs=("host",), explained_by=("host.readonly_root",))
 def _corrupted(node: Node, cluster: Cluster) -> Verdict:
     """A file system is corrupted, usually by a power loss on a disk that acknowledges writes too early. Critical if the kubelet, the
-    container runtime or etcd exits because of it; a warning if only ext4 has recorded errors.
+    container runtime or etcd exits because of it, or pods do not start; a warning if only ext4 has recorded errors.
 
     Repair: reported only: it needs fsck, which cannot run on a mounted file system.
     """

@@ -97,7 +97,7 @@ kr_orphans() {
 kr_past_orphans() {
   kr_tries=3
   until kr_said=$("$1" 2>&1); do
-    kr_tries=$((kr_tries - 1)) KR_LAST_WORDS=$(printf '%s\n' "$kr_said" | tail -n 1)
+    kr_tries=$((kr_tries - 1)) KR_LAST_WORDS=$(printf '%s\n' "$kr_said" | grep -v -e "--help'" | tail -n 1)
     [ "$kr_tries" -gt 0 ] && kr_orphans "$kr_said" || return 1
   done
 }
@@ -204,7 +204,8 @@ kr_is_damaged() {
   kr_said=$(kr_rt_run "$KR_ARG_IMAGE" kuberevive-version "$1" --version 2>&1) && return 1
   kr_rt_discard kuberevive-version
   printf '%s\n' "$kr_said" | grep -Eq -e "(/$1|user process caused)[: \"]+exec format error" \
-    -e 'failed to stat parent|layer does not exist|/overlay2/l: invalid argument'
+    -e 'failed to stat parent|layer does not exist' \
+    -e '/overlay2/(l|[0-9a-f]{64}(/diff|/link|/lower)?): (invalid argument|no such file|not a directory)'
 }
 
 kr_lacking() {

@@ -76,7 +76,8 @@ def _from_log(seen: Seen, is_current: bool) -> LastWords:
     """Without a run that has ended. What a running process logs only counts if a rule knows it."""
     if not seen.runs:
         return LastWords(_reason(seen.log, has_crashed=False) or _known(seen.log[-1:]), is_current=is_current)
-    return LastWords(_known(seen.log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
+    log = [line for line in seen.log if not _KUBELET_GIVES_UP.search(line)]  # of a pod, not of the kubelet
+    return LastWords(_known(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
 
 
 def _is_recurring(run: Run) -> bool:

@@ -38,7 +38,7 @@ _DOCKER_RECORDS = re.compile(
 # A layer or blob is lost although the runtime has a record of it. If the kubelet says "exec format error", it is about runc or a plugin.
 _OF_IMAGE = re.compile(
     r"blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
-    r"|readlink \S+/overlay2/l: invalid argument"
+    r"|/overlay2/(l|[0-9a-f]{64}(/diff|/link|/lower)?): (invalid argument|no such file|not a directory)"
 )
 _LOST_LAYER = re.compile(
     r"failed to stat parent: [^\"\\]+|missing parent .*? bucket: not found|parent snapshot \S+ does not exist"

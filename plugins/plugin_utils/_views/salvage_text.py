@@ -20,7 +20,7 @@ def saved(found: Salvage) -> str:
     """By kind, the most frequent first."""
     kinds = [f"{count} {kind}" for kind, count in found.kinds.items()]
     others = f", and {len(kinds) - _KINDS} other kinds" if len(kinds) > _KINDS else ""
-    logged = f"; {found.from_log} changes are only in the write-ahead log" if found.from_log else ""
+    logged = f"; changes that only the write-ahead log has: {found.from_log}" if found.from_log else ""
     return f"{found.objects} objects are saved ({', '.join(kinds[:_KINDS])}{others}){logged}"
 
 

@@ -34,6 +34,8 @@ def _error(words: str) -> str:
         ("", ("CreateContainerError: failed to stat parent: stat /6/fs", "CrashLoopBackOff"), "kube-apiserver"),
         ("", ("Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument",), "kube-apiserver"),
         ("", ("CreatePodSandbox: blob not found",), PAUSE),
+        ("", (f"CreatePodSandbox: stat /var/lib/docker/overlay2/{'e' * 64}: no such file or directory",), PAUSE),
+        ("", (f"open /var/lib/docker/overlay2/{'e' * 64}/merged/etc/x: no such file or directory",), ""),
         ("", ("CreatePodSandbox: fork/exec /usr/sbin/runc: exec format error",), ""),
         ("", ("blob not found", "CreateContainerConfigError"), ""),  # that was before
     ],

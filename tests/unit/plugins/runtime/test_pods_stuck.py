@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 from builders.pods import without_sandbox
 
@@ -39,6 +39,21 @@ def test_pods_that_hang_are_reported_with_what_helps(said: str, advice: str) -> 
     assert advice in finding.evidence[0]
 
 
+@pytest.mark.parametrize(("ago", "cause"), [(60, "host.filesystem_corrupted@w1"), (86400, "")])
+def test_a_file_system_that_keeps_failing_is_the_cause(ago: int, cause: str) -> None:
+    subject = with_needs("w1", pods=without_sandbox("mkdir /var/lib/kubelet/pods/a: bad message"))
+    disks = subject.node("w1").host.disks
+    failing = replace(disks[0], errors=4048, last_error=int(subject.now.timestamp()) - ago)
+    findings, _ = judge(changed(subject, "w1", "host", disks=(failing, *disks[1:])))
+    assert [f.cause for f in findings if f.code == "kubelet.pods_stuck"] == [cause]
+
+
+def test_the_error_of_a_pod_is_not_why_the_kubelet_does_not_answer() -> None:
+    said = 'E1231 08:00:00 1 pod_workers.go:191] Error syncing pod a ("web_load"), skipping: CreateContainerConfigError'
+    (finding, *_), _ = judge(changed(captured("current", "healthy"), "w1", "kubelet", healthz="", log_tail=(said,)))
+    assert (finding.code, finding.summary) == ("kubelet.down", "the kubelet is not healthy")
+
+
 def test_a_missing_pause_image_is_copied_to_a_worker_too() -> None:
     subject = with_needs("w1", pods=without_sandbox('failed to get sandbox image "registry.k8s.io/pause:3.9"'))
     findings, _ = judge(subject)
@@ -55,8 +70,8 @@ def test_a_node_that_uses_another_network_than_all_others_is_reported() -> None:
     for node in subject.nodes:
         kubelet = facts_of(node, KubeletFacts)
         name = "podman" if node.name == "w1" else "k8s-pod-network"
-        changed = replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, network=name)))
-        subject = replace(subject, nodes=tuple(changed if n.name == node.name else n for n in subject.nodes))
+        moved = replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, network=name)))
+        subject = replace(subject, nodes=tuple(moved if n.name == node.name else n for n in subject.nodes))
     (finding,) = judge(subject)[0]
     assert finding.id == "kubelet.network_differs@w1"
     assert "join the network podman" in finding.summary
