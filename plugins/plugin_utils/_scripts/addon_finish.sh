@@ -9,6 +9,10 @@ for kr_mark in $KR_ARG_MARKS; do
   kr_addon=${kr_mark##*/unfinished-} kr_of=${kr_mark%/*}
   if [ "$kr_addon" = proxy-pods ]; then kr_proxy_restart "$kr_mark"; continue; fi
   kr_earlier=$(kr_addon_before "$kr_mark")
+  if [ ! -s "$kr_earlier" ] && kr_addon_put_back "$kr_mark"; then
+    kr_did "$kr_addon had no objects before run ${kr_of##*/}: there is nothing to put back"
+    continue
+  fi
   kr_addon_keep "$kr_addon-after-${kr_of##*/}" -f "$kr_earlier"
   echo @changed # also if only some of them can be replaced
   kr_addon_put_back "$kr_mark" ||

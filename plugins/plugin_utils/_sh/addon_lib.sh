@@ -12,7 +12,7 @@ kr_addon_keep() {
   KR_KEPT_MAP=$KR_BACKUP/addon-$1.json
   kr_map=$1
   shift
-  kr_kubectl get "$@" --ignore-not-found -o json >"$KR_KEPT_MAP" && [ -s "$KR_KEPT_MAP" ] ||
+  kr_kubectl get "$@" --ignore-not-found -o json >"$KR_KEPT_MAP" ||
     kr_refuse no_backup "the objects of $kr_map could not be backed up"
   kr_flush "$KR_KEPT_MAP"
   printf '@backup %s\n' "$KR_BACKUP"
@@ -21,9 +21,11 @@ kr_addon_keep() {
 # kr_addon_before MARK: the backup that was made before that file was written (kr_mark_unfinished).
 kr_addon_before() { echo "${1%/*}/addon-${1##*/unfinished-}.json"; }
 
-# kr_addon_put_back MARK: the objects in that backup.
+# kr_addon_put_back MARK: the objects in that backup. It is empty if none existed.
 kr_addon_put_back() {
-  grep -v '^ *"resourceVersion":' "$(kr_addon_before "$1")" | kr_kubectl replace -f - >/dev/null && rm -f "$1"
+  kr_before=$(kr_addon_before "$1")
+  if [ -f "$kr_before" ] && [ ! -s "$kr_before" ]; then rm -f "$1"; return; fi
+  grep -v '^ *"resourceVersion":' "$kr_before" | kr_kubectl replace -f - >/dev/null && rm -f "$1"
 }
 
 kr_proxy_runs() { kr_kubectl get pods -l k8s-app=kube-proxy --no-headers | grep -q ' Running '; }

@@ -52,6 +52,15 @@ def test_the_config_map_keeps_its_content_whatever_kubeadm_does(machine: Machine
     assert "---\nmode: ipvs" in (machine.root / "bin/kubeadm.config").read_text()
 
 
+def test_an_addon_of_which_nothing_is_left_gets_the_defaults(machine: Machine) -> None:
+    kubeadm(machine, "v1.30.4")
+    machine.program("kubectl", KUBECTL.replace("echo 'mode: ipvs'", ":"))
+    (machine.root / "bin/kubectl.map").write_text("")
+    answer = machine.run(f"{LIB} addon_restore.sh", AT_ONCE, addons="kube-proxy", advertised="10.0.0.1", socket="/cri")
+    assert (answer.done, (machine.root / "bin/kubectl.map").read_text()) == (True, "defaults\n")
+    assert (machine.root / "bin/kubeadm.config").read_text().count("---") == 1
+
+
 def test_a_kubeadm_of_another_version_installs_nothing(machine: Machine) -> None:
     kubeadm(machine, "v1.31.0")
     assert machine.run(f"{LIB} addon_restore.sh", addons="kube-proxy").refused
