@@ -7,6 +7,12 @@ breaks:
   - {fault: etcd.nothing_left}
 allow: [etcd.start_empty, rbac.join_access, addon.missing]
 settle: 45 # then the new cluster is healthy
+meanwhile: # with the defaults of kubeadm, kube-proxy sets a kernel parameter that the nodes of the lab share
+  - at: m1
+    when: kubectl -n kube-system get daemonset kube-proxy
+    sh: >-
+      kubectl -n kube-system get configmap kube-proxy -o yaml | sed 's/maxPerCore: .*/maxPerCore: 0/' | kubectl replace -f - &&
+      kubectl -n kube-system delete pods -l k8s-app=kube-proxy --wait=false
 finds:
   rbac.kubeadm_object_missing: [m1]
   rbac.kubeadm_config_missing: [m1]

@@ -32,6 +32,7 @@ NO_STATIC_PODS = (
     "kubelet.down",
     "kubelet.drop_in_missing",
     "runtime.down",
+    "runtime.database_corrupted",
     "host.address_changed",
     "kubelet.cgroup_driver",
     "kubelet.resolver_missing",

@@ -114,6 +114,8 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     does = "is running without its interface for the kubelet (CRI)" if found.is_running else "does not run"
     if not found.is_running and "failed to load plugin" in found.crash.said:
         does = "is running without its services"
+    if found.crash.said.startswith("http: panic"):
+        does = "starts no container"
     root = facts_of(node, RuntimeFacts).roots.get(found.crash.unit)
     evidence = (found.crash.said, *([f"in {root}/{found.part}"] if root else []))
     return Found("critical", f"{found.crash.unit} {does}, because {found.what} is corrupted", evidence)

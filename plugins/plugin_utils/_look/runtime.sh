@@ -114,7 +114,12 @@ kr_runtime_processes() {
 kr_runtime_panics() {
   [ -n "$KR_RUNTIME_UNIT" ] && kr_have journalctl || return 0
   kr_lately=$(kr_newest 1; echo "$KR_SINCE")
-  if [ "$kr_state_of" = active ]; then
+  set -- /run/containerd/io.containerd.runtime.v[12].*/moby/*/init.pid
+  if [ "$KR_RUNTIME:$kr_state_of" = docker:active ] && [ ! -e "$1" ] && ! grep -qx containerd-shim /proc/[0-9]*/comm
+  then
+    # Docker survives a panic in a request, such as that to start a container.
+    ! kr_since docker || kr_lately=$((KR_SINCE - 180))
+  elif [ "$kr_state_of" = active ]; then
     # systemd starts it repeatedly; whoever starts it by hand begins a new count.
     case $NL$KR_SAID$NL in *"${NL}NRestarts=0$NL"*) return 0 ;; *"${NL}NRestarts="*) ;; *) return 0 ;; esac
     kr_since "$KR_RUNTIME_UNIT" || return 0
@@ -159,6 +164,7 @@ kr_runtime_root() {
 # guard:            kr_crash_words <FILE
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
+# leaves the node:  http: panic serving @: page 3 already freed
 # leaves the node:  failed to start daemon: Couldn't create reference store repository: EOF
 # leaves the node:  failed to load plugin io.containerd.metadata.v1.bolt\ncontainerd successfully booted\nits bolt
 # stays:            panic: hunter2\nlevel=info msg="API listen on /run/docker.sock"
@@ -167,6 +173,7 @@ kr_runtime_root() {
 kr_crash_words() {
   awk -v state="${kr_state_of:-}" '
     /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ ||
+      /^http: panic serving / ||
       /^(failed to start daemon|Error starting daemon|unable to configure|failed to open database|invalid database)/ {
       said = substr($0, 1, 300); at = by = ""; goroutines = 0
     }

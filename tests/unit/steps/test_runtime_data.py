@@ -123,6 +123,25 @@ def test_the_containerd_below_docker_runs_without_its_database(shell: list[str],
     assert "unknown service" in next(f for f in findings if f.code == "runtime.down").evidence[0]
 
 
+@pytest.mark.parametrize("has_containers", [False, True])
+def test_a_docker_that_panics_at_each_start_of_a_container_gets_a_new_database(
+    shell: list[str], tmp_path: Path, has_containers: bool
+) -> None:
+    (tmp_path / "docker").write_text(
+        'msg="API listen on /run/docker.sock"\nhttp: panic serving @: page 3 already freed\ngoroutine 9 [running]:\n'
+        "net/http.(*conn).serve.func1()\ngo.etcd.io/bbolt.(*freelist).free(0x8a)\n"
+        "github.com/docker/libnetwork/datastore.(*datastore).PutObjectAtomic(0xc0)\n"
+    )
+    script = f"""KR_RUNTIME=docker KR_RUNTIME_UNIT=docker kr_state_of=active kr_text= kr_cfg=/dev/null KR_SAID=NRestarts=0
+        kr_have() {{ :; }}; kr_since() {{ KR_SINCE=900; }}; grep() {{ {"true" if has_containers else "false"}; }}
+        kr_runtime_last() {{ kr_crash_words <{tmp_path}/$1; }}
+        kr_runtime_panics"""
+    facts = runtime.parse(probe_section(shell, script))
+    cluster = changed(LEGACY, "m1", "runtime", crashes=facts.crashes, roots=facts.roots)
+    steps = [(s.kind, s.args.get("part")) for s in plan(cluster, judge(cluster)[0])[0]]
+    assert steps[:1] == ([] if has_containers else [("runtime_database", "network/files/local-kv.db")])
+
+
 def test_no_kubelet_is_started_while_that_consent_is_missing() -> None:
     """It waited for a minute, and was reported as failed."""
     lost = _docker(FAILED + "Couldn't create reference store repository: EOF", "w1")
