@@ -10,7 +10,7 @@ allow: ["etcd.snapshot_restore=m1:/var/backups/etcd/nightly.db"]
 rejects:
   /srv/foreign.db: is from another cluster
   /srv/large.db: a copy of the etcd data needs
-  /srv/torn.db: could not be restored
+  /srv/torn.db: etcd.snapshot_damaged
 finds:
   etcd.member_data_lost: [m1]
 follows: ["apiserver.*", "controllers.*", "node.*", etcd.quorum_lost, etcd.start_unsafe, etcd.start_overdue, etcd.member_unreachable]

@@ -30,7 +30,7 @@ description:
   - Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
   - Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with the name of
     the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other members also needs
-    C(etcd.snapshot_foreign).
+    C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
 options:
   allow:
     description:

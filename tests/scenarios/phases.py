@@ -150,7 +150,8 @@ def _try_snapshots(story: Story) -> None:
         before = ask(story, "m1", _DATA)
         named = {"kuberevive_etcd_snapshot": path, "kuberevive_allow": [f"etcd.snapshot_restore=m1:{path}"]}
         run = play(story, story.playbook, f"rejected-{number}", "-e", json.dumps(named))
-        if run.rc != 2 or reason not in json.dumps(run.report["done"]) or ask(story, "m1", _DATA) != before:
+        said = json.dumps([run.report["done"], run.report["refused"]])
+        if run.rc != 2 or reason not in said or ask(story, "m1", _DATA) != before:
             raise SystemExit(f"scenario {story.name}: {path} was not rejected with {reason!r}; see {run.log}")
 
 

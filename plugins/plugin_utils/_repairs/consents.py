@@ -60,6 +60,10 @@ CONSENTS: dict[str, str] = {
         "restore etcd from this snapshot on that host, and from no other, because no member has its data or the playbook "
         "`restore-etcd.yml` asks for it; all later changes are lost"
     ),
+    "etcd.snapshot_damaged": (
+        "restore what can be salvaged of a snapshot that is cut off or damaged, although objects are lost with the rest of it. If its "
+        "transfer was interrupted, copy it again instead"
+    ),
     "etcd.snapshot_foreign": (
         "restore a snapshot although it has another CA or other etcd members than this cluster, for example because the cluster was "
         "installed again. Its service account tokens and encrypted Secrets only work with the keys of that cluster"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import (
     plan_hold,
     unusable_certificate,
@@ -197,7 +198,9 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         consent = restore_consent(cluster)
     elif best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
-    if consent not in cluster.allow:
+        # Whoever names a snapshot takes it for whole, and may give the first consent without any report.
+        consent += " etcd.snapshot_damaged" if best.has_gaps else ""
+    if any(name not in cluster.allow for name in names_in(consent)):
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
             raise Refuse(
                 f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
@@ -317,7 +320,7 @@ Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members aga
 
 Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with the name of
 the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other members also needs
-C(etcd.snapshot_foreign).
+C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
 """,
     )
 )

@@ -10,6 +10,7 @@ from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, decide, facts
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import position
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_snapshots import Snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
@@ -166,6 +167,20 @@ def test_the_log_of_a_member_without_a_database_shows_what_the_survivor_lacks(co
     (source,) = sources(cluster(survivor, torn, facts(3, **EMPTY)))
     assert "revision 600 (WAL: term 3, commit index 700, last index 701)" in str(source)
     assert lacks in source.lacks
+
+
+@pytest.mark.parametrize(
+    ("gaps", "more", "is_planned"), [(0, "", True), (1, "", False), (1, "etcd.snapshot_damaged", True)]
+)
+def test_the_consent_for_a_snapshot_does_not_cover_half_of_it(gaps: int, more: str, is_planned: bool) -> None:
+    torn = facts(1, **TORN, snapshots=(Snapshot("/x.db", 10**7, 100, 4000),))
+    found = Salvage(revision=4000, kinds={"pods": 7}, is_damaged=bool(gaps), is_of_kubernetes=True, gaps=gaps)
+    seen = cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db", more))
+    named = {"kuberevive_etcd_snapshot": "/x.db"}
+    _, steps, refusals = decide(replace(seen, settings=named, salvages={("m1", "/x.db"): found}))
+    assert ("etcd_quorum_restore" in [step.kind for step in steps]) == is_planned
+    asked = [(no.consent, "7 objects are saved" in no.reason) for no in refusals if no.kind == "etcd_quorum_restore"]
+    assert asked == [("etcd.snapshot_restore=m1:/x.db etcd.snapshot_damaged", True)] * (not is_planned)
 
 
 def test_restore_etcd_without_a_snapshot_restores_a_lost_quorum_once() -> None:
