@@ -13,6 +13,7 @@ meanwhile: # with the defaults of kubeadm, kube-proxy sets a kernel parameter th
     sh: >-
       kubectl -n kube-system get configmap kube-proxy -o yaml | sed 's/maxPerCore: .*/maxPerCore: 0/' | kubectl replace -f - &&
       kubectl -n kube-system delete pods -l k8s-app=kube-proxy --wait=false
+undo: false
 finds:
   rbac.kubeadm_object_missing: [m1]
   rbac.kubeadm_config_missing: [m1]

@@ -85,6 +85,7 @@ class Story:
     known_to: str = ""  # from this node's address alone, the broken cluster's inventory is made
     kept: bool = False  # at the end, a kubeconfig and the logs are fetched as well
     removes: bool = False  # at the very end, the backups of the repair are removed with consent
+    undo: bool = True  # false: the scenario itself changes what the repair has made, so no undo would touch that
     must_fail: bool = False  # a scenario that claims something untrue
     traceless: bool = (
         False  # nothing of its faults outlasts the repair: its lab serves the next scenario of the same kind
@@ -145,7 +146,7 @@ class Story:
     @property
     def is_undone(self) -> bool:
         """Whether the run is undone as far as that is possible, and the cluster repaired again. make test has no time for it."""
-        return bool(self.steps) and (not self.everyday or plays_all())
+        return bool(self.steps) and self.undo and (not self.everyday or plays_all())
 
     @property
     def is_successful(self) -> bool:

@@ -79,6 +79,9 @@ _CIRCUMSTANCES = frozenset(
 
 _OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")  # first words of codes
 
+_OF_PODS = ("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down")
+_LATELY = 600  # seconds
+
 _SEVERITY = {"critical": 0, "warning": 1, "info": 2}
 
 
@@ -90,12 +93,21 @@ def link(
     explained_by: code of a finding -> what can be its cause.
     """
     first = _first(findings, cluster)
-    linked = tuple(
-        replace(f, cause="" if f.cause == f.id else f.cause or _cause(f, first, cluster, explained_by.get(f.code, ())))
-        for f in findings
-    )
+
+    def cause_of(f: Finding) -> str:
+        return f.cause or _cause(f, first, cluster, explained_by.get(f.code, ())) or _failing_disk(f, cluster)
+
+    linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
     worst = _worst(linked)
     return tuple(sorted(_with_places(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+
+
+def _failing_disk(finding: Finding, cluster: Cluster) -> str:
+    """A file system that keeps meeting errors, for pods that fail without another cause. ext4 keeps old errors until fsck has run."""
+    if finding.code not in _OF_PODS or (host := cluster.node(finding.host).host) is None:
+        return ""
+    is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks)
+    return f"host.filesystem_corrupted@{finding.host}" if is_failing else ""
 
 
 def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:

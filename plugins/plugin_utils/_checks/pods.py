@@ -23,7 +23,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pods imp
     pods_of,
     unexplained,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import corruption, damaged_images
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -45,7 +44,6 @@ _NO_SANDBOX = (
     "host.bridge_unfiltered",
     "addon.proxy_server_unreachable@any",
 )
-_LATELY = 600  # seconds
 _STEPS = {
     "sandbox": "no sandbox",
     "volume": "a volume is not mounted",
@@ -76,7 +74,6 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
             f"{what} on {node.name}: {found[0].said}",
             (*advice, *(_described(each, is_first=each is found[0]) for each in found[:3])),
             settling=True,
-            cause=f"host.filesystem_corrupted@{node.name}" if _is_disk_to_blame(node, cluster) else "",
         )
     if silent := unexplained(node):
         return Found(
@@ -86,13 +83,6 @@ def _stuck(node: Node, cluster: Cluster) -> Verdict:
             settling=True,
         )
     return _nothing(node, cluster)
-
-
-def _is_disk_to_blame(node: Node, cluster: Cluster) -> bool:
-    """Whether its file system keeps meeting errors, and no repair of the runtime's data is left to try."""
-    disks = node.host.disks if node.host is not None else ()
-    is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in disks)
-    return is_failing and not damaged_images(node) and corruption(node) is None
 
 
 def _described(obstacle: Obstacle, is_first: bool) -> str:
