@@ -8,4 +8,7 @@ minor_changes:
   - "``pki.ca_renew_same_key`` also renews a CA that has expired."
   - There is a way on, with consent, after a failed join, after a restore on each node alone, for a ``--data-dir`` outside its volume, and if
     no data of etcd is left.
+  - A snapshot that is cut off can be salvaged, too, with the consent ``etcd.snapshot_damaged``.
+  - A Docker that runs but starts no container, or that has lost a layer of an image, is repaired. A failing file system is named as the cause
+    of pods that do not start.
   - The Python package google-crc32c is a new dependency.
