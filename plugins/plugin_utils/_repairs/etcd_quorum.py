@@ -5,7 +5,6 @@ from __future__ import annotations
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd import (
     plan_hold,
     unusable_certificate,
@@ -49,6 +48,7 @@ __all__: list[str] = []
 
 
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
+_OF_DAMAGED = "etcd.snapshot_damaged"  # a consent
 _BUMP = 1_000_000_000  # revisions, as etcd.io recommends
 _BUSY = 1000  # revisions in a second: more than a cluster writes on average
 _OFFERS = {
@@ -198,9 +198,10 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         consent = restore_consent(cluster)
     elif best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
-        # Whoever names a snapshot takes it for whole, and may give the first consent without any report.
-        consent += " etcd.snapshot_damaged" if best.has_gaps else ""
-    if any(name not in cluster.allow for name in names_in(consent)):
+    # Whoever names a snapshot takes it for whole, and may give the first consent without any report.
+    is_partial = best.kind == "snapshot" and best.has_gaps and _OF_DAMAGED not in cluster.allow
+    if consent not in cluster.allow or is_partial:
+        consent += f" {_OF_DAMAGED}" if is_partial else ""
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
             raise Refuse(
                 f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
