@@ -101,6 +101,11 @@ class EtcdClient:
         """A linearizable read through each URL: only a member that reaches a quorum answers."""
         return self.ask(urls, "/v3/kv/range", f'{{"key":"{gateway.coded(CANARY)}"}}', limit)
 
+    def why_unread(self, urls: list[str]) -> str:
+        """Why the first of these answers no linearizable read; empty: it does."""
+        answer = self.reads(urls)[0]
+        return "" if answer.ok else answer.error or str(answer.http)
+
     def writes(self) -> str:
         """Writes a value through the peer's own member, reads it and removes it. The problem, or empty."""
         key, value = gateway.coded(CANARY), gateway.coded(self.work.store.run_id)

@@ -26,10 +26,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """Each member keeps its ID, so the quorum stays what it is."""
     etcd, moves = EtcdMembers(work, step.args), step.args["moves"]
     own = [str(step.args["peer_endpoint"])]
-
-    def unanswered() -> str:
-        return "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http)
-
+    unanswered = partial(etcd.why_unread, own)
     with _redirected(work, step, is_needed=len(step.args["hosts"]) > 1 and bool(unanswered())):
         if why := wait(240, unanswered, etcd.progress()):
             raise PartFailed(f"etcd on {etcd.peer} does not reach a quorum at the new addresses: {why}")

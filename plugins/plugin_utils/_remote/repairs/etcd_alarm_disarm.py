@@ -32,5 +32,5 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         raise StepRefused("alive", f"another etcd member answers at {', '.join(running)}")
     yield did(etcd.disarm("CORRUPT"), "disarmed the CORRUPT alarm")
     own = [str(step.args["peer_endpoint"])]
-    if why := wait(30, lambda: "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http)):
+    if why := wait(30, lambda: etcd.why_unread(own)):
         raise PartFailed(f"etcd still rejects requests: {why}")

@@ -159,10 +159,7 @@ def _election(step: Step) -> int:
 
 def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
     own = [str(step.args["peer_endpoint"])]
-    why = wait(
-        180, lambda: "" if (answer := etcd.reads(own)[0]).ok else answer.error or str(answer.http), etcd.progress()
-    )
-    if why:
+    if why := wait(180, lambda: etcd.why_unread(own), etcd.progress()):
         raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
     if why := wait(30, etcd.writes):
         raise PartFailed(f"etcd on {etcd.peer} answers, but a value could not be written and read: {why}")
