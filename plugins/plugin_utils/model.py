@@ -318,6 +318,7 @@ class Refusal:
     consent: str = ""  # the name that would allow it, or empty: nothing allows it
     later: bool = False  # an earlier repair of the same run may remove the reason
     diff: tuple[str, ...] = ()  # what it would change in somebody's files, without secrets
+    is_final: bool = False  # nothing that the operator does by hand makes it possible
 
 
 @dataclass(frozen=True)

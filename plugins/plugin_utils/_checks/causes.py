@@ -79,7 +79,10 @@ _CIRCUMSTANCES = frozenset(
 
 _OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")  # first words of codes
 
-_OF_PODS = ("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down")
+_OF_PODS = (
+    *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
+    *("etcd.member_unreachable", "apiserver.down", "controllers.down"),
+)
 _LATELY = 600  # seconds
 
 _SEVERITY = {"critical": 0, "warning": 1, "info": 2}
@@ -107,7 +110,8 @@ def _failing_disk(finding: Finding, cluster: Cluster) -> str:
     if finding.code not in _OF_PODS or (host := cluster.node(finding.host).host) is None:
         return ""
     is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks)
-    return f"host.filesystem_corrupted@{finding.host}" if is_failing else ""
+    is_cause = is_failing and not _own_failures(finding.code, finding.host, cluster)
+    return f"host.filesystem_corrupted@{finding.host}" if is_cause else ""
 
 
 def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:

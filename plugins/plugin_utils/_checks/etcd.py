@@ -270,6 +270,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "pki.cert_untrusted@any",
         "pki.certs_copied@any",
         "runtime.image_missing@any",
+        "runtime.image_damaged@master",
         "pki.ca_expired@master",
         "pki.cert_expired@master",
         "kubelet.down@master",

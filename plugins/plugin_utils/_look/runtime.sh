@@ -165,6 +165,7 @@ kr_runtime_root() {
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
 # leaves the node:  http: panic serving @: page 3 already freed
+# leaves the node:  Error (Unable to complete atomic operation, key modified) deleting object [endpoint 1], retrying
 # leaves the node:  failed to start daemon: Couldn't create reference store repository: EOF
 # leaves the node:  failed to load plugin io.containerd.metadata.v1.bolt\ncontainerd successfully booted\nits bolt
 # stays:            panic: hunter2\nlevel=info msg="API listen on /run/docker.sock"
@@ -173,7 +174,7 @@ kr_runtime_root() {
 kr_crash_words() {
   awk -v state="${kr_state_of:-}" '
     /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ ||
-      /^http: panic serving / ||
+      /^http: panic serving / || (state != "active" && /key modified\) deleting object .*retrying/) ||
       /^(failed to start daemon|Error starting daemon|unable to configure|failed to open database|invalid database)/ {
       said = substr($0, 1, 300); at = by = ""; goroutines = 0
     }

@@ -62,7 +62,7 @@ def quorum_peer(node: Node, cluster: Cluster) -> Node:
     count = view.quorum(cluster)
     others = tuple(name for name in count.good if name != node.name and not lost(cluster.node(name)))
     if count.voters <= 1 and not others:
-        raise Refuse("this is the only etcd member, so no other one has its data (see etcd.quorum_lost)")
+        raise Refuse("this is the only etcd member, so no other one has its data (see etcd.quorum_lost)", is_final=True)
     # A node that could not be inspected may have a healthy member: if one member reaches a quorum, the step queries all voters.
     if len(others) < count.needed and view.reference(cluster, without=node.name) is None:
         known = f"{len(others)} of {count.voters} are usable ({', '.join(others) or 'none'})"

@@ -83,7 +83,7 @@ def _decide_all(
             steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
         except Refuse as first:
             no = _with_consent(first, registry.KINDS[kind], node, cluster, grouped)[0]
-            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later, no.diff))
+            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later, no.diff, no.is_final))
     return steps, refusals
 
 

@@ -49,20 +49,23 @@ class Planned:
 class Refuse(Exception):
     """The step must not be applied: why, and what would be needed."""
 
-    def __init__(self, reason: str, consent: str = "", *, later: bool = False, diff: tuple[str, ...] = ()) -> None:
+    def __init__(
+        self, reason: str, consent: str = "", *, later: bool = False, diff: tuple[str, ...] = (), is_final: bool = False
+    ) -> None:
         """consent: the name that allows it, or several with spaces between them; empty: it cannot be allowed.
 
-        later: an earlier repair of the same run may remove the reason. diff: as of Refusal.
+        later: an earlier repair of the same run may remove the reason. diff, is_final: as of Refusal.
         """
         super().__init__(reason)
         self.reason = reason
         self.consent = consent
         self.later = later
         self.diff = diff
+        self.is_final = is_final
 
     def after(self, words: str) -> Refuse:
         """The same refusal of a repair that depends on this one, with these words before the reason."""
-        return Refuse(f"{words}: {self.reason}", self.consent, later=self.later, diff=self.diff)
+        return Refuse(f"{words}: {self.reason}", self.consent, later=self.later, diff=self.diff, is_final=self.is_final)
 
 
 # (node, cluster, the findings it is to repair) -> what to do; raises Refuse. Pure.

@@ -21,9 +21,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_repor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
 
-__all__ = ["NextStep", "next_steps"]
+__all__ = ["NextStep", "first_of", "next_steps"]
 
 _REPAIR = "Run the planned repairs."
+_OTHERWISE = "If that is not possible,"
 
 
 class NextStep(NamedTuple):
@@ -71,6 +72,11 @@ def next_steps(
     return list(dict.fromkeys(found))
 
 
+def first_of(steps: Sequence[NextStep]) -> list[NextStep]:
+    """The first one, with its last resort: without that, an operator who cannot solve it by hand would be stuck."""
+    return [*steps[:1], *(each for each in steps[1:2] if each.text.startswith(_OTHERWISE))]
+
+
 Stopped = dict[tuple[str, str], Refusal]  # by code and host
 
 
@@ -100,8 +106,9 @@ def _root_causes(
 
 
 def _consent(tree: Sequence[Finding], stopped: Stopped) -> str:
-    """That of the root cause; of a consequence only if the root cause has no repair."""
-    asking = tree[:1] if tree[0].repair else tree
+    """That of the root cause; of a consequence only if the root cause has no repair that can become possible."""
+    own = stopped.get((tree[0].code, tree[0].host))
+    asking = tree[:1] if tree[0].repair and not (own and own.is_final) else tree
     return next((no.consent for f in asking if (no := stopped.get((f.code, f.host))) and no.consent), "")
 
 
@@ -130,7 +137,7 @@ def _last_resort(
     if _consent(trees[0], stopped) or (first := next(asking, None)) is None:
         return []
     text, command = _for_refusal(first, cluster, again)
-    return [NextStep(f"If that is not possible, r{text[1:]}", command)]
+    return [NextStep(f"{_OTHERWISE} r{text[1:]}", command)]
 
 
 def _for_refusal(no: Refusal, cluster: Cluster, again: Collection[str]) -> NextStep:

@@ -10,7 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import PLAN, Entry, Section, Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.manual import see
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import first_of, next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
     NOT_ATTEMPTED,
     SKIPPED,
@@ -82,7 +82,7 @@ def as_text(
         lines += [Line(""), *map(Line, filled(plain(last_line(cluster)), columns))]
     has_next = show != "plan" and not has_plan and end(judgement, would, done, repairs=show == "end")[1]
     if has_next:
-        first = next_steps(judgement, cluster, done, inside, again)[:1]
+        first = first_of(next_steps(judgement, cluster, done, inside, again))
         lines += _lines(Section("Next step:", [Entry(each.text, command=each.command) for each in first]), columns)
     if is_last:
         lines += [

@@ -25,7 +25,7 @@ _NOT_ITS_CONTENT = re.compile(
 _OF_CONTAINERD = {"snapshot": "its snapshotter's metadata.db", "metadata": "its meta.db"}  # by a word in the caller
 # Docker has several files that are independent of each other: words of the error, what it is, and its path.
 _OF_DOCKER = (
-    ("libnetwork|network controller", "its database of networks", "network/files/local-kv.db"),
+    ("libnetwork|network controller|deleting object", "its database of networks", "network/files/local-kv.db"),
     ("/volume/|volume store", "its database of volumes", "volumes/metadata.db"),
     ("buildkit|builder-next|^invalid database$", "its build cache", "buildkit"),
     ("reference store", "its list of images", "image/*/repositories.json"),
@@ -34,11 +34,13 @@ _OF_DOCKER = (
 _DOCKER_RECORDS = re.compile(
     r"network controller.*(networks have same bridge name|failed to allocate gateway.*No available addresses)"
     r"|reference store repository: (EOF|unexpected EOF|invalid character)"
+    r"|key modified\) deleting object"  # it tries again for ever
 )
 # A layer or blob is lost although the runtime has a record of it. If the kubelet says "exec format error", it is about runc or a plugin.
 _OF_IMAGE = re.compile(
     r"blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
     r"|/overlay2/(l|[0-9a-f]{64}(/diff|/link|/lower)?): (invalid argument|no such file|not a directory)"
+    r"|stat \S*/pause: no such file"
 )
 _LOST_LAYER = re.compile(
     r"failed to stat parent: [^\"\\]+|missing parent .*? bucket: not found|parent snapshot \S+ does not exist"

@@ -34,6 +34,7 @@ def _error(words: str) -> str:
         ("", ("CreateContainerError: failed to stat parent: stat /6/fs", "CrashLoopBackOff"), "kube-apiserver"),
         ("", ("Error response from daemon: readlink /var/lib/docker/overlay2/l: invalid argument",), "kube-apiserver"),
         ("", ("CreatePodSandbox: blob not found",), PAUSE),
+        ("", ('CreatePodSandbox: runc create failed: exec: "/pause": stat /pause: no such file or directory',), PAUSE),
         ("", (f"CreatePodSandbox: stat /var/lib/docker/overlay2/{'e' * 64}: no such file or directory",), PAUSE),
         ("", (f"open /var/lib/docker/overlay2/{'e' * 64}/merged/etc/x: no such file or directory",), ""),
         ("", ("CreatePodSandbox: fork/exec /usr/sbin/runc: exec format error",), ""),
@@ -177,3 +178,13 @@ def test_containers_that_were_removed_before_a_refusal_are_reported(shell: list[
     answer = _replace_in_docker(shell, tmp_path, running="grep -o late containers || :")
     assert (answer.refused or ("",))[0] == "in_use"
     assert "removed exited containers of the damaged a:1" in answer.lines
+
+
+@pytest.mark.parametrize("said", ["CreatePodSandbox: blob not found", "CreatePodSandbox: something new"])
+def test_a_file_system_that_keeps_failing_is_why_a_static_pod_does_not_start(said: str) -> None:
+    first, *others = CURRENT.node("m2").host.disks
+    failing = replace(first, errors=1101, last_error=int(CURRENT.now.timestamp()))
+    cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=())
+    cluster = changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=(_error(said),)))
+    findings, _ = judge(changed(cluster, "m2", "host", disks=(failing, *others)))
+    assert [f.id for f in findings if not f.cause] == ["host.filesystem_corrupted@m2"]

@@ -51,6 +51,7 @@ def _docker(said: str, node: str = "m1", unit: str = "docker") -> Cluster:
             + "Error initializing network controller: conflicts with network 1 (docker0): networks have same bridge name",
             NETWORKS,
         ),
+        ("Error (Unable to complete atomic operation, key modified) deleting object [endpoint d9], retrying", NETWORKS),
         (FAILED + "Error initializing network controller: failed to create NAT chain DOCKER: iptables failed", None),
         (PANIC + "github.com/docker/docker/volume/service.NewStore(0x1)", "volumes/metadata.db"),
         (FAILED + "error while opening volume store metadata database: invalid database", "volumes/metadata.db"),

@@ -26,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_sna
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.visits import order
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement, Node
 
@@ -175,6 +176,13 @@ def test_the_only_member_is_restored_from_its_database() -> None:
     assert kinds(steps) == ["etcd_hold@m1", "etcd_quorum_restore@m1"]
     assert (steps[1].args["source"], steps[1].args["others"]) == ("database", {})
     assert codes(decide(predict(before, steps))[0]) == []
+
+
+def test_the_next_step_for_the_only_member_is_the_consent() -> None:
+    subject = cluster(facts(1, **DAMAGED))
+    findings, _, refusals = decide(subject)
+    first = next_steps(Judgement(findings, (), refusals, ()), subject)[0]
+    assert first.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
 
 
 @pytest.mark.parametrize("lost", [EMPTY, {**DAMAGED, "db_used": -1}])

@@ -103,6 +103,7 @@ def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
     assert first.text.startswith("Solve this by hand: etcd.member_data_lost on m2: no quorum")
     assert last.text.startswith("If that is not possible, read why the repair of etcd.quorum_lost on m1 needs")
     assert last.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
+    assert last.text in as_text(Judgement((lost, quorum), (), refusals, ()), CLUSTER, show="end", columns=999)
 
 
 def test_a_repair_outside_the_limit_is_to_be_run_without_it() -> None:
