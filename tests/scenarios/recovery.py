@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
 
@@ -16,7 +16,6 @@ __all__ = ["KEPT", "asked_for", "ends_well", "is_kept", "on_a_lab", "repaired", 
 
 KEPT = {True: "kept", False: "LOST", None: "not readable"}  # is_kept in a table
 _CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
-_RUNS = 5  # of the repair: one consent can lead to the next
 
 
 @contextmanager
@@ -35,7 +34,7 @@ def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
             lab("down", "--name", story.lab)
 
 
-def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
+def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ...]]:
     """The runs of recover-power-loss.yml, and what the operator has done besides.
 
     It is run again while its report asks for a consent, or has a plan and differs from the one before. The operator runs fsck
@@ -46,7 +45,7 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
     imported: tuple[str, ...] = ()
     checked: list[str] = []
     installed: list[str] = []
-    for number in range(1, _RUNS + 1):
+    for number in range(1, most_runs + 1):
         runs.append(run := play(story, "recover-power-loss", f"repair-{number}"))
         asked = [name for name in asked_for(run) if name not in story.allow]
         corrupted = [host for code, host in roots(run) if code == _CORRUPTED and host not in checked]
@@ -67,8 +66,10 @@ def repaired(story: Story) -> tuple[list[Run], tuple[str, ...]]:
         story = replace(story, allow=tuple(dict.fromkeys((*story.allow, *asked))))
         hosts = [step["host"] for step in run.report["done"] if "no other node has" in step["msg"]]
         if hosts and not imported:
-            lab("import-images", "--name", story.lab, hosts[0], timeout=900)
-            imported = (f"images imported on {hosts[0]}",)
+            # An import can be the first to read a corrupted database. Then the runtime crashes, and the next run says why.
+            with suppress(RuntimeError):
+                lab("import-images", "--name", story.lab, hosts[0], timeout=900)
+                imported = (f"images imported on {hosts[0]}",)
     return runs, (*story.allow, *(f"fsck on {host}" for host in checked), *imported, *installed)
 
 

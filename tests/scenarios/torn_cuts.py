@@ -20,6 +20,7 @@ from scenarios.story import Story
 
 __all__ = ["Cut", "played"]
 
+_RUNS = 8  # of the repair: each damaged layer hides the next one, and may need a consent
 _LOAD = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n load'
 $k create namespace load
@@ -63,7 +64,7 @@ def played(profile: str, seed: int, masters: int = 3, keep: bool = False) -> Cut
     story = Story(f"torn-{profile}-{masters}-{seed}", "", profile, topology=f"{masters}+1")
     with on_a_lab(story, keep) as data:
         nodes = _cut(story, random.Random(seed))
-        runs, consents = repaired(story)
+        runs, consents = repaired(story, _RUNS)
         result = result_of(runs[-1])
         cut = Cut(profile, masters, seed, nodes, _found(runs), len(runs), consents, result, is_kept(story, data))
         if keep and result != "healthy":
