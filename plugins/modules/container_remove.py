@@ -6,11 +6,11 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: container_remove
-short_description: Remove exited containers whose sandbox is lost
+short_description: Remove exited containers whose sandbox or layer is lost
 version_added: 1.0.0
 description:
-  - An old kubelet exits if Docker has such a container. Only containers of Kubernetes that have exited are removed, as the
-    garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+  - If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have
+    exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
 options:
   allow:
     description:
@@ -22,7 +22,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Remove exited containers whose sandbox is lost
+- name: Remove exited containers whose sandbox or layer is lost
   kuberevive.cluster.container_remove: {}
 """
 

@@ -28,6 +28,7 @@ LEFT_OUT = {
     "incident.namespace_deleted": "it deletes the objects that must be kept",
     "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
+    "runtime.container_layer_lost": "it is newer than the table, and would change what its seeds mean",
 }
 _IMPOSSIBLE = {  # by profile, which lacks that runtime, add-on or feature of the kubelet
     "current": {"incident.unusual_legacy", "runtime.docker_database_corrupted", "runtime.sandbox_lost"},

@@ -84,6 +84,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "runtime.image_damaged",
+        "runtime.container_orphaned",
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",
         "apiserver.manifest_broken",
@@ -207,6 +208,7 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
     needs=("apiserver",),
     explained_by=(
         "runtime.image_damaged",
+        "runtime.container_orphaned",
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.shared_key_damaged",

@@ -157,6 +157,7 @@ def _state(node: Node, name: str) -> str:
         "kubelet.upgrade_unfinished",
         "runtime.image_missing",
         "runtime.image_damaged",
+        "runtime.container_orphaned",
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",
         "pki.cert_unreadable",
@@ -225,6 +226,7 @@ def _why(each: Controller, facts: ControllersFacts) -> str:
     needs=("controllers",),
     explained_by=(
         "runtime.image_damaged",
+        "runtime.container_orphaned",
         "pki.ca_differs",
         "pki.ca_missing",
         "pki.shared_key_damaged",

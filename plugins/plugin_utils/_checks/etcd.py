@@ -257,6 +257,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         *NO_STATIC_PODS,
         "runtime.image_missing",
         "runtime.image_damaged",
+        "runtime.container_orphaned",
         "host.disk_full",
         "kubelet.manifest_shadowed",
         "etcd.learner_stuck",

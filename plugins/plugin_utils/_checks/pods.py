@@ -36,6 +36,7 @@ _NO_SANDBOX = (
     "runtime.down",
     "runtime.image_missing",
     "runtime.image_damaged",
+    "runtime.container_orphaned",
     "kubelet.cgroup_driver",
     "runtime.cri_not_loaded",
     "host.disk_full",

@@ -31,6 +31,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_
     BOLT,
     corruption,
     damaged_images,
+    without_layer,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
@@ -137,11 +138,14 @@ def _image(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.container_orphaned", layer="kubelet", needs=("kubelet",), explained_by=("runtime.down",))
 def _orphaned(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet exits, because the runtime has a container without its sandbox: a power loss has damaged the record of that.
+    """A power loss has taken its sandbox from a container, so that the kubelet exits, or its own layer, so that its pod does not start.
 
     Repair: `container_remove`: removes such containers of Docker if they have exited, and keeps their logs.
     """
     kubelet = facts_of(node, KubeletFacts)
+    if kubelet.healthy and (said := without_layer(node)):
+        summary = "pods do not start, because Docker has lost the layers of their earlier containers"
+        return Found("critical", summary, tuple(excerpt(line) for line in said[:3]))
     if kubelet.healthy or not last_is("sandbox_lost", kubelet.log_tail):
         return Ok()
     summary = "the kubelet exits, because the runtime has a container whose sandbox is lost"

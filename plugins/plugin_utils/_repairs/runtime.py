@@ -236,7 +236,7 @@ def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]
         raise Refuse(
             "only containers of Docker are removed: find them with crictl ps -a --pod ID, and remove them with crictl rm"
         )
-    return Planned("remove the exited containers whose sandbox is lost")
+    return Planned("remove the exited containers whose sandbox or layer is lost")
 
 
 register(
@@ -249,9 +249,9 @@ register(
         scripts="container_remove.sh",
         limit=300,
         undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
-        doc="""Remove exited containers whose sandbox is lost.
+        doc="""Remove exited containers whose sandbox or layer is lost.
 
-An old kubelet exits if Docker has such a container. Only containers of Kubernetes that have exited are removed, as
+If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have exited are removed, as
 the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
 """,
     )

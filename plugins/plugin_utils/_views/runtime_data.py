@@ -9,7 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import own_manifests, running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "corruption_in", "damaged_images"]
+__all__ = ["BOLT", "PAUSE", "Corruption", "corruption", "corruption_in", "damaged_images", "without_layer"]
 
 # bbolt's errors, and that of the CRI plugin for records that contradict each other.
 BOLT = re.compile(
@@ -45,6 +45,8 @@ _OF_IMAGE = re.compile(
 _LOST_LAYER = re.compile(
     r"failed to stat parent: [^\"\\]+|missing parent .*? bucket: not found|parent snapshot \S+ does not exist"
 )
+# Nothing precedes it if the kubelet only asks for the status of a container. To create one, it would name the pod or the image.
+_OF_CONTAINER = re.compile(r"Error response from daemon: \w+ \S+/overlay2/\S+: ")
 _OF_SANDBOX = re.compile(r"CreatePodSandbox|RunPodSandbox|create sandbox")
 
 
@@ -93,9 +95,14 @@ def corruption_in(crash: Crash) -> Corruption | None:
     return None
 
 
+def without_layer(node: Node) -> tuple[str, ...]:
+    """Docker's errors for containers whose own layer is lost. The kubelet does not replace one whose status it cannot read."""
+    return tuple(filter(_OF_CONTAINER.match, node.kubelet.needs.stuck)) if node.kubelet is not None else ()
+
+
 def damaged_images(node: Node) -> dict[str, str]:
     """Image (or PAUSE) -> the error, for the static pods of the control plane that do not run, and for pods without a sandbox."""
-    if node.kubelet is None or _lost_layers(node):
+    if node.kubelet is None or _lost_layers(node) or without_layer(node):
         return {}
     needs = node.kubelet.needs
     said = f"{needs.empty_pause} is empty" if needs.empty_pause else next(filter(_OF_IMAGE.search, needs.stuck), "")

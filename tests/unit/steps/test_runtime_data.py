@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
+from builders.pods import without_sandbox
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
 from builders.work import Work, planned
@@ -291,18 +292,33 @@ def test_the_fatal_error_of_a_kubelet_is_found_before_thousands_of_goroutines(sh
     assert [step.kind for step in plan(cluster, judge(cluster)[0])[0]] == ["container_remove", "kubelet_start"]
 
 
-def test_only_exited_containers_without_a_sandbox_are_removed(shell: list[str], tmp_path: Path) -> None:
+def test_only_exited_containers_without_a_sandbox_or_a_layer_are_removed(shell: list[str], tmp_path: Path) -> None:
     machine = Machine(tmp_path, shell)
-    (tmp_path / "c2.log").write_text("last words")
+    (tmp_path / "containers/c2").mkdir(parents=True)
+    (tmp_path / "containers/c2/c2-json.log").write_text("last words")
     machine.program(
         "docker",
-        f"""case $1:$2 in
-          ps:-a) printf 'c1:s1\\nc2:s2\\nc3:\\n' ;;
-          ps:-aq) printf 'c1\\nc2\\nc3\\ns1\\n' ;;
-          inspect:*) echo {tmp_path}/$4.log ;;
+        f"""case $1:$2:$4 in
+          ps:-a:*) printf 'c1:s1\\nc2:s2\\nc3:\\nc4:s4\\ns4:\\nc5:s1\\nc6:s1\\n' ;;
+          ps:-aq:*) printf 'c1\\nc2\\nc3\\nc4\\nc5\\nc6\\ns1\\ns4\\n' ;;
+          info:*) echo {tmp_path} ;;
+          inspect:*:s4 | inspect:*:c5) echo 'stat /var/lib/docker/overlay2/e1: no such file' >&2; exit 1 ;;
+          inspect:*:c6) echo 'context deadline exceeded' >&2; exit 1 ;;
           rm:*) echo $2 >>{tmp_path}/removed ;;
         esac""",
     )
     assert machine.run("container_remove.sh").changed
-    assert (tmp_path / "removed").read_text() == "c2\n"
-    assert [log.read_text() for log in (tmp_path / "vault").rglob("c2.log")] == ["last words"]
+    assert (tmp_path / "removed").read_text().split() == ["s4", "c5", "c2", "c4"]
+    assert [log.read_text() for log in (tmp_path / "vault").rglob("c2-json.log")] == ["last words"]
+
+
+@pytest.mark.parametrize(
+    ("before", "kind"), [("", "container_remove"), ('failed to create a sandbox for pod "web-1": ', "image_copy")]
+)
+def test_the_lost_layer_of_a_container_is_not_taken_for_that_of_an_image(before: str, kind: str) -> None:
+    said = f"{before}Error response from daemon: stat /var/lib/docker/overlay2/{'e' * 64}: no such file or directory"
+    needs = replace(LEGACY.node("w1").kubelet.needs, pods=without_sandbox(said))
+    cluster = changed(LEGACY, "w1", "kubelet", needs=needs, active_for=3600)
+    findings, _ = judge(cluster)
+    assert [step.kind for step in plan(cluster, findings)[0]] == [kind]
+    assert len([each for each in findings if not each.cause]) == 1
