@@ -8,3 +8,4 @@ steps:
       last=$(ls | sort -n | tail -n 1)
       # The next number is higher than that by the snapshots that were removed since.
       for n in $(seq 30); do mkdir -p "$((last + n))/fs" && touch "$((last + n))/fs/x" && chattr +i "$((last + n))/fs/x"; done
+      touch -d '10 minutes ago' $(seq "$((last + 1))" "$((last + 30))") # before the power loss

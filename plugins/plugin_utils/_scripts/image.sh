@@ -75,12 +75,15 @@ kr_import() {
 }
 
 # kr_orphans ERROR: fails unless containerd has just said that the directory of its next snapshot exists. Then it knows
-# neither that one nor a later one. That one is moved last: until then, containerd makes no snapshot.
+# neither that one nor a later one. Only old ones are moved: containerd removes the one that was in its way if it can,
+# and may have made new ones since.
 kr_orphans() {
   kr_first=$(printf '%s\n' "$1" |
     sed -n 's|.* \(/[^ ]*/io.containerd.snapshotter.v1.[a-z-]*/snapshots/[0-9][0-9]*\): file exists.*|\1|p')
-  [ -d "$kr_first" ] || return 1
-  kr_numbers=$(ls "${kr_first%/*}" | awk -v first="${kr_first##*/}" '/^[0-9]+$/ && $0 + 0 >= first + 0' | sort -rn)
+  [ -n "$kr_first" ] && [ -d "${kr_first%/*}" ] || return 1
+  kr_numbers=$(find "${kr_first%/*}"/* -prune -mmin +1 |
+    awk -F/ -v first="${kr_first##*/}" '$NF ~ /^[0-9]+$/ && $NF + 0 >= first + 0 { print $NF }' | sort -rn)
+  [ -n "$kr_numbers" ] || return 0
   for kr_number in $kr_numbers; do
     ! grep -qF "${kr_first%/*}/$kr_number/" /proc/mounts ||
       kr_refuse in_use "${kr_first%/*}/$kr_number is mounted, although containerd does not know it: reboot the node"

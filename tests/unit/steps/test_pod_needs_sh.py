@@ -102,15 +102,18 @@ def test_an_image_goes_from_store_to_store(machine: Machine, runtime: str) -> No
 
 
 @pytest.mark.parametrize("do", ["load", "trial"])
-def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine, do: str) -> None:
+@pytest.mark.parametrize("first", ["49", "50"], ids=["is there", "is removed"])
+def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine, do: str, first: str) -> None:
     snapshots = machine.root / "io.containerd.snapshotter.v1.overlayfs" / "snapshots"
-    for name in ("5", "48", "49", "100", "new-7"):
+    for name in ("5", "48", first, "100", "new-7"):
         (snapshots / name / "fs").mkdir(parents=True)
+        os.utime(snapshots / name, (1e9, 1e9))
+    (snapshots / "51").mkdir()  # made just now
     said = f"ctr: failed to rename: rename {snapshots}/new-1 {snapshots}/49: file exists"
     machine.program(
         "ctr",
         f'case " $* " in *" ls "*) echo kuberevive-pause 7 RUNNING ;;\n'
-        f'*) [ ! -e {snapshots}/49 ] || {{ echo "{said}" >&2; exit 1; }} ;; esac',
+        f'*) [ ! -e {snapshots}/{first} ] || {{ echo "{said}" >&2; exit 1; }} ;; esac',
     )
     args = {
         "runtime": "containerd",
@@ -120,8 +123,9 @@ def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine
         "file": "f",
     }
     answer = machine.run("image.sh", do=do, **args)
-    assert (answer.done, sorted(each.name for each in snapshots.iterdir())) == (True, ["48", "5", "new-7"]), answer
-    assert sorted(each.name for each in machine.root.glob("kuberevive-*/snapshots-*/*")) == ["100", "49"]
+    assert answer.done, answer
+    assert sorted(each.name for each in snapshots.iterdir()) == ["48", "5", "51", "new-7"]
+    assert sorted(each.name for each in machine.root.glob("kuberevive-*/snapshots-*/*")) == ["100", first]
 
 
 @pytest.mark.parametrize("rc", [1, 0])
