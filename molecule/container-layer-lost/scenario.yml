@@ -1,6 +1,6 @@
 says: >-
-  After a power loss, Docker has lost the layers of the worker's sandboxes. The kubelet cannot read their status, and starts no new ones.
-  They are removed with their containers, and the pause image is left alone.
+  After a power loss, Docker has lost the layers of the worker's sandboxes. The kubelet cannot read their status, and starts no new ones,
+  while the API shows the pods as ready. They are removed with their containers, and the pause image is left alone.
 profile: legacy
 topology: 1+1
 breaks:

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Part of section kubelet: whether the pods of this node start. Each node asks for its own, as its kubelet does, so the
-# cost does not grow with the cluster. The log of the kubelet is only read if a pod waits, or if that is unknown.
+# cost does not grow with the cluster. The log of the kubelet is only read if a pod may be waiting.
 
 kr_pods() {
   kr_since kubelet || return 0
@@ -9,7 +9,8 @@ kr_pods() {
   kr_val pods_at "$kr_now"
   kr_bound=$(kr_pods_bound)
   kr_text bound "$kr_bound"
-  case $kr_bound in
+  case ${KR_RUNTIME:-}:$kr_bound in
+    docker:*) ;; # a pod stays ready in the API while Docker cannot tell the status of its containers
     *"${NL}pod "*) ;;
     *"@code=200$NL"*@code=200) return 0 ;;
   esac

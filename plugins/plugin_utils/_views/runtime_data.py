@@ -96,8 +96,12 @@ def corruption_in(crash: Crash) -> Corruption | None:
 
 
 def without_layer(node: Node) -> tuple[str, ...]:
-    """Docker's errors for containers whose own layer is lost. The kubelet does not replace one whose status it cannot read."""
-    return tuple(filter(_OF_CONTAINER.match, node.kubelet.needs.stuck)) if node.kubelet is not None else ()
+    """Docker's errors for containers whose own layer is lost.
+
+    The kubelet cannot read their status. So it does not replace them, and the API may still show their pods as ready.
+    """
+    errors = node.kubelet.needs.pods.errors if node.kubelet is not None else ()
+    return tuple(dict.fromkeys(each.said for each in errors if each.goes_on and _OF_CONTAINER.match(each.said)))
 
 
 def damaged_images(node: Node) -> dict[str, str]:

@@ -322,3 +322,10 @@ def test_the_lost_layer_of_a_container_is_not_taken_for_that_of_an_image(before:
     findings, _ = judge(cluster)
     assert [step.kind for step in plan(cluster, findings)[0]] == [kind]
     assert len([each for each in findings if not each.cause]) == 1
+
+
+def test_a_container_without_its_layer_is_found_although_the_api_shows_its_pod_as_ready() -> None:
+    said = "Error response from daemon: readlink /var/lib/docker/overlay2/l/SJG2: no such file or directory"
+    needs = replace(LEGACY.node("w1").kubelet.needs, pods=replace(without_sandbox(said), waiting=()))
+    findings, _ = judge(changed(LEGACY, "w1", "kubelet", needs=needs))
+    assert [each.id for each in findings] == ["runtime.container_orphaned@w1"]
