@@ -145,8 +145,7 @@ def _orphaned(node: Node, cluster: Cluster) -> Verdict:
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.healthy and (said := without_layer(node)):
         summary = "pods do not start, because Docker has lost the layers of their earlier containers"
-        # Settling: after the repair, it only shows that the errors have ended when the next one is overdue.
-        return Found("critical", summary, tuple(excerpt(line) for line in said[:3]), settling=True)
+        return Found("critical", summary, tuple(excerpt(line) for line in said[:3]))
     if kubelet.healthy or not last_is("sandbox_lost", kubelet.log_tail):
         return Ok()
     summary = "the kubelet exits, because the runtime has a container whose sandbox is lost"

@@ -36,7 +36,19 @@ kr_pods_bound() {
 # kr_pods_log: not what an earlier kubelet said: it is restarted when the cause has been repaired.
 kr_pods_log() {
   kr_is_new 600 || KR_SINCE=$((kr_now - 600))
-  kr_log_end 4 kubelet.service 6000 "$KR_SINCE" | kr_start_errors
+  kr_log_end 4 kubelet.service 6000 "$KR_SINCE" | kr_start_errors | kr_still_unreadable
+}
+
+# kr_still_unreadable <ERRORS: without those about Docker's containers that lack their layer, if none does any more.
+kr_still_unreadable() {
+  kr_errors=$(cat) kr_of_layer='[0-9] Error response from daemon: [a-z]* [^ ]*/overlay2/'
+  if printf '%s\n' "$kr_errors" | grep -q "$kr_of_layer" &&
+    kr_exited=$(kr_limit 4 docker ps -aq -f status=exited -f status=created </dev/null); then
+    # shellcheck disable=SC2086 # IDs without blanks
+    [ -n "$kr_exited" ] && ! kr_limit 4 docker inspect -f . $kr_exited </dev/null >/dev/null 2>&1 ||
+      kr_errors=$(printf '%s\n' "$kr_errors" | grep -v "$kr_of_layer")
+  fi
+  [ -z "$kr_errors" ] || printf '%s\n' "$kr_errors"
 }
 
 # kr_start_errors <LOG: of each pod the step at which it last failed: POD STEP COUNT FIRST LAST MESSAGE. POD is
