@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     missing_files,
     missing_images,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pods import essential_errors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_IMAGES, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
@@ -42,8 +43,8 @@ _FEW = 3  # free addresses; a pod that is replaced needs a second one for a mome
     explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
 )
 def _images(node: Node, cluster: Cluster) -> Verdict:
-    """A static pod of the control plane does not start, because its image or the pause image was removed from the node, and no
-    registry answers. Also if containerd has lost all images.
+    """A static pod of the control plane, kube-proxy or the network plugin does not start, because its image or the pause image was
+    removed from the node, and no registry answers. Also if containerd has lost all images.
 
     Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
     """
@@ -57,7 +58,7 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     names = " and ".join(images)
     whose = "static pods of the control plane" if needs.errors else "pods"
     summary = f"{names} cannot be pulled, so that {whose} do not start"
-    return Found("critical", summary, needs.errors[-2:] or needs.stuck)
+    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node))
 
 
 @check("runtime.copy_unfinished", needs=("host",))

@@ -12,6 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pods import essential_errors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__ = [
@@ -77,7 +78,7 @@ def missing_images(node: Node) -> tuple[str, ...]:
         return bool(versions) and not any(re.search(rf":{re.escape(each)}(?![\w.-])", line) for each in versions)
 
     errors = tuple(line for line in kubelet.needs.errors if not is_obsolete(line))
-    return replace(kubelet.needs, errors=errors).missing_images
+    return replace(kubelet.needs, errors=(*errors, *essential_errors(node))).missing_images
 
 
 def resolver_stopped(node: Node) -> bool:

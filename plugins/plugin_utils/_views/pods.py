@@ -10,7 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import STARTING
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
-__all__ = ["Obstacle", "essential_down", "obstacles", "pods_of", "unexplained"]
+__all__ = ["Obstacle", "essential_down", "essential_errors", "obstacles", "pods_of", "unexplained"]
 
 # What is the pod's own mistake, however many applications have made it.
 _OWN = re.compile(
@@ -145,6 +145,12 @@ def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
         if (effect := _effect(pod)) and pod.status != "Terminating" and _waited(pod, node) > patience:
             found.append((pod, effect))
     return found
+
+
+def essential_errors(node: Node) -> tuple[str, ...]:
+    """Why they do not start, in the words of the kubelet."""
+    down = {pod.name for pod, __ in essential_down(node)}
+    return tuple(each.said for each in pods_of(node).errors if each.pod in down)
 
 
 def _effect(pod: WaitingPod) -> str:

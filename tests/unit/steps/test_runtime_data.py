@@ -335,5 +335,5 @@ def test_a_container_without_its_layer_is_found_although_the_api_shows_its_pod_a
 def test_an_error_about_a_container_that_was_removed_is_dropped(shell: list[str], inspect: str, left: int) -> None:
     said = "Error response from daemon: stat /var/lib/docker/overlay2/e1: no such file"
     script = f"""kr_limit() {{ case $3 in ps) echo c1 ;; *) {inspect} ;; esac; }}
-        kr_text said "$(printf 'a/b sandbox 3 T0 T9 %s\\\\n' '{said}' 'to create a sandbox: {said}' | kr_still_unreadable)" """
+        kr_text said "$(printf 'a/b sandbox 3 T0 T9 %s\\n' '{said}' 'to create a sandbox: {said}' | kr_still_unreadable)" """
     assert len(probe_section(shell, script).outputs["said"].text.splitlines()) == left

@@ -8,10 +8,11 @@ from typing import Any
 import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
-from builders.pods import without_sandbox
+from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pod_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
@@ -90,3 +91,13 @@ def test_a_node_that_uses_another_network_than_all_others_is_reported() -> None:
 )
 def test_programs_that_a_plugin_starts_itself_are_needed_too(plugin: dict[str, Any], programs: tuple[str, ...]) -> None:
     assert set(pod_needs._plugins({"plugins": [plugin, {"type": "portmap"}]})) == set(programs)
+
+
+@pytest.mark.parametrize(("owner", "copied"), [("DaemonSet/kube-proxy", [["r.io/a:1"]]), ("ReplicaSet/web-1", [])])
+def test_the_image_of_an_essential_pod_is_copied_from_another_node(owner: str, copied: list[list[str]]) -> None:
+    pod = WaitingPod("kube-system/a-1", "ImagePullBackOff", 400, owner)
+    error = StartError(pod.name, "image", 'Back-off pulling image "r.io/a:1": ErrImagePull: dial tcp', 5, 300, 5)
+    subject = with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,)))
+    findings, _ = judge(subject)
+    assert [f.code for f in findings if not f.cause] == ["runtime.image_missing"] * len(copied)
+    assert [step.args["images"] for step in plan(subject, findings)[0]] == copied
