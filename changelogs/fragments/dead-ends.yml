@@ -9,6 +9,7 @@ minor_changes:
   - There is a way on, with consent, after a failed join, after a restore on each node alone, for a ``--data-dir`` outside its volume, and if
     no data of etcd is left.
   - A snapshot that is cut off can be salvaged, too, with the consent ``etcd.snapshot_damaged``.
-  - A Docker that runs but starts no container, or that has lost a layer of an image, is repaired. A failing file system is named as the cause
-    of pods that do not start.
+  - A Docker that hangs at its start or starts no container because of its database of networks is repaired, and so is one that has lost a
+    layer of an image or of a container. A failing file system is named as the cause of pods that do not start.
+  - The image of kube-proxy or of the network plugin is copied from another node if it cannot be pulled.
   - The Python package google-crc32c is a new dependency.
