@@ -24,6 +24,7 @@ _LAYERS = {
     "kube-controller-manager": ("controllers",),
     "kube-scheduler": ("controllers",),
 }
+_FIRST_START = "--initial-cluster"  # a running etcd is past these flags, and the replacement of a member sets them
 _NAMED = 3  # lines in the summary
 
 
@@ -81,6 +82,7 @@ def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
         changes = changes_of(cluster, node, name)
         for file in (f for f in changes.files if f.path in changes.recent and f.state == "ok" and f.form != "other"):
             lines = [one for __, one in changes.suspects if one.file == file.path]
+            lines = [one for one in lines if name in down or not one.key.startswith(_FIRST_START)]
             is_new = bool(lines) and named.isdisjoint((one.file, one.line) for one in lines)
             if is_new or (name in down and changes.best(file.path) is None and file.path not in dict(named)):
                 found.append(((name not in down, not lines, -file.changed), _Edit(name, file.path, lines)))

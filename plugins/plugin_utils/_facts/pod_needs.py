@@ -19,7 +19,8 @@ __all__ = ["ListensAt", "NamedFile", "Network", "PodNeeds", "Reserved", "parse"]
 # As the runtimes and the kubelet word it, with the quotes of an error within an error.
 _IMAGE = re.compile(r'(?:sandbox image|pull(?:ing)? image|image) \\*"([^"\\\s]+[:@][^"\\\s]+)\\*"')
 _PULLED = re.compile(
-    r"[Ff]ail(?:ed)?(?: to)? (?:get sandbox|pull(?:ing)?) image|ImagePullBackOff|ErrImagePull|ErrImageNeverPull"
+    r"[Ff]ail(?:ed)?(?: to)? (?:get sandbox|pull(?:ing| and unpack)?) image"
+    r"|Back-off pulling image|ImagePullBackOff|ErrImagePull|ErrImageNeverPull"
 )
 
 

@@ -15,6 +15,7 @@ import pytest
 from builders.captured import captured
 from builders.parsed import parsed_kubelet, parsed_runtime
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.changed import with_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import history, mirror_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, Process
@@ -25,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.pa
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import changes_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import Changes, Reference, changes_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import differences
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import as_own, is_own_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.peers import peer_of
@@ -274,6 +275,19 @@ def test_a_mirror_pod_that_never_was_ready_is_left_out():
     section = answer("m1", "stored")
     assert any("--bogus" in text for text, __ in section.bodies.values())
     assert ["--bogus" in pod.text for pod in mirror_pods.parse(section, "m1").pods["kube-scheduler"]] == [False]
+
+
+@pytest.mark.parametrize(("flag", "is_named"), [("--initial-cluster-state=existing", False), ("--bogus=1", True)])
+def test_the_flags_of_a_replaced_member_explain_nothing_while_it_runs(run, monkeypatch, flag, is_named):
+    file = ConfigFile(
+        "/etcd.yaml", "manifest", "ok", text=GOOD.replace("    - kube-scheduler\n", f"    - x\n    - {flag}\n")
+    )
+    found = tuple(differences(file, GOOD.replace("    - kube-scheduler\n", "    - x\n")))
+    edit = Changes((file,), (), (Reference("backup", "/b", (file.path,), found),), (file.path,))
+    monkeypatch.setattr(changed, "changes_of", lambda cluster, node, name: edit if name == "etcd" else Changes())
+    monkeypatch.setattr(changed, "broken", lambda cluster, node: ())
+    (told,) = with_changes((Finding("runtime.image_missing", "m1", "critical", "no image"),), run.look())
+    assert (told.summary != "no image") == is_named
 
 
 def test_the_root_cause_names_the_line_unless_it_has_nothing_to_do_with_edits(run):

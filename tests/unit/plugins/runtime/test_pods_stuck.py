@@ -94,9 +94,10 @@ def test_programs_that_a_plugin_starts_itself_are_needed_too(plugin: dict[str, A
 
 
 @pytest.mark.parametrize(("owner", "copied"), [("DaemonSet/kube-proxy", [["r.io/a:1"]]), ("ReplicaSet/web-1", [])])
-def test_the_image_of_an_essential_pod_is_copied_from_another_node(owner: str, copied: list[list[str]]) -> None:
+@pytest.mark.parametrize("said", ["Back-off pulling image", "failed to pull and unpack image"])
+def test_the_image_of_an_essential_pod_is_copied(said: str, owner: str, copied: list[list[str]]) -> None:
     pod = WaitingPod("kube-system/a-1", "ImagePullBackOff", 400, owner)
-    error = StartError(pod.name, "image", 'Back-off pulling image "r.io/a:1": ErrImagePull: dial tcp', 5, 300, 5)
+    error = StartError(pod.name, "image", f'{said} "r.io/a:1": dial tcp', 5, 300, 5)
     subject = with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,)))
     findings, _ = judge(subject)
     assert [f.code for f in findings if not f.cause] == ["runtime.image_missing"] * len(copied)
