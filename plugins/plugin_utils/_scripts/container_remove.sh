@@ -4,8 +4,8 @@
 
 kr_removed=0
 
-# kr_remove ID LOG
-kr_remove() {
+# kr_remove_container ID LOG
+kr_remove_container() {
   for kr_f in ${2:+"$2"*}; do [ ! -f "$kr_f" ] || kr_move_away "$kr_f"; done
   kr_said=$(kr_limit 60 docker rm "$1" </dev/null 2>&1) || kr_fail "the container could not be removed: $kr_said"
   kr_journal "removed container $1"
@@ -27,6 +27,6 @@ for kr_c in $(printf '%s\n' "$kr_exited" | sort -t: -k2); do
     */overlay2/*) kr_known=$(printf '%s\n' "$kr_known" | grep -Fvx "$kr_c") ;;
     *) case $kr_known in *"$kr_sandbox"*) continue ;; esac ;;
   esac
-  kr_remove "$kr_c" "$kr_root/containers/$kr_c/$kr_c-json.log"
+  kr_remove_container "$kr_c" "$kr_root/containers/$kr_c/$kr_c-json.log"
 done
 [ "$kr_removed" -gt 0 ] || kr_refuse none "no container without its sandbox or its layer has exited: reboot the node"
