@@ -2,17 +2,6 @@
 # Removes the containers of Kubernetes from Docker that have exited, and whose own layer or sandbox it has lost.
 # Writes only: those containers; their logs are moved.
 
-kr_removed=0
-
-# kr_remove_container ID LOG
-kr_remove_container() {
-  for kr_f in ${2:+"$2"*}; do [ ! -f "$kr_f" ] || kr_move_away "$kr_f"; done
-  kr_said=$(kr_limit 60 docker rm "$1" </dev/null 2>&1) || kr_fail "the container could not be removed: $kr_said"
-  kr_journal "removed container $1"
-  kr_removed=$((kr_removed + 1))
-  kr_did "removed the container $(printf %.12s "$1")"
-}
-
 # Each as ID:SANDBOX. A sandbox has none.
 kr_exited=$(kr_limit 60 docker ps -a --no-trunc -f label=io.kubernetes.docker.type -f status=exited -f status=created \
   --format '{{.ID}}:{{.Label "io.kubernetes.sandbox.id"}}' </dev/null) &&
@@ -20,6 +9,7 @@ kr_exited=$(kr_limit 60 docker ps -a --no-trunc -f label=io.kubernetes.docker.ty
   kr_known=$(kr_limit 60 docker ps -aq --no-trunc </dev/null) &&
   kr_root=$(kr_limit 20 docker info --format '{{.DockerRootDir}}' </dev/null) ||
   kr_refuse no_list "the containers of this node could not be listed"
+kr_removed=0
 # Sandboxes first: with one, its containers must go, too.
 for kr_c in $(printf '%s\n' "$kr_exited" | sort -t: -k2); do
   kr_sandbox=${kr_c#*:} kr_c=${kr_c%:*}
@@ -27,6 +17,10 @@ for kr_c in $(printf '%s\n' "$kr_exited" | sort -t: -k2); do
     */overlay2/*) kr_known=$(printf '%s\n' "$kr_known" | grep -Fvx "$kr_c") ;;
     *) case $kr_known in *"$kr_sandbox"*) continue ;; esac ;;
   esac
-  kr_remove_container "$kr_c" "$kr_root/containers/$kr_c/$kr_c-json.log"
+  for kr_f in "$kr_root/containers/$kr_c/$kr_c-json.log"*; do [ ! -f "$kr_f" ] || kr_move_away "$kr_f"; done
+  kr_said=$(kr_limit 60 docker rm "$kr_c" </dev/null 2>&1) || kr_fail "the container could not be removed: $kr_said"
+  kr_journal "removed container $kr_c"
+  kr_removed=$((kr_removed + 1))
+  kr_did "removed the container $(printf %.12s "$kr_c")"
 done
 [ "$kr_removed" -gt 0 ] || kr_refuse none "no container without its sandbox or its layer has exited: reboot the node"
