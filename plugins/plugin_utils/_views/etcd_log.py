@@ -41,7 +41,7 @@ _DATABASE = re.compile(
     r"freepages: failed to get all reachable pages|invalid freelist page|Page expected to be: \d+, but self identifies as"
     r"|page \d+ already freed|file size too small|invalid database|invalid page type: \d+: |pgid \(?\d+\)? above high water mark"
     r"|(?:failed to|cannot) open database.*checksum error"
-    r"|mvcc: cannot unmarshal event|failed to unmarshal (?:mvccpb\.KeyValue|lease proto item)"
+    r"|mvcc: cannot unmarshal event|failed to [Uu]nmarshal (?:mvccpb\.KeyValue|lease proto item)"
 )
 _UNUSABLE = re.compile(
     r"walpb: crc mismatch|failed to read WAL, cannot be repaired|wal: max entry size limit exceeded|cannot use none as id"

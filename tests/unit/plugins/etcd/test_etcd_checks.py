@@ -143,6 +143,7 @@ def test_a_log_older_than_the_data_says_nothing() -> None:
         "2026-12-31 15:08:11.102387 C | etcdmain: proto: Record: wiretype end group for non-group",
         "2026-12-31 15:08:11.102387 C | etcdmain: wal: crc mismatch",
         "2026-12-31 15:08:11.102387 C | mvcc: cannot unmarshal event: unexpected EOF",
+        "panic: failed to Unmarshal lease proto item; lease ID=0000000000004142",
     ],
 )
 def test_data_that_is_there_and_unusable_is_replaced_only_with_consent(line: str) -> None:
@@ -154,6 +155,16 @@ def test_data_that_is_there_and_unusable_is_replaced_only_with_consent(line: str
     assert ("etcd_member_replace", "etcd.member_data_lost") in [(r.kind, r.consent) for r in refusals]
     _, steps, _ = decide(cluster(facts(1), facts(2), broken, allow=("etcd.member_data_lost",)))
     assert kinds(steps) == ["etcd_hold@m3", "etcd_member_replace@m3"]
+
+
+@pytest.mark.parametrize(
+    ("line", "is_of_database"),
+    [("panic: invalid page type: 7: 10", True), ("panic: cannot use none as id", False)],
+)
+def test_a_panic_about_the_log_does_not_condemn_the_database(line: str, is_of_database: bool) -> None:
+    seen = cluster(facts(1, **{**SILENT, "log_tail": (line,)}))
+    found = etcd_membership.condition(seen.nodes[0], seen)
+    assert (found.state, found.is_database_damaged) == ("unusable", is_of_database)
 
 
 @pytest.mark.parametrize(
