@@ -28,6 +28,7 @@ _SENT = read_probe((FIXTURES / "current" / "healthy" / "m1.txt").read_text(encod
 # What moves by itself on this machine, and etcd's log, of which there is none here.
 _MOVES = re.compile(
     r"host\|val\t(node_time|swap|eater|freeable|crowd)|runtime\|val\t(process|log)|etcd\|(val|out)\tlog_"
+    r"|kubelet\|val\treserved"
 )
 _REPORTED = ("tool", "tools", "api", "openssl")  # whose value counts, and not only that it is said
 
