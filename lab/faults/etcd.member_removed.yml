@@ -17,6 +17,7 @@ steps:
           tries=$((tries + 1))
           [ "$tries" -lt 6 ] || { echo "etcd does not remove $1" >&2; exit 1; }
           list=$(ask list '{}') || continue
-          id=$(printf '%s' "$list" | tr '{' '\n' | sed -n "s/.*\"ID\":\"\([0-9]*\)\",\"name\":\"$1\".*/\1/p")
+          # Some builds of etcd 3.6 put a space after each comma.
+          id=$(printf '%s' "$list" | tr '{' '\n' | sed -n "s/.*\"ID\":\"\([0-9]*\)\", *\"name\":\"$1\".*/\1/p")
           if [ -n "$id" ]; then ask remove "{\"ID\":\"$id\"}" >/dev/null || :; else gone=yes; fi
       done
