@@ -7,6 +7,9 @@ platforms:
   - name: localhost # the nodes are the lab's; their inventory is the operator's own file
 provisioner:
   name: ansible
+  config_options:
+    defaults:
+      internal_poll_interval: 0.1 # its tasks take minutes; by default, waiting for one costs 3 % of a core
   inventory:
     host_vars:
       localhost:
