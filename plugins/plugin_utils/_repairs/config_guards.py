@@ -18,7 +18,10 @@ _OF_ACCESS = """
     authentication authentication-config authentication-kubeconfig anonymous anonymous-auth enabled mode clientCAFile client-ca-file
     client-cert-auth peer-client-cert-auth trusted-ca-file peer-trusted-ca-file cert-file key-file peer-cert-file peer-key-file
     admission-control-config-file kubelet-certificate-authority service-account-issuer etcd-servers kubeconfig staticPodPath ExecStart
+    config-file
 """
+# The file with all such settings: without it, a kubelet lets anybody in. In a manifest it is the scheduler's, which is optional.
+_OF_A_UNIT = "config"
 _FLAG = re.compile(r"""(?<![\w/.-])-+ ?([A-Za-z][\w-]*)(?:[=: ]+["']?([^\s"'-][^\s"']*))?""")
 _SETTING = re.compile(r"""^[\s{]*["']?([A-Za-z][\w-]*)["']?\s*[=: ]\s*["']?([^\s"',]*)""")
 _VARIABLE = re.compile(r"\bETCD_([A-Z_]+)=?[\"']?([^\s\"']*)")
@@ -34,9 +37,10 @@ def is_about_data(line: str) -> bool:
     return any(_is_one_of(name, _OF_DATA) for name, __ in _settings(line))
 
 
-def would_lose(old: str, new: str) -> str:
+def would_lose(form: str, old: str, new: str) -> str:
     """The first such setting that the new text lacks, or has with another meaning; empty: there is none."""
     before, after = _settings(old), _settings(new)
+    of_access = _OF_ACCESS if form == "manifest" else f"{_OF_ACCESS} {_OF_A_UNIT}"
     for name, value in sorted(before - after):
         is_of_data = _is_one_of(name, _OF_DATA)
         is_respelt = any(
@@ -44,7 +48,7 @@ def would_lose(old: str, new: str) -> str:
             or (name == other and not is_of_data and is_alike(value, its, 0.8))
             for other, its in after - before
         )
-        if (is_of_data or _is_one_of(name, _OF_ACCESS)) and not is_respelt:
+        if (is_of_data or _is_one_of(name, of_access)) and not is_respelt:
             return name
     return ""
 

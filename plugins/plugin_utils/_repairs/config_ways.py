@@ -72,7 +72,7 @@ def ways_of(trouble: Trouble) -> tuple[Way, ...]:
         }
         is_whole = all(text is None or _is_whole(files[path].form, text) for path, text in texts.items())
         is_safe = way.is_known_to_work or not any(
-            would_lose(files[path].text, text or "") for path, text in texts.items()
+            would_lose(files[path].form, files[path].text, text or "") for path, text in texts.items()
         )
         if texts and is_whole and is_safe and all(_meaning(texts) != _meaning(each.texts) for each in found):
             found.append(replace(way, texts=texts))

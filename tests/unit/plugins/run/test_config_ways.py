@@ -128,6 +128,20 @@ def test_no_guess_opens_the_cluster_or_leaves_its_data(component, old, new, key)
     assert ways(component, edited(component, old, new), key) == []
 
 
+@pytest.mark.parametrize(
+    ("component", "key", "is_kept"),
+    [("kubelet", "--config", True), ("runtime", "--config-file", True), ("kubelet", "--config-dir", False)],
+)
+def test_no_guess_starts_a_unit_without_its_whole_configuration(component, key, is_kept):
+    unit = '[Service]\nEnvironment="ARGS=%s"\n'
+    assert ways(component, unit % f"{key}=/gone", key, form="unit") == ([] if is_kept else [unit % ""])
+
+
+def test_the_scheduler_can_do_without_a_configuration():
+    text = edited(SCHEDULER, "    - kube-scheduler\n", "    - kube-scheduler\n    - --config=/gone\n")
+    assert ways(SCHEDULER, text, "--config") == [whole(SCHEDULER)]
+
+
 def test_a_reference_may_take_that_back_but_only_the_last_run_does_so_unprompted():
     line = "    - --encryption-provider-config=/gone"
     text = edited(API, FIRST, f"{FIRST}{line}\n")
