@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = ["why_unlisted"]
 
@@ -28,6 +28,13 @@ def why_unlisted(cluster: Cluster, name: str) -> str:
             continue
         if name not in facts.unread and facts.api_answers:
             return ""
-        if name in facts.unread and (facts.api_answers or (master.apiserver is not None and master.apiserver.serves)):
+        if name in facts.unread and (facts.api_answers or _works(master, cluster)):
             whys.append(f"{master.name}: {facts.unread[name]}")
     return f"{_WHAT[name]} could not be listed ({'; '.join(whys)})" if whys else ""
+
+
+def _works(master: Node, cluster: Cluster) -> bool:
+    """An API server rejects anonymous health requests also while etcd is down, so that answer alone proves nothing."""
+    api, members = master.apiserver, [each.etcd for each in cluster.etcd_hosts if each.etcd and each.etcd.here]
+    is_etcd_down = bool(members) and all(each.linearizable is False or each.listening is False for each in members)
+    return api is not None and (api.readyz == 200 or (api.serves and not is_etcd_down))

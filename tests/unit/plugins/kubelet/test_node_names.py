@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_kubelet, parsed_pki
 from builders.plans import tried
@@ -351,3 +351,22 @@ def test_the_addresses_of_node_objects_come_with_them(shell: list[str]) -> None:
     section.outputs = {"leases": Output(0, "@code=200\n"), "nodes": Output(0, text)}
     read = {n.name: n.addresses for n in parse(section).nodes}
     assert read == {"m1": ("10.77.0.11",), "w1": ("fd00::1", "192.0.2.7"), "old": ()}
+
+
+@pytest.mark.parametrize(
+    ("readyz", "etcd", "signed"),
+    [
+        (403, {"linearizable": False}, "w1"),
+        (401, {"linearizable": None, "listening": False}, "w1"),
+        (403, {"linearizable": True}, ""),
+        (403, {"linearizable": None}, ""),
+        (200, {"linearizable": False}, ""),
+    ],
+)
+def test_no_list_of_nodes_is_awaited_from_an_api_server_without_etcd(readyz, etcd, signed) -> None:
+    seen = captured("current", "healthy")
+    for name in (each.name for each in seen.masters):
+        seen = changed(changed(seen, name, "etcd", **etcd), name, "apiserver", readyz=readyz)
+        seen = changed(seen, name, "controllers", api_answers=False, unread={"nodes": "timed out"})
+    name, why = name_to_sign(seen.node("w1"), seen)
+    assert (name, "could not be listed" in why) == (signed, not signed)
