@@ -66,6 +66,7 @@ def _entries(node: NodeChanges, most: int | None) -> Iterator[tuple[tuple[object
             rest = f", and {counted(events[_FEW:], f'more {kind}')}" if events[_FEW:] else ""
             text = "; ".join(event.text for event in events[:_FEW]) + rest
             yield (text,), Entry(f"{events[0].at:%Y-%m-%d %H:%M}: {text}")
-    first = next((event.at for event in node.events if event.kind in ("file", "package")), None)
-    if boots := [event.at for event in node.events if event.kind == "reboot" and first and event.at > first]:
-        yield ("reboot",), Entry(f"booted since then, at {boots[-1]:%Y-%m-%d %H:%M}")
+    times = [event.at for event in node.events if event.kind in ("file", "package")]
+    if boots := [event.at for event in node.events if event.kind == "reboot" and times and event.at > times[0]]:
+        when = "since then" if boots[-1] > times[-1] else "between these changes"
+        yield ("reboot", when), Entry(f"booted {when}, at {boots[-1]:%Y-%m-%d %H:%M}")
