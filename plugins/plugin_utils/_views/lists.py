@@ -36,5 +36,7 @@ def why_unlisted(cluster: Cluster, name: str) -> str:
 def _works(master: Node, cluster: Cluster) -> bool:
     """An API server rejects anonymous health requests also while etcd is down, so that answer alone proves nothing."""
     api, members = master.apiserver, [each.etcd for each in cluster.etcd_hosts if each.etcd and each.etcd.here]
-    is_etcd_down = bool(members) and all(each.linearizable is False or each.listening is False for each in members)
+    # Not all of them: a member that has started without a quorum listens, and leaves each question unanswered.
+    has_failed = any(each.linearizable is False or each.listening is False for each in members)
+    is_etcd_down = has_failed and not any(each.linearizable for each in members)
     return api is not None and (api.readyz == 200 or (api.serves and not is_etcd_down))
