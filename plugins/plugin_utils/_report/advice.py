@@ -45,9 +45,6 @@ _ADVICE = {
     "": Advice("remove the cause of the errors in its journal", "journalctl -b -p err -n 40 --no-pager"),
     "host.unreachable": Advice("check from its console that it runs and accepts SSH", "systemctl status sshd"),
     "host.distribution": Advice("use the tools of its own distribution", "systemctl list-units --state=failed"),
-    "host.run_in_progress": Advice(
-        "wait for the other run, or, if it was killed, add -e kuberevive_break_lock=RUN", "ls -lt /var/lib/kuberevive"
-    ),
     "host.named_twice": Advice("keep only one name of this machine in the inventory", "cat /etc/machine-id"),
     "host.clock_wrong": Advice("set the clock, and start its time service", "timedatectl"),
     "host.readonly_root": Advice("check the disk, and reboot with fsck", _KERNEL),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
@@ -42,6 +43,10 @@ def next_steps(
     again: Collection[str] = rerun.DEFAULT,
 ) -> list[NextStep]:
     """One for each kind of root cause that the planned repairs leave. The arguments: see report_text.as_text."""
+    if other := cluster.locked_by:
+        killed = f"If it was killed, add -e kuberevive_break_lock={shlex.quote(other.run)}."
+        text = f"Change nothing while another run is repairing this cluster. {killed} When it has ended, run:"
+        return [NextStep(text, tuple(again))]
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
     planned = not_attempted(judgement, done)
     found = []

@@ -12,6 +12,7 @@ from builders.situations import refusing
 from builders.without import without
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import advice
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
@@ -79,6 +80,15 @@ def test_a_consent_comes_before_what_is_left_for_the_hands() -> None:
     first, *others = next_steps(judged(refusing()), refusing())
     assert first.command[-1].startswith("-e kuberevive_allow=")
     assert any(each.text.startswith("Solve this by hand: pki.ca_expired on m1") for each in others)
+
+
+def test_nothing_is_to_be_done_by_hand_while_another_run_repairs() -> None:
+    other = Holder("20261220T031500Z-0a1b2c3d", "ops", "jump/1", "7:8", 300)
+    cluster = replace(captured("current", "power-loss"), locked_by=other)
+    (step,) = next_steps(judged(cluster), cluster)
+    assert step.text.startswith("Change nothing")
+    assert f"kuberevive_break_lock={other.run}" in step.text
+    assert step.command == tuple(rerun.DEFAULT)
 
 
 def test_only_a_cluster_that_is_starting_is_told_to_wait() -> None:
