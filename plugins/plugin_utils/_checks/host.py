@@ -119,9 +119,7 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
     other = cluster.locked_by
     if other is None:
         return Ok()
-    how = (
-        f"if it was killed: its lock expires in {other.left} s, and -e kuberevive_break_lock={other.run} removes it now"
-    )
+    how = f"if it was killed: its lock expires in {other.left} s, and {other.break_option} removes it now"
     return Found("warning", other.sentence, (how,))
 
 

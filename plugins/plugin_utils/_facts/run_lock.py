@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from dataclasses import dataclass
 
 __all__ = ["Holder", "holder_of"]
@@ -25,6 +26,11 @@ class Holder:
         since = f" since {time[1]}-{time[2]}-{time[3]} {time[4]}:{time[5]} UTC" if time else ""
         who = f"{self.user} on {self.machine.partition('/')[0]}"
         return f"another run is repairing this cluster{since}: {self.run}, started by {who}"
+
+    @property
+    def break_option(self) -> str:
+        """What an operator adds to a command to remove this lock."""
+        return f"-e kuberevive_break_lock={shlex.quote(self.run)}"
 
 
 def holder_of(line: str) -> Holder | None:

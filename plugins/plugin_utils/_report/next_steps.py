@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
@@ -44,7 +43,7 @@ def next_steps(
 ) -> list[NextStep]:
     """One for each kind of root cause that the planned repairs leave. The arguments: see report_text.as_text."""
     if other := cluster.locked_by:
-        killed = f"If it was killed, add -e kuberevive_break_lock={shlex.quote(other.run)}."
+        killed = f"If it was killed, add {other.break_option}."
         text = f"Change nothing while another run is repairing this cluster. {killed} When it has ended, run:"
         return [NextStep(text, tuple(again))]
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
