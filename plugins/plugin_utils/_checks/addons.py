@@ -19,11 +19,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons i
     is_settled,
     without_workload,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lists import why_unlisted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master, started_empty
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import (
     MOVED,
     OF_ADDONS,

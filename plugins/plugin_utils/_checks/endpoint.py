@@ -19,9 +19,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connecti
     BALANCER_UNITS,
     balancer_pods,
     dead_endpoints,
-    serving,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of, once
 
 __all__: list[str] = []

@@ -89,7 +89,7 @@ class ApiserverFacts:
 
     @property
     def serves(self) -> bool:
-        """It is ready, or it answers and rejects anonymous health requests."""
+        """It is ready, or it answers and rejects anonymous health requests. Whether it works: see `is_serving`."""
         return self.readyz in (200, 401, 403)
 
     @property

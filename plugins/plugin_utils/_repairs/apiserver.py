@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encrypti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import is_renamed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -153,7 +154,7 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
         "socket": runtime.socket,
         **asking_args(node),
         "started": [str(_started(node, name)) for name in components],
-        "working": "yes" if any(_works(node, name) for name in components) else "",
+        "working": "yes" if any(_works(node, cluster, name) for name in components) else "",
         **urging_args(node, cluster),
     }
 
@@ -183,9 +184,9 @@ def _started(node: Node, component: str) -> int:
     return each.started if each else 0
 
 
-def _works(node: Node, component: str) -> bool:
+def _works(node: Node, cluster: Cluster, component: str) -> bool:
     if component == _APISERVER:
-        return node.apiserver is not None and node.apiserver.serves
+        return is_serving(node, cluster)
     if component == "etcd":
         return node.etcd is not None and bool(node.etcd.linearizable)
     facts = node.controllers
@@ -206,7 +207,7 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
             "an earlier run moved the manifest of kube-apiserver away; once it is restored, kube-apiserver starts with the"
             " certificate on disk"
         )
-    if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, "etcd"):
+    if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, cluster, "etcd"):
         raise Refuse("kube-apiserver would not become ready before etcd is restarted", later=True)
     keep_keys(node, cluster)
     return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, cluster, (_APISERVER,)))

@@ -35,6 +35,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, ca_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import CA_RENEWED, with_mark
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -89,7 +90,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         raise Refuse(
             f"renewing {names} restarts etcd, the control plane and all kubelets, one after the other{pods}", _CONSENT
         )
-    unwell = [m.name for m in cluster.masters if m.apiserver is None or not m.apiserver.serves]
+    unwell = [m.name for m in cluster.masters if not is_serving(m, cluster)]
     if unwell and not has_expired:
         raise Refuse(
             f"a CA is only renewed early while all API servers are ready, and that of {briefly(unwell)} is not"

@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     critical,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import (
     Shadow,
     own_manifests,
@@ -55,7 +56,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if "kube-apiserver" in names:
         keep_keys(node, cluster)
     title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
-    is_working = node.apiserver is not None and node.apiserver.serves
+    is_working = is_serving(node, cluster)
     return Planned(title, {"pods": pods, "working": is_working, **asking_args(node), **urging_args(node, cluster)})
 
 

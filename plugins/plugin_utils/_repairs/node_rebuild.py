@@ -29,6 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.machines import unfit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, is_blank
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Finding, Node
 
 __all__: list[str] = []
@@ -54,7 +55,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     # Its etcd may have survived, as a unit with its settings elsewhere.
     common = {"keeps_etcd": node.etcd is not None and node.etcd.parses and node.etcd.data_there, "do": "check"}
     common["stopped"] = ["kube-apiserver", *([] if common["keeps_etcd"] else ["etcd"])]
-    if machine is not None and (peer is None or not _works(peer) or not _is_alike(peer, node, cluster)):
+    if machine is not None and (peer is None or not _works(peer, cluster) or not _is_alike(peer, node, cluster)):
         args = {**common, **_of_backup(machine), "source": BACKUP}
         if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
             args["addresses"] = []
@@ -176,7 +177,7 @@ def _peer(node: Node, cluster: Cluster) -> Node | None:
     peers = [
         each for each in cluster.hosts if _is_alike(each, node, cluster) or (is_worker and each.kubelet is not None)
     ]
-    ranked = sorted(peers, key=lambda each: (not _works(each), not _is_alike(each, node, cluster)))
+    ranked = sorted(peers, key=lambda each: (not _works(each, cluster), not _is_alike(each, node, cluster)))
     return next(filter(is_usable, ranked), None)
 
 
@@ -185,10 +186,10 @@ def _is_alike(peer: Node, node: Node, cluster: Cluster) -> bool:
     return one == other
 
 
-def _works(peer: Node) -> bool:
+def _works(peer: Node, cluster: Cluster) -> bool:
     if peer.is_etcd_only:
         return peer.etcd is not None and bool(peer.etcd.linearizable)
-    serves = not peer.is_master or (peer.apiserver is not None and peer.apiserver.serves)
+    serves = not peer.is_master or is_serving(peer, cluster)
     return serves and peer.kubelet is not None and peer.kubelet.healthy
 
 

@@ -51,6 +51,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_acc
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, max_skew
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import YEAR, life_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -139,7 +140,8 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
         raise Refuse(
             f"{unasked}; certificates of a running control plane are only renewed if its health can be verified"
         )
-    if not (api.serves if api is not None and node.is_master else node.etcd is not None and node.etcd.linearizable):
+    has_api = api is not None and node.is_master
+    if not (is_serving(node, cluster) if has_api else node.etcd is not None and node.etcd.linearizable):
         return {"working": ""}
     others = [m for m in cluster.masters if m is not node and m.reachable]
     if wrong := next((why for m in others if (why := clock_problem(m, cluster))), ""):

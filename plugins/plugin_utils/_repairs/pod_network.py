@@ -17,12 +17,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import lacks_proxy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.connections import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats, unelected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     REFERENCE_PLUGINS,
     has_network_pods,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.webhooks import unanswered, why_unknown
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 

@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import obstacle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import match
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -93,7 +94,7 @@ def server_has_run_since(cluster: Cluster, node: Node, component: str, moment: i
 
 @once
 def _all_serve(cluster: Cluster) -> bool:
-    return all(m.apiserver is not None and m.apiserver.serves for m in cluster.masters)
+    return all(is_serving(m, cluster) for m in cluster.masters)
 
 
 def _config(file: FileFact | None, is_manifest: bool = False) -> ConfigFile | None:

@@ -10,6 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_p
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds, plain
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
 __all__ = [
@@ -20,7 +21,6 @@ __all__ = [
     "blocked",
     "dead_endpoints",
     "kubelets_tried",
-    "serving",
     "stopped_balancers",
 ]
 
@@ -88,12 +88,6 @@ def dead_endpoints(cluster: Cluster) -> dict[str, Failed]:
             if to.how and not own and _host_of(to.address, cluster) not in masters:
                 found[node.name] = Failed(node.name, to)
     return found
-
-
-@once
-def serving(cluster: Cluster) -> tuple[Node, ...]:
-    """Control plane nodes with an API server that is ready."""
-    return tuple(n for n in cluster.masters if n.reachable and n.apiserver is not None and n.apiserver.serves)
 
 
 def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, once
 
 __all__ = ["why_unlisted"]
 
@@ -28,15 +29,6 @@ def why_unlisted(cluster: Cluster, name: str) -> str:
             continue
         if name not in facts.unread and facts.api_answers:
             return ""
-        if name in facts.unread and (facts.api_answers or _works(master, cluster)):
+        if name in facts.unread and (facts.api_answers or is_serving(master, cluster)):
             whys.append(f"{master.name}: {facts.unread[name]}")
     return f"{_WHAT[name]} could not be listed ({'; '.join(whys)})" if whys else ""
-
-
-def _works(master: Node, cluster: Cluster) -> bool:
-    """An API server rejects anonymous health requests also while etcd is down, so that answer alone proves nothing."""
-    api, members = master.apiserver, [each.etcd for each in cluster.etcd_hosts if each.etcd and each.etcd.here]
-    # Not all of them: a member that has started without a quorum listens, and leaves each question unanswered.
-    has_failed = any(each.linearizable is False or each.listening is False for each in members)
-    is_etcd_down = has_failed and not any(each.linearizable for each in members)
-    return api is not None and (api.readyz == 200 or (api.serves and not is_etcd_down))

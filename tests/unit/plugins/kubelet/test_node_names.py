@@ -368,6 +368,6 @@ def test_no_list_of_nodes_is_awaited_from_an_api_server_without_etcd(readyz, etc
     for name in (each.name for each in seen.masters):
         seen = changed(changed(seen, name, "etcd", **etcd), name, "apiserver", readyz=readyz)
         seen = changed(seen, name, "controllers", api_answers=False, unread={"nodes": "timed out"})
-    seen = changed(seen, "m2", "etcd", linearizable=None, listening=True)
+    seen = changed(seen, "m2", "etcd", linearizable=None, listening=True, status=None)
     name, why = name_to_sign(seen.node("w1"), seen)
     assert (name, "could not be listed" in why) == (signed, not signed)

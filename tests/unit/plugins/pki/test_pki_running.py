@@ -70,6 +70,22 @@ def test_where_nothing_is_broken_yet_others_are_asked(master: Master) -> None:
         assert decide(hardened)[1][0].args["working"] == living, code
 
 
+@pytest.mark.parametrize(
+    ("member", "working"),
+    [
+        ({"linearizable": False}, [""]),
+        ({"linearizable": False, "status": None, "ask_error": "curl: (28) Operation timed out"}, [""]),
+        ({"linearizable": None, "status": None, "listening": False}, [""]),
+        ({"linearizable": False, "status": None, "ask_error": "curl: (58) could not load PEM certificate"}, []),
+    ],
+)
+def test_a_hardened_api_server_without_etcd_is_not_expected_to_stay_healthy(master, member, working) -> None:
+    master.days = {"apiserver": 20}
+    api = parsed_apiserver(address="10.0.0.1", listening=True, readyz=401)
+    node = replace(master.node(), apiserver=api, etcd=replace(etcd_facts(1), asked_with="curl", **member))
+    assert [step.args["working"] for step in decide(node)[1]] == working, "no step: etcd may work, and cannot be asked"
+
+
 def test_without_a_quorum_no_running_master_is_touched(master: Master) -> None:
     """No snapshot could be taken before."""
     master.days = {"apiserver": 20}

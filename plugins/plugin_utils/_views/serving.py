@@ -1,0 +1,46 @@
+"""Which API servers work. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
+
+__all__ = ["is_serving", "serving"]
+
+# Any error of curl but "refused" and "timed out" may be a fault of the certificate that we ask with.
+_NO_PROOF = re.compile(r"curl: \((?!7\)|28\))")
+
+
+@once
+def serving(cluster: Cluster) -> tuple[Node, ...]:
+    """Control plane nodes with an API server that works."""
+    return tuple(master for master in cluster.masters if master.reachable and is_serving(master, cluster))
+
+
+def is_serving(master: Node, cluster: Cluster) -> bool:
+    """Whether its API server is ready, or may be.
+
+    One that rejects anonymous health requests does so also while etcd is down. It counts as working unless each member
+    that it uses is known to have failed.
+    """
+    api = master.apiserver
+    if api is None or not api.serves:
+        return False
+    uses_own = master.etcd is not None and master.etcd.here and not asks_others_too(master)
+    hosts = (master,) if uses_own else cluster.etcd_hosts
+    members = [host.etcd for host in hosts if host.etcd is None or host.etcd.here]
+    return api.readyz == 200 or not members or not all(map(_has_failed, members))
+
+
+def _has_failed(member: EtcdFacts | None) -> bool:
+    if member is None:
+        return False
+    if member.listening is False:
+        return True
+    if member.status is not None or member.closed:
+        return member.linearizable is False
+    # A member that has started without a quorum listens, and leaves each question unanswered.
+    return bool(member.asked_with) and not member.linearizable and not _NO_PROOF.search(member.ask_error)
