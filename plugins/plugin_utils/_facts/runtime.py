@@ -89,6 +89,7 @@ class RuntimeFacts:
     shim_runs: bool = False  # its process was seen
     shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
     lost_images: bool = False  # containerd was asked, and has no image at all
+    plane_images: tuple[str, ...] | None = None  # COMPONENT:TAG of the control plane, on the node; None: not asked
     is_idle: bool = False  # containerd runs, and no container of Kubernetes does
     crashes: tuple[Crash, ...] = ()  # its own, and that of the containerd that Docker waits for
     roots: dict[str, str] = field(
@@ -146,6 +147,7 @@ def parse(section: Section) -> RuntimeFacts:
         shim_log=_lines(section.outputs.get("shim_log")),
         crictl_problem=_crictl_problem(section.files.get(CRICTL)),
         lost_images=section.value("images") == "none",
+        plane_images=tuple(listed.text.split()) if (listed := section.outputs.get("plane_images")) else None,
         is_idle=section.value("idle") == "yes",
         crashes=_crashes(section, cri_error),
         roots={unit: root for unit in ("docker", "containerd") if (root := section.value(f"root_{unit}"))},

@@ -310,3 +310,12 @@ kr_discover() {
   [ -n "$KR_PKI" ] || KR_PKI=/etc/kubernetes/pki
   kr_runtime_kind
 }
+
+# kr_static_pod_is_down DIRECTORY/: a component of the control plane has its manifest below that, and no process.
+kr_static_pod_is_down() {
+  for kr_c in "etcd $ETCD_MANIFEST" "kube-apiserver $APISERVER_MANIFEST" "kube-controller-manager $KCM_MANIFEST" \
+    "kube-scheduler $SCHEDULER_MANIFEST"; do
+    case $kr_c in *" $1"*) kr_find_own "${kr_c%% *}" || return 0 ;; esac
+  done
+  return 1
+}

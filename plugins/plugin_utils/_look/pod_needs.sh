@@ -264,12 +264,7 @@ kr_pod_errors() {
 # kr_needs_reasons: of a healthy kubelet, why a component of which it has the manifest does not run; else its pods.
 kr_needs_reasons() {
   [ "$kr_health" = ok ] || return 0
-  for kr_c in "etcd $ETCD_MANIFEST" "kube-apiserver $APISERVER_MANIFEST" "kube-controller-manager $KCM_MANIFEST" \
-    "kube-scheduler $SCHEDULER_MANIFEST"; do
-    case $kr_c in *" $KR_MANIFESTS/"*) ;; *) continue ;; esac
-    kr_find_own "${kr_c%% *}" || { kr_out pod_errors kr_needs_words; return; }
-  done
-  kr_pods
+  if kr_static_pod_is_down "$KR_MANIFESTS/"; then kr_out pod_errors kr_needs_words; else kr_pods; fi
 }
 
 # kr_needs_pause: its empty program in an unpacked image, if no sandbox runs. The kubelet does not say why they exit.

@@ -72,13 +72,19 @@ kr_runtime_ask() {
   esac
 }
 
-# kr_runtime_store: a power loss can leave the database of containerd without any image. Asked if the kubelet or etcd
-# does not keep running.
+# kr_runtime_store: the images of the control plane that are here; the kubelet logs nothing while a pull hangs. A power
+# loss can also leave containerd without any image. Asked if the kubelet or the control plane does not keep running.
 kr_runtime_store() {
-  [ "$KR_RUNTIME:$kr_state_of" = containerd:active ] && [ -S "$KR_SOCKET" ] && kr_have ctr || return 0
-  if kr_since kubelet && ! kr_is_new 61 && { [ -z "$ETCD_MANIFEST" ] || kr_find_own etcd; }; then return 0; fi
-  kr_images=$(kr_limit 4 ctr -a "$KR_SOCKET" -n k8s.io images ls -q 2>/dev/null) || return 0
-  [ -n "$kr_images" ] || kr_val images none
+  [ "$kr_state_of" = active ] || return 0
+  if kr_since kubelet && ! kr_is_new 61 && ! kr_static_pod_is_down /; then return 0; fi
+  case $KR_RUNTIME in
+    containerd) [ -S "$KR_SOCKET" ] && kr_images=$(kr_limit 4 ctr -a "$KR_SOCKET" -n k8s.io images ls -q) ;;
+    docker) [ -n "$APISERVER_MANIFEST" ] && kr_images=$(kr_limit 3 docker images --format '{{.Repository}}:{{.Tag}}') ;;
+    *) false ;;
+  esac 2>/dev/null || return 0
+  [ "$KR_RUNTIME:$kr_images" != containerd: ] || kr_val images none
+  kr_text plane_images "$(printf '%s\n' "$kr_images" |
+    sed -n -E -e 's|.*/||' -e '/^(etcd|kube-(apiserver|controller-manager|scheduler)):/p')"
 }
 
 # kr_runtime_idle: a containerd without any container of Kubernetes could be given a new store.

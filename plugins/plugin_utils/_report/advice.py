@@ -66,6 +66,7 @@ _ADVICE = {
         "give the run a backup, or join it again with what this prints on a working control plane node",
         "kubeadm token create --print-join-command",
     ),
+    "kubelet.upgrade_unfinished": Advice("finish the upgrade with the command above", "kubeadm version"),
     "kubelet.version_too_new": Advice("install the kubelet of the control plane's version", "kubelet --version"),
     "kubelet.drop_in_missing": Advice("install the package kubeadm again", "systemctl cat kubelet"),
     "kubelet.restart_unsafe": Advice("install the package kubeadm again", "systemctl cat kubelet"),

@@ -76,12 +76,18 @@ def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
     peers = [m for m in cluster.masters if m is not node]
     members = [own_manifests(m).get("etcd") for m in peers if set(versions(m).values()) == set(found.values())]
     older = [pod for pod in members if pod and "etcd" in own and () < _version(pod) < _version(own["etcd"])]
-    is_ahead = older and len(older) == len(peers) and own["etcd"].image in _missing_images(node)
+    is_ahead = older and len(older) == len(peers) and _lacks_image(node, "etcd")
     return {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if is_ahead else {}
 
 
-def _missing_images(node: Node) -> tuple[str, ...]:
-    return node.kubelet.needs.missing_images if node.kubelet is not None else ()
+def _lacks_image(node: Node, component: str) -> bool:
+    """By the kubelet's errors, or by the runtime's list, which has neither digests nor images of other names."""
+    pod, listed = own_manifests(node)[component], node.runtime.plane_images if node.runtime is not None else None
+    if node.kubelet is not None and pod.image in node.kubelet.needs.missing_images:
+        return True
+    name = pod.image.rpartition("/")[2]
+    would_be_listed = name == f"{component}:{_tag(pod)}"
+    return listed is not None and would_be_listed and name not in listed and component not in running(node)
 
 
 def tag_of(version: tuple[int, ...]) -> str:
@@ -90,9 +96,9 @@ def tag_of(version: tuple[int, ...]) -> str:
 
 
 def not_started(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """The upgraded components, if the kubelet cannot get the image of any of them."""
-    newer, own = tuple(upgraded(node, cluster)), own_manifests(node)
-    return newer if all(own[name].image in _missing_images(node) for name in newer) else ()
+    """The upgraded components, if the node has the image of none of them."""
+    newer = tuple(upgraded(node, cluster))
+    return newer if all(_lacks_image(node, name) for name in newer) else ()
 
 
 def running(node: Node) -> frozenset[str]:

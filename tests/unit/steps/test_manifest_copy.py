@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import stat
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -14,6 +15,7 @@ import yaml
 from builders.captured import captured, changed
 from builders.judged import judge
 from builders.parsed import parsed_etcd
+from builders.probe_functions import probe_section
 from builders.small_steps import AT_ONCE, Machine
 from builders.work import Work
 
@@ -22,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import PodNeeds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import parse as parse_runtime
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
@@ -150,6 +153,30 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
         is_missing,
     )
     assert [step.kind for step in plan(cluster, findings)[0]] == planned
+
+
+@pytest.mark.parametrize("runtime", ["containerd", "docker"])
+@pytest.mark.parametrize(
+    ("digest", "listing", "is_undone"),
+    [
+        ("", "echo r:5000/kube-apiserver:v1.36.3", True),
+        ("", "echo r:5000/kube-apiserver:v1.36.10", False),
+        ("", "false", False),
+        ("@sha256:ab", "echo r:5000/kube-apiserver@sha256:ab", False),
+    ],
+)
+def test_an_upgrade_is_undone_while_its_pull_hangs(shell, tmp_path, runtime, digest, listing, is_undone) -> None:
+    os.mknod(tmp_path / "socket", stat.S_IFSOCK)
+    script = f"""KR_RUNTIME={runtime} kr_state_of=active KR_SOCKET={tmp_path}/socket ETCD_MANIFEST= APISERVER_MANIFEST=/a
+        kr_since() {{ :; }}; kr_is_new() {{ false; }}; kr_find_own() {{ false; }}; kr_limit() {{ {listing}; }}
+        kr_val kind {runtime}; kr_runtime_store"""
+    listed = parse_runtime(probe_section(shell, script)).plane_images
+    cluster = changed(captured("current", "healthy"), "m2", "runtime", plane_images=listed)
+    image, pods = f"r:5000/kube-apiserver:v1.36.10{digest}", facts_of(cluster.node("m2"), KubeletFacts).pods
+    pods = tuple(replace(pod, image=image) if "apiserver" in pod.path else pod for pod in pods)
+    cluster = changed(cluster, "m2", "apiserver", started=0, listening=False, readyz=0)
+    cluster = replace(changed(cluster, "m2", "kubelet", pods=pods), allow=frozenset(["kubelet.upgrade_undo"]))
+    assert ("upgrade_undo" in [step.kind for step in plan(cluster, judge(cluster)[0])[0]]) is is_undone
 
 
 @pytest.mark.parametrize(
