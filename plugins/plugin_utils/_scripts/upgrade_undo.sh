@@ -18,12 +18,23 @@ kr_upgrade_rows() {
   done || exit $?
 }
 
+# kr_upgrade_is_old: the process that kr_since found is older than the manifest.
+kr_upgrade_is_old() { [ "$KR_SINCE" -lt "$(stat -c %Z "$KR_PATH")" ]; }
+kr_upgrade_old_has_ended() { ! kr_since "${KR_NAME%.yaml}" || ! kr_upgrade_is_old; }
+
 kr_upgrade_check() {
   [ -n "$KR_SAVED" ] || kr_refuse no_backup "kubeadm has no backup of $KR_NAME with $kr_old in $KR_ARG_CONF_DIR/tmp"
-  ! kr_since "${KR_NAME%.yaml}" || kr_refuse changed "${KR_NAME%.yaml} is running by now: finish the upgrade"
+  ! kr_since "${KR_NAME%.yaml}" || kr_upgrade_is_old ||
+    kr_refuse changed "${KR_NAME%.yaml} is running by now: finish the upgrade"
 }
 
-kr_upgrade_keep() { kr_upgrade_check; kr_backup "$KR_PATH"; }
+kr_upgrade_keep() {
+  # An API server that no longer listens takes up to a minute to end, and would be taken for the restored one.
+  kr_wait 90 "the old ${KR_NAME%.yaml} to end" kr_upgrade_old_has_ended ||
+    kr_refuse changed "the kubelet has not stopped the old ${KR_NAME%.yaml}"
+  kr_upgrade_check
+  kr_backup "$KR_PATH"
+}
 
 kr_upgrade_back() {
   kr_put_manifest "$KR_PATH" 600 root:root <"$KR_SAVED"

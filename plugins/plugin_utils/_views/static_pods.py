@@ -87,7 +87,9 @@ def _lacks_image(node: Node, component: str) -> bool:
         return True
     name = pod.image.rpartition("/")[2]
     would_be_listed = name == f"{component}:{_tag(pod)}"
-    return listed is not None and would_be_listed and name not in listed and component not in running(node)
+    is_ending = component == "kube-apiserver" and node.apiserver is not None and not node.apiserver.listening
+    is_down = is_ending or component not in running(node)
+    return listed is not None and would_be_listed and name not in listed and is_down
 
 
 def tag_of(version: tuple[int, ...]) -> str:

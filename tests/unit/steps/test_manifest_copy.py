@@ -174,7 +174,7 @@ def test_an_upgrade_is_undone_while_its_pull_hangs(shell, tmp_path, runtime, dig
     cluster = changed(captured("current", "healthy"), "m2", "runtime", plane_images=listed)
     image, pods = f"r:5000/kube-apiserver:v1.36.10{digest}", facts_of(cluster.node("m2"), KubeletFacts).pods
     pods = tuple(replace(pod, image=image) if "apiserver" in pod.path else pod for pod in pods)
-    cluster = changed(cluster, "m2", "apiserver", started=0, listening=False, readyz=0)
+    cluster = changed(cluster, "m2", "apiserver", listening=False, readyz=0)  # the old process has not ended yet
     cluster = replace(changed(cluster, "m2", "kubelet", pods=pods), allow=frozenset(["kubelet.upgrade_undo"]))
     assert ("upgrade_undo" in [step.kind for step in plan(cluster, judge(cluster)[0])[0]]) is is_undone
 
@@ -220,7 +220,14 @@ def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
 
 @pytest.mark.needs("root")
 @pytest.mark.parametrize(
-    ("saved", "runs", "result"), [("v1", "false", "2"), ("v0", "false", "no_backup"), ("v1", "true", "changed")]
+    ("saved", "runs", "result"),
+    [
+        ("v1", "false", "2"),
+        ("v0", "false", "no_backup"),
+        ("v1", "KR_SINCE=$(date +%s)", "changed"),
+        ("v1", "KR_SINCE=1", "changed"),
+        ("v1", 'KR_SINCE=1; [ -z "${waited:-}" ]', "2"),
+    ],
 )
 def test_the_newest_backup_of_that_version_comes_back(
     shell: list[str], tmp_path: Path, saved: str, runs: str, result: str
@@ -231,7 +238,7 @@ def test_the_newest_backup_of_that_version_comes_back(
     ):
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / manifest.name).write_text(f"  - image: 'r/s:{tag}'\n{number}")
-    asked = f"kr_since() {{ {runs}; }}\nkr_wait() {{ :; }}"
+    asked = f"kr_since() {{ {runs}; }}\nkr_wait() {{ waited=yes; case $2 in *end) $3 ;; esac; }}"
     answer = Machine(tmp_path, shell).run("api.sh upgrade_undo.sh", asked, rows=f"r/s:v2|r/s:v1|{manifest}")
     assert (answer.refused[0] if answer.refused else manifest.read_text()[-1]) == result
     assert manifest.read_text().endswith("0") == bool(answer.refused)
