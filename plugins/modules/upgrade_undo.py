@@ -9,9 +9,10 @@ module: upgrade_undo
 short_description: Restore the manifests from before an interrupted upgrade
 version_added: 1.0.0
 description:
-  - Only for components whose new image is not on the node, so that the new version has never run there. The manifests come from
-    the newest C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade
-    has got no further, and all other members have the old version.
+  - Only for components whose new image is not on the node, so that the new version has never run there. That does not follow if
+    other images of the control plane are missing as well. The manifests come from the newest C(tmp/kubeadm-backup-manifests-*)
+    that has the version of the other components. etcd is only changed if the upgrade has got no further, and all other members
+    have the old version.
   - Needs the consent C(kubelet.upgrade_undo).
 options:
   allow:

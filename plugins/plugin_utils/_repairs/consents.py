@@ -121,7 +121,7 @@ CONSENTS: dict[str, str] = {
     "kubelet.manifest_shadowed": (
         "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take effect for the first time"
     ),
-    "kubelet.upgrade_undo": "restore the manifests from before a `kubeadm upgrade` whose new images are not on the node",
+    "kubelet.upgrade_undo": "restore the manifests from before a `kubeadm upgrade` if only its new images are missing",
     "kubelet.cgroup_outdated": (
         "let a kubelet of version 1.35 or newer run on a machine with cgroup v1, which a future version will not support"
     ),

@@ -144,7 +144,8 @@ register(
         undo=Undoing("if_named", "the component would not start", stops=True),
         doc="""Restore the manifests from before an interrupted upgrade.
 
-Only for components whose new image is not on the node, so that the new version has never run there. The manifests come from the newest
+Only for components whose new image is not on the node, so that the new version has never run there. That does not follow if other
+images of the control plane are missing as well. The manifests come from the newest
 C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade has got no further,
 and all other members have the old version.
 

@@ -76,20 +76,34 @@ def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
     peers = [m for m in cluster.masters if m is not node]
     members = [own_manifests(m).get("etcd") for m in peers if set(versions(m).values()) == set(found.values())]
     older = [pod for pod in members if pod and "etcd" in own and () < _version(pod) < _version(own["etcd"])]
-    is_ahead = older and len(older) == len(peers) and _lacks_image(node, "etcd")
-    return {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if is_ahead else {}
+    ahead = {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if older and len(older) == len(peers) else {}
+    return ahead if _has_never_run(node, ahead) else {}
+
+
+def _has_never_run(node: Node, newer: dict[str, tuple[str, str]]) -> bool:
+    """The node lacks the new images, and only those. If it has lost its images, they may have run before."""
+    own = own_manifests(node)
+    if {name for name in own if _lacks_image(node, name)} != set(newer):
+        return False
+    return not any(_is_unlisted(node, name, old) for name, (old, _) in newer.items())
+
+
+def _is_unlisted(node: Node, component: str, tag: str) -> bool:
+    """By the runtime's list of images, which has neither digests nor images of other names."""
+    pod, listed = own_manifests(node)[component], node.runtime.plane_images if node.runtime is not None else None
+    would_be_listed = pod.image.rpartition("/")[2] == f"{component}:{_tag(pod)}"
+    return listed is not None and would_be_listed and f"{component}:{tag}" not in listed
 
 
 def _lacks_image(node: Node, component: str) -> bool:
-    """By the kubelet's errors, or by the runtime's list, which has neither digests nor images of other names."""
-    pod, listed = own_manifests(node)[component], node.runtime.plane_images if node.runtime is not None else None
+    pod = own_manifests(node)[component]
     if node.kubelet is not None and pod.image in node.kubelet.needs.missing_images:
         return True
-    name = pod.image.rpartition("/")[2]
-    would_be_listed = name == f"{component}:{_tag(pod)}"
+    if {"etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, node.controllers) is None:
+        return False
     is_ending = component == "kube-apiserver" and node.apiserver is not None and not node.apiserver.listening
     is_down = is_ending or component not in running(node)
-    return listed is not None and would_be_listed and name not in listed and is_down
+    return is_down and _is_unlisted(node, component, _tag(pod))
 
 
 def tag_of(version: tuple[int, ...]) -> str:
@@ -98,9 +112,9 @@ def tag_of(version: tuple[int, ...]) -> str:
 
 
 def not_started(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """The upgraded components, if the node has the image of none of them."""
-    newer = tuple(upgraded(node, cluster))
-    return newer if all(_lacks_image(node, name) for name in newer) else ()
+    """The upgraded components, if none of them has run in its new version."""
+    newer = upgraded(node, cluster)
+    return tuple(newer) if _has_never_run(node, newer) else ()
 
 
 def running(node: Node) -> frozenset[str]:

@@ -162,6 +162,7 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
         ("", "echo r:5000/kube-apiserver:v1.36.3", True),
         ("", "echo r:5000/kube-apiserver:v1.36.10", False),
         ("", "false", False),
+        ("", "echo r:5000/pause:3.10", False),
         ("@sha256:ab", "echo r:5000/kube-apiserver@sha256:ab", False),
     ],
 )
@@ -197,6 +198,18 @@ def test_an_upgrade_of_etcd_or_of_a_vendors_images_is_undone(component: str, old
     assert step.args["rows"] == [f"{image}|registry.k8s.io/{component}:{old}|{FOLDER}/{component}.yaml"]
     runs = changed(cluster, "m2", "kubelet", needs=PodNeeds())
     assert [f.code for f in judge(runs)[0]] == ["kubelet.upgrade_unfinished"] * (component != "etcd")
+
+
+@pytest.mark.parametrize("listed", [(), None])
+@pytest.mark.parametrize(("component", "new"), [("etcd", "3.7.1-0"), ("kube-scheduler", "v1.36.4")])
+def test_a_node_that_has_lost_its_images_is_not_downgraded(component, new, listed) -> None:
+    cluster, image = captured("current", "healthy"), f"registry.k8s.io/{component}:{new}"
+    pods = facts_of(cluster.node("m2"), KubeletFacts).pods
+    pods = tuple(replace(pod, image=image) if component in pod.path else pod for pod in pods)
+    needs = PodNeeds(errors=tuple(f'Back-off pulling image "{pod.image}": ImagePullBackOff' for pod in pods))
+    cluster = changed(changed(cluster, "m2", "kubelet", pods=pods, needs=needs), "m2", "runtime", plane_images=listed)
+    cluster = replace(cluster, allow=frozenset(["kubelet.upgrade_undo"]))
+    assert "upgrade_undo" not in [step.kind for step in plan(cluster, judge(cluster)[0])[0]]
 
 
 @pytest.mark.parametrize("ending", [".yaml.bak2", ".yaml.20240101", ".yaml-backup", "_bak.yaml"])
