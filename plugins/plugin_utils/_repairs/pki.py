@@ -212,7 +212,7 @@ def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
             cert,
             state="ok",
             key_state="ok",
-            not_before=ends - YEAR - timedelta(days=1),
+            not_before=ends - timedelta(days=args["days"] + 1),
             not_after=ends,
             sha256="",
             sans=(*cert.sans, *args["added"].get(cert.name, ())),

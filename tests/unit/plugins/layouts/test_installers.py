@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import rbac
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import common_server
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swaps_of
 
@@ -51,6 +52,8 @@ def test_a_successor_lives_as_long_unless_its_ca_ends_earlier(years, days, is_ku
     cluster = with_cert(HEALTHY, "m1", "apiserver", not_after=ends, not_before=ends - timedelta(days=365 * years))
     args = step(cluster, "certs_renew").args
     assert (int(args["rows"][0].rpartition("|")[2]), bool(args["command"])) == (days, is_kubeadm)
+    predicted = KINDS["certs_renew"].effect(cluster.node("m1"), args).pki.cert("apiserver")
+    assert predicted.not_before <= cluster.now < predicted.not_after
 
 
 def test_a_certificate_that_kubeadm_dated_back_to_its_ca_had_a_year():
