@@ -247,7 +247,8 @@ kr_section_etcd() {
     [ "$kr_how" != healthy ] || { kr_etcd_hashes; kr_etcd_newest; }
   fi
   case $KR_ETCD_SAID in *'curl: (7)'*) ;; *) kr_etcd_peers "$kr_how" ;; esac
-  [ "$kr_how" = healthy ] || { kr_etcd_logs; kr_etcd_blocked; }
+  # Questions that got no answer have used up most of the time.
+  [ "$kr_how" = healthy ] || { kr_progress; kr_etcd_logs; kr_etcd_blocked; }
   [ "$kr_how" = healthy ] || kr_ending words etcd "$ETCD_UNIT" "$ETCD_TEXT" ${ETCD_MANIFEST:+"$ETCD_MANIFEST"}
   [ "$kr_how$kr_db_state" != unhealthyok ] || kr_val db_revision "$(kr_etcd_revision "$kr_db")"
   # Before the end of the WAL is read, which is never behind it in a member that works.
@@ -255,7 +256,10 @@ kr_section_etcd() {
     unhealthyok:*'failed to publish local member'* | unhealthyok:*'publish error'*)
       kr_val db_index "$(kr_etcd_index "$kr_db")" ;;
   esac
-  [ "$kr_how$kr_wal_state" != unhealthyok ] || kr_val position "$(kr_etcd_position "$kr_wal")"
+  if [ "$kr_how$kr_wal_state" = unhealthyok ]; then
+    kr_progress # it reads 64 MB, on a node that crash loops keep busy
+    kr_val position "$(kr_etcd_position "$kr_wal")"
+  fi
   [ "$kr_how$KR_SET_SNAPSHOT" = healthy ] || kr_etcd_snapshots
   return 0
 }

@@ -142,7 +142,7 @@ kr_etcd_index() {
 kr_etcd_position() {
   for kr_newest_wal in "$1"/*.wal; do :; done
   [ -f "$kr_newest_wal" ] || return 0
-  { kr_limit 3 tr -d '\000' <"$kr_newest_wal" || printf '\000'; } | tail -c 32768 | od -An -v -tu1 | awk '
+  { kr_limit 12 tr -d '\000' <"$kr_newest_wal" || printf '\000'; } | tail -c 32768 | od -An -v -tu1 | awk '
     function field(tag,   sum, unit) {
       if (byte[at++] != tag) wrong = 1
       for (unit = 1; byte[at] > 127; unit *= 128) sum += (byte[at++] - 128) * unit

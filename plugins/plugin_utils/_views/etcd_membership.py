@@ -191,22 +191,24 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
         return Condition(node, "empty" if nothing else "unusable", evidence, disposable=nothing and not away)
     if facts.linearizable:
         return _answering(node, facts, cluster)
-    if _has_begun_anew(node, facts, cluster):
-        away = elsewhere(node, facts)
-        line = f"it was started on an empty directory: its database is blank, and its log ends at {facts.wal_end}"
-        return Condition(node, "empty", (line, *away), disposable=not away)
-    return _by_words(node, facts, cluster)
+    return _begun_anew(node, facts, cluster) or _by_words(node, facts, cluster)
 
 
-def _has_begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> bool:
+def _begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition | None:
     """With the state "new" and a list of all members, it only has their entries in its log. If the others were once restored from a
     snapshot, they would send it just the changes since then.
     """
     listed = len(initial_members(facts.initial_cluster))
-    if facts.wal_end is None or facts.initial_state == "existing" or not is_blank(facts):
-        return False
-    is_new = listed > 1 and 0 < facts.wal_end.index <= listed
-    return is_new and any(_holds_data(n, False) for n in cluster.etcd_hosts if n.name != node.name)
+    if listed <= 1 or facts.initial_state == "existing" or not is_blank(facts):
+        return None
+    if not any(_holds_data(n, False) for n in cluster.etcd_hosts if n.name != node.name):
+        return None
+    if facts.wal_end is None:
+        line = f"its database is blank, and the end of its log in {facts.wal_dir} could not be read"
+        return Condition(node, "unknown", (line,)) if _by_words(node, facts, cluster).state == "good" else None
+    away = elsewhere(node, facts)
+    line = f"it was started on an empty directory: its database is blank, and its log ends at {facts.wal_end}"
+    return Condition(node, "empty", (line, *away), disposable=not away) if 0 < facts.wal_end.index <= listed else None
 
 
 def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:

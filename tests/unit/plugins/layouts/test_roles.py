@@ -14,6 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_con
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import observe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_quorum import _strangers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import inventory, machines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import quorum
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 SERVERS = tuple(url(n).replace("2380", "2379") for n in (1, 2, 3))
@@ -69,6 +70,11 @@ def test_a_lost_member_on_an_etcd_host_is_replaced():
 def test_a_member_that_systemd_has_started_on_an_empty_directory_is_still_lost(last, steps):
     anew = facts(2, **SILENT, **{**OF_ALL, "initial_state": "new"}, db_used=20480, wal_end=Position(1, last, last))
     assert kinds(decide(external(facts(1), anew, facts(3)))[1]) == steps
+
+
+def test_a_blank_member_whose_log_is_unread_does_not_count_as_usable():
+    anew = facts(2, **SILENT, **{**OF_ALL, "initial_state": "new"}, db_used=20480)
+    assert quorum(external(facts(1), anew, facts(3))).good == ("e1", "e3")
 
 
 @pytest.mark.parametrize("group", ["etcd", "workers"])
