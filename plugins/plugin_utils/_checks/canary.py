@@ -28,7 +28,7 @@ _NO_START = (
 )
 _NO_NETWORK = (
     *("host.ip_forward_off", "host.bridge_unfiltered", "kubelet.network_differs", "addon.missing@any"),
-    *("addon.proxy_server_unreachable@any", "addon.not_ready@any", "node.not_ready@any"),
+    *("addon.proxy_server_unreachable@any", "addon.not_ready@any", "node.not_ready@any", "runtime.image_missing@any"),
 )
 
 

@@ -44,12 +44,12 @@ _FEW = 3  # free addresses; a pod that is replaced needs a second one for a mome
 )
 def _images(node: Node, cluster: Cluster) -> Verdict:
     """A static pod of the control plane, kube-proxy or the network plugin does not start, because its image or the pause image was
-    removed from the node, and no registry answers. Also if containerd has lost all images.
+    removed from the node, and no registry answers. Also for CoreDNS if none of its pods is ready, and if containerd has lost all images.
 
     Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
     """
     needs = facts_of(node, KubeletFacts).needs
-    images = missing_images(node)
+    images = missing_images(node, cluster)
     if not images and node.runtime is not None and node.runtime.lost_images:
         summary = "containerd has no images any more, so no pod starts unless a registry answers"
         return Found("critical", summary, ("ctr -n k8s.io images ls: empty",), settling=True)
@@ -58,7 +58,7 @@ def _images(node: Node, cluster: Cluster) -> Verdict:
     names = " and ".join(images)
     whose = "static pods of the control plane" if needs.errors else "pods"
     summary = f"{names} cannot be pulled, so that {whose} do not start"
-    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node))
+    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node, cluster))
 
 
 @check("runtime.copy_unfinished", needs=("host",))

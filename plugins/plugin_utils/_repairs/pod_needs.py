@@ -66,7 +66,7 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     if runtime is None or not abilities(runtime.kind).handles_images:
         raise Refuse("images can only be copied between nodes with containerd, CRI-O or Docker")
     plan_own_start(node, cluster, ())  # the kubelet is restarted
-    images = list(missing_images(node))
+    images = list(missing_images(node, cluster))
     damaged = list(damaged_images(node))
     names = briefly([*damaged, *images]) or "the images of kube-system"
     peers = image_donors(node, cluster)

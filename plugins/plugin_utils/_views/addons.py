@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import begins_anew
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
@@ -19,6 +20,7 @@ __all__ = [
     "kubelet_has_run_long",
     "lacks_proxy",
     "restorable",
+    "unserved",
     "without_workload",
 ]
 
@@ -51,12 +53,22 @@ def kubelet_has_run_long(node: Node) -> bool:
     return node.kubelet is not None and (node.kubelet.active_for or 0) > STARTING
 
 
+@once
+def unserved(cluster: Cluster) -> frozenset[str]:
+    """The essential add-ons of which no pod is ready."""
+    return frozenset(each.name for each in _essential(cluster) if not each.ready)
+
+
+def _essential(cluster: Cluster) -> list[Workload]:
+    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    return [each for each in workloads if each.wanted and each.name in ESSENTIAL]
+
+
 def awaited(cluster: Cluster) -> list[str]:
     """API paths of the essential add-ons that a run waits for after its repairs: otherwise it would report them while they start."""
     if not has_run_long(cluster) or not all(node.reachable for node in cluster.nodes):
         return []
-    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
-    paths = {f"{each.kind.lower()}s/{each.name}" for each in workloads if each.wanted and each.name in ESSENTIAL}
+    paths = {f"{each.kind.lower()}s/{each.name}" for each in _essential(cluster)}
     return [f"/apis/apps/v1/namespaces/kube-system/{path}" for path in sorted(paths)]
 
 

@@ -67,7 +67,7 @@ def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
     return (f"the kubelet: {excerpt(said)}",) if said else ()
 
 
-def missing_images(node: Node) -> tuple[str, ...]:
+def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:
     """Those that cannot be pulled. The log may be older than a manifest, which names another version by now."""
     kubelet = facts_of(node, KubeletFacts)
     named = [pod.image.rpartition("/")[2] for pod in kubelet.pods]
@@ -78,7 +78,7 @@ def missing_images(node: Node) -> tuple[str, ...]:
         return bool(versions) and not any(re.search(rf":{re.escape(each)}(?![\w.-])", line) for each in versions)
 
     errors = tuple(line for line in kubelet.needs.errors if not is_obsolete(line))
-    return replace(kubelet.needs, errors=(*errors, *essential_errors(node))).missing_images
+    return replace(kubelet.needs, errors=(*errors, *essential_errors(node, cluster))).missing_images
 
 
 def resolver_stopped(node: Node) -> bool:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods, StartError, WaitingPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import STARTING
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import STARTING, unserved
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__ = ["Obstacle", "essential_down", "essential_errors", "obstacles", "pods_of", "unexplained"]
@@ -147,10 +147,13 @@ def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
     return found
 
 
-def essential_errors(node: Node) -> tuple[str, ...]:
-    """Why they do not start, in the words of the kubelet."""
+def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:
+    """Why they do not start, in the words of the kubelet. Also for the pods of CoreDNS, unless another one is ready."""
+    pods = pods_of(node)
+    failing = {each.pod for each in pods.failing if each.pod.startswith("kube-system/")}
     down = {pod.name for pod, __ in essential_down(node)}
-    return tuple(each.said for each in pods_of(node).errors if each.pod in down)
+    down |= {pod.name for pod in pods.waiting if pod.name in failing and _workload(pod) in unserved(cluster)}
+    return tuple(each.said for each in pods.errors if each.pod in down)
 
 
 def _effect(pod: WaitingPod) -> str:

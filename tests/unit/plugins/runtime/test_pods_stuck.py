@@ -11,6 +11,7 @@ from builders.judged import judge
 from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pod_needs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Workload
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
@@ -102,3 +103,27 @@ def test_the_image_of_an_essential_pod_is_copied(said: str, owner: str, copied: 
     findings, _ = judge(subject)
     assert [f.code for f in findings if not f.cause] == ["runtime.image_missing"] * len(copied)
     assert [step.args["images"] for step in plan(subject, findings)[0]] == copied
+
+
+@pytest.mark.parametrize(
+    ("space", "name", "ready", "is_copied"),
+    [
+        ("kube-system", "coredns", 0, True),
+        ("kube-system", "kube-dns", 0, True),
+        ("kube-system", "coredns", 1, False),  # such as a rollout that is stuck
+        ("kube-system", "coredns-autoscaler", 0, False),
+        ("shop", "coredns", 0, False),
+    ],
+)
+def test_the_image_of_the_name_server_is_copied_if_none_is_ready(space, name, ready, is_copied) -> None:
+    pod = WaitingPod(f"{space}/{name}-589f44dc88-s6gxz", "ImagePullBackOff", 400, f"ReplicaSet/{name}-589f44dc88")
+    error = StartError(pod.name, "image", 'Back-off pulling image "r.io/dns:1": dial tcp', 2, 14, 1)
+    subject = with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,)))
+    for master in subject.masters:
+        workloads = (Workload("DaemonSet", "kube-proxy", 4, 4), Workload("Deployment", name, wanted=2, ready=ready))
+        subject = changed(subject, master.name, "controllers", workloads=workloads)
+    findings, _ = judge(subject)
+    copies = [step.args["images"] for step in plan(subject, findings)[0] if step.kind == "image_copy"]
+    assert copies == [["r.io/dns:1"]] * is_copied
+    if is_copied:
+        assert [(f.code, f.evidence) for f in findings if not f.cause] == [("runtime.image_missing", (error.said,))]
