@@ -105,7 +105,8 @@ kr_start_errors() {
       sub(/^\\?"/, "", text); sub(/\\?"\]?$/, "", text); sub(/\\?", failed to \\?".* with [A-Za-z]+: .*/, "", text)
       if (why ~ /PodSandboxError$/) note(pod, "sandbox", text)
       else if (why ~ /Image/) note(pod, "image", text)
-      else if (why == "CrashLoopBackOff" && pod in steps && steps[pod] == "container") return
+      # Between its attempts, the kubelet names the back-off of the container that exited last.
+      else if (why == "CrashLoopBackOff" && pod in steps && steps[pod] ~ /container|image/) return
       else if (why !~ /^(Create|Run)ContainerError$/) note(pod, "own", "")
       else if (text ~ /container process.*exec|executable file `|nvironment variable|hook/) note(pod, "own", "")
       else note(pod, "container", text)

@@ -150,9 +150,11 @@ def essential_down(node: Node) -> list[tuple[WaitingPod, str]]:
 def essential_errors(node: Node, cluster: Cluster) -> tuple[str, ...]:
     """Why they do not start, in the words of the kubelet. Also for the pods of CoreDNS, unless another one is ready."""
     pods = pods_of(node)
-    failing = {each.pod for each in pods.failing if each.pod.startswith("kube-system/")}
-    down = {pod.name for pod, __ in essential_down(node)}
-    down |= {pod.name for pod in pods.waiting if pod.name in failing and _workload(pod) in unserved(cluster)}
+    failing = {each.pod for each in pods.failing}
+    # One that crashes may have got past an error that was not repeated.
+    down = {pod.name for pod, __ in essential_down(node) if pod.name in failing or "CrashLoopBackOff" not in pod.status}
+    system = (pod for pod in pods.waiting if pod.name in failing and pod.name.startswith("kube-system/"))
+    down |= {pod.name for pod in system if _workload(pod) in unserved(cluster)}
     return tuple(each.said for each in pods.errors if each.pod in down)
 
 

@@ -113,3 +113,12 @@ def test_the_image_is_known_although_dockers_last_error_does_not_name_it(shell, 
         *(f'2026-12-30T20:46:{second}+0000 {start} ErrImagePull: "{last}"' for second in (34, 46)),
     ]
     assert [each.said for each in probed(shell, tmp_path, record)[0].errors] == [kept]
+
+
+def test_the_back_off_of_an_exited_container_does_not_hide_its_missing_image(shell, tmp_path):
+    record = recorded("network-plugin")
+    start = 'w1 kubelet[74]: E1230 20:46:20.2 74 pod_workers.go:1338] "Error syncing pod, skipping" err="x with'
+    said = ("ErrImagePull: no registry", "CrashLoopBackOff: back-off 20s restarting failed container") * 2
+    record["journal"] = [f'2026-12-30T20:46:{n}0+0000 {start} {each}" pod="shop/a"' for n, each in enumerate(said)]
+    (error,) = probed(shell, tmp_path, record)[0].errors
+    assert (error.step, error.said, error.count) == ("image", "no registry", 2)

@@ -127,3 +127,11 @@ def test_the_image_of_the_name_server_is_copied_if_none_is_ready(space, name, re
     assert copies == [["r.io/dns:1"]] * is_copied
     if is_copied:
         assert [(f.code, f.evidence) for f in findings if not f.cause] == [("runtime.image_missing", (error.said,))]
+
+
+@pytest.mark.parametrize(("count", "cause"), [(1, "node.essential_pod_down"), (3, "runtime.image_missing")])
+def test_a_pull_that_failed_once_is_not_why_a_pod_crashes(count, cause) -> None:
+    pod = WaitingPod("kube-system/a-1", "CrashLoopBackOff", 400, "DaemonSet/kube-proxy")
+    error = StartError(pod.name, "image", 'failed to pull image "r.io/a:1": dial tcp', count, 60 * count, 60)
+    findings, _ = judge(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))
+    assert [f.code for f in findings if not f.cause] == [cause]
