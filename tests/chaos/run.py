@@ -82,7 +82,7 @@ def played(seed: int, keep: bool = False) -> Outcome:
                 allowed = replace(story, allow=asked_for(play(story, "diagnose", "diagnosis")))
                 when = disturbed(allowed, drawn, event)
                 runs, consents = repaired(allowed)
-                result = result_of(runs[-1], _named(drawn))
+                result = result_of(story, runs[-1], _named(drawn))
                 left = tuple(f"{code}@{host}" for code, host in roots(runs[-1]))
             except subprocess.TimeoutExpired as hung:
                 print(hung)

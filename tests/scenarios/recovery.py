@@ -8,7 +8,8 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
 
-from scenarios.nodes import forget
+from kr_lab.state import load
+from scenarios.nodes import forget, succeeds
 from scenarios.runs import Run, lab, lab_up, play
 from scenarios.story import Story
 
@@ -16,6 +17,11 @@ __all__ = ["KEPT", "asked_for", "ends_well", "is_kept", "on_a_lab", "repaired", 
 
 KEPT = {True: "kept", False: "LOST", None: "not readable"}  # is_kept in a table
 _CORRUPTED = "host.filesystem_corrupted"  # it needs fsck
+# A run only warns of add-ons in their first five minutes, so its exit code does not show that they work.
+_ADDONS_RUN = """
+k='kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system'
+$k rollout status daemonset kube-proxy --timeout=330s && $k wait deployment coredns --for=condition=Available --timeout=330s
+"""
 
 
 @contextmanager
@@ -88,10 +94,12 @@ def roots(run: Run) -> list[tuple[str, str]]:
     return [(f["code"], f["host"]) for f in run.report["findings"] if f["severity"] == "critical" and not f["cause"]]
 
 
-def result_of(run: Run, manual: Collection[str] = ()) -> str:
+def result_of(story: Story, run: Run, manual: Collection[str] = ()) -> str:
     """healthy | refused: each root cause that is left has a refusal, or is one of these codes and has no repair | unexplained."""
     if not run.rc:
-        return "healthy"
+        forget(story)  # m1 may have been rebooted
+        has_addons = load(story.lab).runtime != "docker"
+        return "unexplained" if has_addons and not succeeds(story, "m1", _ADDONS_RUN) else "healthy"
     refusals = (*run.report["refused"], *(step for step in run.report["done"] if step["state"] == "refused"))
     refused = {(code, each["host"]) for each in refusals for code in each["codes"]}
     manual = {*manual, _CORRUPTED}

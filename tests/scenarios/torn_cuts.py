@@ -13,7 +13,7 @@ import random
 import time
 from dataclasses import dataclass
 
-from scenarios.nodes import ask, forget, put, succeeds
+from scenarios.nodes import ask, forget, put
 from scenarios.recovery import KEPT, is_kept, on_a_lab, repaired, result_of, roots
 from scenarios.runs import Run, lab
 from scenarios.story import Story
@@ -21,11 +21,6 @@ from scenarios.story import Story
 __all__ = ["Cut", "played"]
 
 _RUNS = 8  # of the repair: each damaged layer hides the next one, and may need a consent
-# A run only warns of add-ons in their first five minutes, so its exit code does not show that they work. The profile legacy has none.
-_ADDONS_RUN = """
-k='kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system'
-$k rollout status daemonset kube-proxy --timeout=330s && $k wait deployment coredns --for=condition=Available --timeout=330s
-"""
 _LOAD = """
 k='kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=10s -n load'
 $k create namespace load
@@ -68,12 +63,9 @@ def played(profile: str, seed: int, masters: int = 3, keep: bool = False) -> Cut
     """On a lab of its own. keep: a result that is not healthy is printed and ends the program, and its lab stays up."""
     story = Story(f"torn-{profile}-{masters}-{seed}", "", profile, topology=f"{masters}+1")
     with on_a_lab(story, keep) as data:
-        has_addons = succeeds(story, "m1", _ADDONS_RUN)
         nodes = _cut(story, random.Random(seed))
         runs, consents = repaired(story, _RUNS)
-        result = result_of(runs[-1])
-        if result == "healthy" and has_addons and not succeeds(story, "m1", _ADDONS_RUN):
-            result = "unexplained"
+        result = result_of(story, runs[-1])
         cut = Cut(profile, masters, seed, nodes, _found(runs), len(runs), consents, result, is_kept(story, data))
         if keep and result != "healthy":
             raise SystemExit(cut.row())
