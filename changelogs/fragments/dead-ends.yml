@@ -12,6 +12,7 @@ minor_changes:
   - A Docker that hangs at its start or starts no container because of its database of networks is repaired, and so is one that has lost a
     layer of an image or of a container. A failing file system is named as the cause of pods that do not start.
   - The image of kube-proxy, CoreDNS or the network plugin is copied from another node if it cannot be pulled.
+  - The kubelet's record of an interrupted pull does not block a copied image.
   - The Python package google-crc32c is a new dependency.
 bugfixes:
   - An etcd member whose write-ahead log or database has a record that cannot be decoded counts as one with lost data, and so does an only

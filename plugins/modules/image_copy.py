@@ -16,6 +16,8 @@ description:
     on the node; not while a container of it is running. A damaged layer that other images share is not replaced.
   - If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to
     C(kuberevive-RUN) in its directory.
+  - After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record of that
+    pull is moved to the run directory, unless it names credentials.
   - Restarts the kubelet, because it would wait up to five minutes before it tried again.
 options:
   allow:

@@ -21,6 +21,7 @@ EVENTS = (
 )
 LEFT_OUT = {
     "addon.coredns_image_missing": "it is newer than the table, and would change what its seeds mean",
+    "addon.coredns_pull_interrupted": "it is newer than the table, and would change what its seeds mean",
     "etcd.default_quota_reached": "it takes 2 GiB on each member; etcd.no_space is the same fault",
     "etcd.images_damaged": "it is newer than the table, and would change what its seeds mean",
     "etcd.no_space_slow_disk": "it needs ballast; etcd.no_space is the same fault",

@@ -79,6 +79,7 @@ class KubeletFacts:
     kubeconfig_authority: str = field(default="", repr=False)  # the CAs that it embeds, in base64
     kubeconfig_cert: str = ""  # the client-certificate path it names, or "embedded", or empty
     bootstrap: FileFact | None = None  # None where the unit names none
+    root: str = "/var/lib/kubelet"  # --root-dir
     cert_dir: str = "/var/lib/kubelet/pki"
     client: Cert | None = None  # what the kubeconfig makes it use (usually kubelet-client-current.pem)
     spare_clients: tuple[Cert, ...] = ()  # other dated kubelet-client-*.pem
@@ -165,6 +166,7 @@ def parse(section: Section) -> KubeletFacts:
         kubeconfig_authority=login.authority if login else "",
         kubeconfig_cert=("embedded" if login.user.embedded is not None else login.user.path) if login else "",
         bootstrap=section.file(section.value("bootstrap_path")) if section.value("bootstrap_path") else None,
+        root=section.value("root", KubeletFacts.root),
         cert_dir=cert_dir,
         client=client,
         spare_clients=spares,

@@ -74,9 +74,8 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
     store = {"images": images, "peers": peers, "runtime": runtime.kind, "socket": runtime.socket}
     args = {**store, "damaged": damaged, "healthz": kubelet.healthz_at, "unheld": unheld(node, cluster)}
-    return Planned(
-        f"copy {names} from another node", {**args, "also": [pod.image for pod in kubelet.pods if pod.image]}
-    )
+    also = [pod.image for pod in kubelet.pods if pod.image]
+    return Planned(f"copy {names} from another node", {**args, "also": also, "kubelet_root": kubelet.root})
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
@@ -125,6 +124,9 @@ node; not while a container of it is running. A damaged layer that other images 
 
 If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to C(kuberevive-RUN)
 in its directory.
+
+After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record of that pull is moved
+to the run directory, unless it names credentials.
 
 Restarts the kubelet, because it would wait up to five minutes before it tried again.
 """,

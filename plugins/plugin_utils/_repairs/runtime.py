@@ -187,6 +187,7 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
         "peers": peers,
         "keeps": keeps,
+        "kubelet_root": node.kubelet.root if node.kubelet is not None else "",
     }
     if keeps:
         return Planned("start containerd with a new store, and import the images of its pods again", args)

@@ -53,13 +53,16 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
     system, is_finished = _of_kube_system(work, step)
     images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
     images = dict.fromkeys(sorted(images, key=lambda name: "/pause" not in name))  # without that one, no pod starts
-    for image in (name for name in images if name not in step.args.get("images", ())):
+    lacked = list(step.args.get("images", ()))
+    for image in [name for name in images if name not in lacked]:
         try:
             if (part := _copy(work, step, image)).changed or part.failed:
+                lacked.append(image)
                 yield part
         except StepRefused as refusal:
             is_finished = is_finished and refusal.code != _NOT_NOW
             yield Part(lines=(f"{refusal}",))
+    yield from _unblock(work, step, lacked)
     if is_finished:  # else the next run asks that peer again
         yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
     trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
@@ -133,6 +136,13 @@ def _of_kube_system(work: StepBase, step: Step) -> tuple[list[str], bool]:
         if len(system) > 1:
             return system, True
     return system, is_certain
+
+
+def _unblock(work: StepBase, step: Step, images: list[str]) -> Iterator[Part]:
+    """Moves away what the kubelet has noted of interrupted pulls of these images."""
+    if images and (root := step.args.get("kubelet_root")):
+        args = {**_store(step), "images": images, "kubelet_root": root}
+        yield work.outcome(work.pipe("kubelet_lib.sh image_pulls.sh", args), step.title)
 
 
 def _tried(work: StepBase, step: Step, image: str) -> Answer:

@@ -30,7 +30,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 
 
 def _renew(work: StepBase, step: Step) -> Iterator[Part]:
-    args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps")}
+    args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps", "kubelet_root")}
     moved = {args["part"]}
     answer = work.pipe(_SCRIPTS, args)
     # Docker reads its databases one after the other, so that a second corrupted one only shows now.

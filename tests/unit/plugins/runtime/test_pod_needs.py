@@ -117,7 +117,7 @@ def test_a_file_that_may_hold_a_secret_is_not_copied() -> None:
 def test_an_image_that_cannot_be_pulled_is_copied_from_a_node_that_has_it() -> None:
     (step,), _ = decided(lacking("m2", errors=(PULL,)), "runtime.image_missing")
     assert (step.kind, step.args["images"]) == ("image_copy", ["registry.k8s.io/kube-apiserver:v1.36.3"])
-    assert step.args["peers"][:2] == ["m1", "m3"]
+    assert (step.args["peers"][:2], step.args["kubelet_root"]) == (["m1", "m3"], "/var/lib/kubelet")
 
 
 @pytest.mark.parametrize(("container", "is_found"), [("kube-apiserver", False), ("init", True)])

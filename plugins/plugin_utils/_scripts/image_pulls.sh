@@ -1,0 +1,37 @@
+# shellcheck shell=sh
+# Lets the kubelet use KR_ARG_IMAGES, which are in the store, although a pull of them was interrupted.
+# With KubeletEnsureSecretPulledImages, it writes an intent before each pull. If it finds both the intent and the image
+# when it starts, it records the image as pulled with unknown credentials, and no pod gets it until a registry answers.
+# Requires: images kubelet_root runtime
+
+kr_pulls=$KR_ARG_KUBELET_ROOT/image_manager
+
+kr_pull_file() { printf '%s/sha256-%s\n' "$1" "$(printf %s "$2" | sha256sum | cut -c1-64)"; }
+
+# A record that names credentials decides which pods may use the image, and stays.
+kr_interrupted_pulls() {
+  for kr_image in $KR_ARG_IMAGES; do
+    kr_id=$(kr_rt_id "$kr_image") && [ -n "$kr_id" ] || continue
+    # CRI-O reports an ID without its algorithm.
+    kr_records=$(kr_pull_file pulled "$kr_id"; kr_pull_file pulled "${kr_id#*:}")
+    for kr_file in $(kr_pull_file pulling "$kr_image") $kr_records; do
+      grep -qs credentialMapping "$kr_pulls/$kr_file"
+      [ $? -ne 1 ] || [ ! -f "$kr_pulls/$kr_file" ] || echo "$kr_file"
+    done
+  done | sort -u
+}
+
+if [ -d "$kr_pulls" ] && [ -n "$(kr_interrupted_pulls)" ]; then
+  kr_ignore_changes # each new attempt writes its intent again
+  kr_trap_signals
+  case $(kr_limit 10 systemctl is-active kubelet.service </dev/null 2>/dev/null) in
+    inactive | failed) ;;
+    *) trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT ;;
+  esac
+  kr_stop_kubelet # it also has them in memory
+  for kr_left in $(kr_interrupted_pulls); do
+    kr_backup "$kr_pulls/$kr_left"
+    rm -f "$kr_pulls/$kr_left" || kr_fail "could not remove $kr_pulls/$kr_left"
+    kr_did "moved $kr_pulls/$kr_left away, which an interrupted pull had left"
+  done
+fi
