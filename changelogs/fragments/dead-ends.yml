@@ -15,5 +15,6 @@ minor_changes:
   - The kubelet's record of an interrupted pull does not block a copied image.
   - The Python package google-crc32c is a new dependency.
 bugfixes:
+  - A renewal of certificates is no longer refused while the API server restarts again and again because its etcd is down.
   - An etcd member whose write-ahead log or database has a record that cannot be decoded counts as one with lost data, and so does an only
     member whose log ends before its database. They were only reported as unreachable.

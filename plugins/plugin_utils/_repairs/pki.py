@@ -51,7 +51,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_acc
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, max_skew
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving, waits_for_etcd
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import YEAR, life_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -136,7 +136,7 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
     facts, api, now = facts_of(node, PkiFacts), node.apiserver, cluster.now
     if any(broken(c) or c.expired(now) or future(c, now) or _locks_out(c, node) for c in managed(node)):
         return {"working": ""}
-    if unasked := _unasked(node):
+    if (unasked := _unasked(node)) and not waits_for_etcd(node, cluster):
         raise Refuse(
             f"{unasked}; certificates of a running control plane are only renewed if its health can be verified"
         )

@@ -8,10 +8,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import asks_others_too
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
 
-__all__ = ["is_serving", "serving"]
+__all__ = ["is_serving", "serving", "waits_for_etcd"]
 
 # Any error of curl but "refused" and "timed out" may be a fault of the certificate that we ask with.
 _NO_PROOF = re.compile(r"curl: \((?!7\)|28\))")
+_STARTING = 60  # seconds; without etcd, kube-apiserver exits after about 20
 
 
 @once
@@ -27,12 +28,25 @@ def is_serving(master: Node, cluster: Cluster) -> bool:
     that it uses is known to have failed.
     """
     api = master.apiserver
-    if api is None or not api.serves:
+    return api is not None and api.serves and (api.readyz == 200 or not _has_no_etcd(master, cluster))
+
+
+def waits_for_etcd(master: Node, cluster: Cluster) -> bool:
+    """Whether its API server has just started and cannot come up. It listens meanwhile, but answers nobody.
+
+    An older one that is silent may only be overloaded, like its etcd.
+    """
+    api = master.apiserver
+    if api is None or api.readyz or not api.started:
         return False
+    return 0 <= api.now - api.started < _STARTING and _has_no_etcd(master, cluster)
+
+
+def _has_no_etcd(master: Node, cluster: Cluster) -> bool:
     uses_own = master.etcd is not None and master.etcd.here and not asks_others_too(master)
     hosts = (master,) if uses_own else cluster.etcd_hosts
     members = [host.etcd for host in hosts if host.etcd is None or host.etcd.here]
-    return api.readyz == 200 or not members or not all(map(_has_failed, members))
+    return bool(members) and all(map(_has_failed, members))
 
 
 def _has_failed(member: EtcdFacts | None) -> bool:

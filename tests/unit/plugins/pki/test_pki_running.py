@@ -187,6 +187,17 @@ def test_an_apiserver_that_nobody_could_ask_counts_as_living(master: Master, kno
     assert decide(replace(master.node(), apiserver=gone))[1][0].args["working"] == "", "nothing listens there"
 
 
+@pytest.mark.parametrize(
+    ("started", "has_quorum", "is_renewed"),
+    [(990, False, True), (990, True, False), (100, False, False), (0, False, False)],
+)
+def test_an_apiserver_that_waits_for_a_dead_etcd_does_not_block_the_renewal(master, started, has_quorum, is_renewed):
+    master.days = {"apiserver": 20}
+    api = parsed_apiserver(listening=True, asked=True, ask_error="SSL connection timeout", now=1000, started=started)
+    _, steps, _ = decide(replace(master.node(), apiserver=api, etcd=etcd_facts(1, linearizable=has_quorum)))
+    assert [step.args["working"] for step in steps] == [""] * is_renewed
+
+
 def test_masters_that_advertise_one_virtual_address_are_asked_where_each_of_them_listens(master: Master) -> None:
     master.days = {"apiserver": 20}
     api = parsed_apiserver(address="10.0.0.100", at="127.0.0.1", listening=True, readyz=200)
