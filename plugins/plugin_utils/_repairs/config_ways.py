@@ -32,8 +32,9 @@ __all__ = ["Trouble", "Way", "ways_of"]
 _MOST = 3  # each may take a minute to fail
 _PLACES = 2  # of a failure, that are tried
 _LAST_RUN = ("mirror_pod", "container")  # a backup or a peer may be from before the data was moved or encrypted
-# Only if etcd complains about it: another version may have converted its data, and that flag is for one start.
-_OF_ETCD = re.compile(r"force-new-cluster|image: \S*/etcd")
+# Only if etcd complains about it: that flag is for one start, another version may have converted its data, and a database that
+# has grown into a quota of gigabytes would refuse all writes with a smaller one.
+_OF_ETCD = re.compile(r"force-new-cluster|image: \S*/etcd|(?i:quota.backend.bytes)\W+\d{10}")
 # What a pod can do without. Its other settings are only taken back as a reference has them.
 _OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readinessProbe", "securityContext")
 

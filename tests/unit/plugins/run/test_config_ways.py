@@ -151,6 +151,16 @@ def test_a_reference_may_take_that_back_but_only_the_last_run_does_so_unprompted
     assert ways(API, text, "--encryption-provider-config", differences=added, source="peer") == [whole(API)]
 
 
+@pytest.mark.parametrize(("size", "is_kept"), [("4294967296", True), ("4096", False), ("8GB", False)])
+def test_a_raised_quota_is_only_taken_back_if_etcd_complains_about_it(size, is_kept):
+    key = "--quota-backend-bytes"
+    line = f"    - {key}={size}"
+    text = edited("etcd", "    - etcd\n", f"    - etcd\n{line}\n")
+    added = [Difference("/f", line_of(text, line), key, None, line)]
+    assert ways("etcd", text, differences=added) == ([] if is_kept else [whole("etcd")])
+    assert ways("etcd", text, key, differences=added) == [whole("etcd")]
+
+
 def test_the_rest_of_the_edit_is_kept_if_that_works():
     text = edited(API, FIRST, f"{FIRST}    - --good=1\n    - --bad=1\n")
     added = [Difference("/f", line_of(text, key), key, None, f"    - {key}=1") for key in ("--good", "--bad")]
