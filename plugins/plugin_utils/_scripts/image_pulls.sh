@@ -2,6 +2,7 @@
 # Lets the kubelet use KR_ARG_IMAGES, which are in the store, although a pull of them was interrupted.
 # With KubeletEnsureSecretPulledImages, it writes an intent before each pull. If it finds both the intent and the image
 # when it starts, it records the image as pulled with unknown credentials, and no pod gets it until a registry answers.
+# Writes only: the kubelet's own records of pulls.
 # Requires: images kubelet_root runtime
 
 kr_pulls=$KR_ARG_KUBELET_ROOT/image_manager
