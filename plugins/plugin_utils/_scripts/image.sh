@@ -154,7 +154,7 @@ kr_replace() {
   if [ -z "${KR_ARG_ONLY:-}" ]; then
     kr_mark_unfinished images
     kr_trap_signals
-    trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT
+    trap kr_start_kubelet EXIT
     kr_stop_kubelet
     kr_users
   fi

@@ -27,12 +27,11 @@ if [ -d "$kr_pulls" ] && [ -n "$(kr_interrupted_pulls)" ]; then
   kr_trap_signals
   case $(kr_limit 10 systemctl is-active kubelet.service </dev/null 2>/dev/null) in
     inactive | failed) ;;
-    *) trap 'kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1' EXIT ;;
+    *) trap kr_start_kubelet EXIT ;;
   esac
   kr_stop_kubelet # it also has them in memory
   for kr_left in $(kr_interrupted_pulls); do
-    kr_backup "$kr_pulls/$kr_left"
-    rm -f "$kr_pulls/$kr_left" || kr_fail "could not remove $kr_pulls/$kr_left"
+    kr_move_away "$kr_pulls/$kr_left"
     kr_did "moved $kr_pulls/$kr_left away, which an interrupted pull had left"
   done
 fi

@@ -25,8 +25,6 @@ kr_serving_take() {
   else kr_move_away "$1"; fi
 }
 
-kr_serving_start() { kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1 || return 1; }
-
 kr_serving_healthy() { kr_kubelet_comes_up "$KR_ARG_HEALTHZ"; }
 
 # kr_put_back WHY: the old pair again, and a kubelet that runs with it; the certificate first, see below.
@@ -39,7 +37,7 @@ kr_put_back() {
     cp -a "$kr_copy" "$kr_f" || kr_note "could not restore $kr_f from $kr_copy"
   done
   kr_limit 10 systemctl reset-failed kubelet.service </dev/null >/dev/null 2>&1
-  kr_serving_start
+  kr_start_kubelet
   kr_serving_healthy || kr_fail "$1; the old certificate and key were restored, but the kubelet is not healthy"
   kr_fail "$1; the old certificate and key were restored, and the kubelet is healthy"
 }
@@ -58,7 +56,7 @@ if ! kr_good; then
   kr_serving_take "$KR_CRT"
   kr_did "moved $KR_CRT and its key away"
   if [ -n "$kr_ran" ]; then
-    kr_serving_start || kr_put_back "the kubelet does not start without its old serving certificate"
+    kr_start_kubelet || kr_put_back "the kubelet does not start without its old serving certificate"
     kr_serving_healthy || kr_put_back "the kubelet does not become healthy without its old serving certificate"
     kr_wait 60 "the kubelet to serve a new certificate at $KR_ARG_AT" kr_serves_it ||
       kr_put_back "the kubelet does not serve a new certificate at $KR_ARG_AT"

@@ -7,6 +7,8 @@ kr_stop_kubelet() {
     kr_fail "kubelet.service could not be stopped"
 }
 
+kr_start_kubelet() { kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1; }
+
 # kr_put_stopped PATH MODE <content: as kr_put; kubelet keeps running if there is no room for a new file, and again
 # if the old one cannot be replaced.
 kr_put_stopped() {
@@ -14,7 +16,7 @@ kr_put_stopped() {
   kr_ran=$(kr_limit 10 systemctl is-active kubelet.service </dev/null 2>/dev/null)
   (kr_stop_kubelet) || { rm -f "$KR_STAGED"; exit 4; }
   (kr_unstage) && return 0
-  [ "$kr_ran" != active ] || kr_limit 60 systemctl start kubelet.service </dev/null >/dev/null 2>&1
+  [ "$kr_ran" != active ] || kr_start_kubelet
   exit 4
 }
 
