@@ -152,5 +152,7 @@ def _ssh_config(story: Story) -> str:
 def ballast(story: Story, name: str) -> str:
     """A hash of the keys of the ballast, and their number, as the etcd member of that node has them."""
     etcdctl = "/proc/$(pgrep -x etcd)/root/usr/local/bin/etcdctl --cacert ca.crt --cert server.crt --key server.key"
-    keys = f"{etcdctl} --command-timeout 120s get /ballast/ --prefix --keys-only --consistency s"
+    part = f"{etcdctl} --command-timeout 60s get /ballast/$start --prefix --keys-only --consistency s"
+    # In 256 parts: etcd loads all values of a range into memory, even if only the keys are asked for.
+    keys = f"for start in $(printf '%02x ' $(seq 0 255)); do {part} || exit; done"
     return ask(story, name, f'cd /etc/kubernetes/pki/etcd && keys=$({keys}) && echo "$keys" | cksum')
