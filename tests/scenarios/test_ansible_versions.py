@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import subprocess
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -21,7 +22,9 @@ from scenarios.story import ROOT, Story, is_first_shard_of_all
 __test__ = is_first_shard_of_all()
 
 _CORES = {"oldest": ("3.11", "ansible-core==2.16.*"), "newest": ("3.13", "ansible-core")}
-_PACKAGES = ("ansible-runner", "ruamel.yaml", "paramiko", "prometheus-client", "pytest-xdist", "pytest-testinfra")
+_PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+_FOR_TESTS = ("hatchling", "paramiko", "py-rattler", "pytest-testinfra", "pytest-xdist")
+_PACKAGES = (*_PROJECT["dependencies"], *_PROJECT["optional-dependencies"]["s3"], *_FOR_TESTS)
 
 
 def run(*argv: str | Path, env: dict[str, str] | None = None, rc: int = 0) -> str:
@@ -68,4 +71,4 @@ def test_unit_tests(programs: Path) -> None:
 def test_diagnosis(programs: Path, broken: Story, tmp_path: Path) -> None:
     _, *arguments = command(broken, "diagnose", tmp_path)
     said = run(programs / "ansible-playbook", *arguments, env=environment(), rc=2)
-    assert re.search(r"host\.service_disabled +w1", said), said
+    assert "1 host.service_disabled on w1: kubelet is disabled" in said, said
