@@ -67,7 +67,9 @@ def test_a_diagnosis_from_one_address(venv: Path, tmp_path: Path) -> None:
     assert report == json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))
     assert [node["name"] for node in report["nodes"]] == ["m1", "m2", "m3"]
     assert f" kuberevive recover {address}\n" in done.stderr
-    assert "WARNING]" not in done.stderr  # as Ansible marks its warnings
+    # ansible-core 2.16.20 says this of the task that it adds itself to each role with an argument specification.
+    said = done.stderr.replace("[DEPRECATION WARNING]: Using a mapping for `action` is deprecated. Use a", "", 1)
+    assert "WARNING]" not in said  # as Ansible marks its warnings
     pages = re.findall(r"\S*docs/\S+\.md", done.stderr)
     assert pages
     assert [page for page in pages if not (tmp_path / page).is_file()] == []
