@@ -19,6 +19,8 @@ CONSENT = "config.revert"
 # Blocks of another file, or none. The probe ends a text in which it has found a NUL with a tab and a quote.
 _NOT_TEXT = re.compile(r'[\x00-\x08\x0e-\x1a\x1c-\x1f]|\n\t"\n?\0?$')
 _OF_THE_PACKAGE = ['disabled_plugins = ["cri"]']  # all that Docker's package of containerd has
+# Besides comments: what kubeadm and the kubelet write into etcd's manifest or kubelet.conf on some nodes only.
+_NOT_COMPARED = re.compile(r"\s*(#|$)| *- --initial-cluster-state=| {4}namespace: |preferences: \{\}")
 _PEERS = 8  # different texts that one is compared with
 
 
@@ -43,7 +45,7 @@ def need_consent(cluster: Cluster, file: FileFact | None, new: str, source: str)
 def is_torn(cluster: Cluster, node: Node, component: str) -> bool:
     """Whether the manifest or the configuration of the component was lost or cut off, and not edited."""
     file = main_file(node, component)
-    if component == "kubelet" and node.kubelet is not None and has_cut_flags(node.kubelet):
+    if component == "kubelet" and node.kubelet is not None and (has_cut_flags(node.kubelet) or _is_login_cut(node)):
         return True
     return file is not None and file.state != "missing" and not is_hand_written(file, _texts(cluster, component))
 
@@ -60,6 +62,17 @@ def main_file(node: Node, component: str) -> FileFact | None:
     return replace(file, content=next((each.content for each in node.kubelet.pods if each.path == file.path), ""))
 
 
+def _is_login_cut(node: Node) -> bool:
+    """Whether the kubelet's kubeconfig is unusable, and only the beginning of a peer's."""
+    history = node.history
+    if node.kubelet is None or not node.kubelet.kubeconfig_problem or history is None or "kubelet" not in history.peers:
+        return False
+    theirs = [each.text for each in history.peers["kubelet"].files if each.form == "kubeconfig"]
+    own = [each for each in history.files.get("kubelet", ()) if each.form == "kubeconfig" and each.text]
+    # The probe ends the last line of a kubeconfig, also if the file does not.
+    return any(not is_hand_written(FileFact(each.path, "ok", content=each.text.rstrip()), theirs) for each in own)
+
+
 @once
 def _texts(cluster: Cluster, component: str) -> tuple[str, ...]:
     files = (main_file(node, component) for node in cluster.nodes)
@@ -67,7 +80,7 @@ def _texts(cluster: Cluster, component: str) -> tuple[str, ...]:
 
 
 def _settings(text: str) -> list[str]:
-    return [line.rstrip() for line in text.split("\n") if line.strip() and not line.lstrip().startswith("#")]
+    return [line.rstrip() for line in text.split("\n") if not _NOT_COMPARED.match(line)]
 
 
 def _begins(own: list[str], other: list[str], file: FileFact) -> bool:

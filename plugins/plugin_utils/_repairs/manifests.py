@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
@@ -35,7 +36,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_p
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
-__all__: list[str] = []
+__all__ = ["for_this_node"]
 
 _CONSENT = "kubelet.manifest_missing"
 _GENERATED = "kubelet.manifest_generated"  # a consent, too
@@ -72,15 +73,33 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         first, *others = (
             {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)} for peer, file in sources
         )
-        theirs = address_pattern(first["peer_address"]).sub(
-            address, (main_file(sources[0][0], component) or sources[0][1]).content
-        )
+        of: dict[str, Any] = {**place, **first, "others": others, "address": address, "name": "", "members": []}
+        of |= _etcd(node, address, cluster) if component == "etcd" else {}
+        theirs = for_this_node((main_file(sources[0][0], component) or sources[0][1]).content, of)
         consent = need_consent(cluster, main_file(node, component), theirs, f"that of {first['peer']}") or consent
-        of = {**first, "others": others, "address": address, "name": "", "members": []}
-        manifests.append({**place, **of, **(_etcd(node, address, cluster) if component == "etcd" else {})})
+        manifests.append(of)
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
     return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
+
+
+def for_this_node(text: str, of: Mapping[str, Any]) -> str:
+    """A peer's manifest with this node's address and etcd name: what a consent shows, and what the repair writes."""
+    theirs = address_pattern(of["peer_address"])
+    lines = []
+    for line in text.splitlines():
+        flag = re.match(r"( *- )--([a-z-]+)=", line)
+        if flag is None or flag[2] not in ("etcd-servers", "name", "initial-cluster", "initial-cluster-state"):
+            lines.append(theirs.sub(str(of["address"]), line))
+        elif flag[2] == "name":
+            lines.append(f"{flag[1]}--name={of['name']}")
+        elif flag[2] == "initial-cluster":
+            # With its data, a member does not read them. Without, it must never start a cluster of its own.
+            lines.append(f"{flag[1]}--initial-cluster={','.join(of['members'])}")
+            lines.append(f"{flag[1]}--initial-cluster-state=existing")
+        elif flag[2] == "etcd-servers":
+            lines.append(line)
+    return "\n".join(lines) + "\n"
 
 
 def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], address: str) -> Planned | None:

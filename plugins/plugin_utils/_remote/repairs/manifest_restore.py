@@ -11,13 +11,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
-    address_pattern,
     command_line,
     pod_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.manifests import for_this_node
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -90,21 +90,7 @@ def adapted(text: str, of: Mapping[str, Any]) -> str:
                 raise ManifestUnreadable(f"the variable {entry.get('name')} in it may contain a secret")
     if "--force-new-cluster" in text:
         raise ManifestUnreadable("with --force-new-cluster, etcd would start a cluster of its own")
-    theirs = address_pattern(of["peer_address"])
-    lines = []
-    for line in text.splitlines():
-        flag = re.match(r"( *- )--([a-z-]+)=", line)
-        if flag is None or flag[2] not in ("etcd-servers", "name", "initial-cluster", "initial-cluster-state"):
-            lines.append(theirs.sub(str(of["address"]), line))
-        elif flag[2] == "name":
-            lines.append(f"{flag[1]}--name={of['name']}")
-        elif flag[2] == "initial-cluster":
-            # With its data, a member does not read them. Without, it must never start a cluster of its own.
-            lines.append(f"{flag[1]}--initial-cluster={','.join(of['members'])}")
-            lines.append(f"{flag[1]}--initial-cluster-state=existing")
-        elif flag[2] == "etcd-servers":
-            lines.append(line)
-    content = "\n".join(lines) + "\n"
+    content = for_this_node(text, of)
     if of["members"] and "--initial-cluster-state=existing" not in content:
         raise ManifestUnreadable("its --initial-cluster is not on a line of its own")
     if foreign := _foreign_hosts(content, str(of["address"])):

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 from builders.judged import judge
 from builders.records import Answer, captured_answers, cluster_of
 from builders.work import Work, planned
@@ -67,6 +67,27 @@ def test_all_of_them_come_from_one_peer() -> None:
     etcd = step.args["manifests"][1]
     assert etcd["name"] == "m2"
     assert sorted(etcd["members"]) == [f"{name}=https://{at}:2380" for name, at in ADDRESSES.items()]
+
+
+def with_etcd_manifest(text: str) -> Cluster:
+    subject = emptied("etcd")
+    manifest = replace(subject.node("m2").etcd.manifest, state="ok", content=text, size=len(text))
+    return changed(subject, "m2", "etcd", manifest=manifest)
+
+
+@pytest.mark.parametrize("like", ["m1", "m2"], ids=["the first member", "one that joined"])
+@pytest.mark.parametrize("before", ["-state=", "--key-file", "ssProbe", "  volumes:"])
+def test_a_manifest_of_etcd_that_was_cut_off_is_restored_unasked(like: str, before: str) -> None:
+    text = captured("current", "healthy").node(like).etcd.manifest.content
+    assert restoring(with_etcd_manifest(text[:-30].partition(before)[0])).consent == ""
+
+
+def test_the_consent_for_an_edited_manifest_shows_the_members_own_name() -> None:
+    text = captured("current", "healthy").node("m2").etcd.manifest.content
+    subject = with_etcd_manifest(text.replace("- --name=m2", "--name m2"))
+    (refusal,) = [r for r in plan(subject, judge(subject)[0])[1] if r.kind == "manifest_restore"]
+    assert refusal.consent == "config.revert"
+    assert "+     - --name=m2" in refusal.diff
 
 
 @pytest.mark.parametrize(("upgraded", "peer"), [(("m1",), "m3"), (("m2", "m3"), "m3"), (("m1", "m2"), "m1")])

@@ -72,6 +72,26 @@ def test_a_file_that_was_cut_off_is_restored_unasked():
     assert [(each.kind, each.consent) for each in result.steps] == [("runtime_config", "")]
 
 
+@pytest.mark.parametrize(
+    ("damage", "repair"),
+    [
+        (lambda text: text.partition("    server:")[0], "kubelet_kubeconfig"),
+        (lambda text: text.partition("kind:")[0] + "blanked\n", "kubelet_kubeconfig"),
+        (lambda text: text.replace("server:", "sever:"), "config_revert"),
+    ],
+    ids=["cut in the CA", "cut in a key", "edited"],
+)
+def test_a_kubeconfig_that_was_cut_off_is_made_again_and_not_patched(damage, repair):
+    cluster = changed(captured("current", "healthy"), "m2", "kubelet", kubeconfig_problem="has no current cluster")
+    own, theirs = (cluster.node(name).kubelet.kubeconfig for name in ("m2", "m1"))
+    now = int(cluster.now.timestamp())
+    file = ConfigFile(own.path, "kubeconfig", "ok", "a", now - 60, damage(own.content))
+    peer = Peer("m1", (ConfigFile(own.path, "kubeconfig", "ok", "b", 0, theirs.content),))
+    history = History({"kubelet": (file,)}, now=now, peers={"kubelet": peer})
+    nodes = tuple(replace(each, history=history) if each.name == "m2" else each for each in cluster.nodes)
+    assert [each.repair for each in judged(replace(cluster, nodes=nodes)).findings] == [repair]
+
+
 @pytest.mark.parametrize("is_edited", [True, False])
 def test_an_edit_of_the_runtime_is_offered_back_if_no_pod_starts_since(is_edited):
     cluster = with_pods(without_sandbox("runc create failed: can't get final child's PID from pipe: EOF"))
