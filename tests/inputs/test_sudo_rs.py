@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+from ansible.plugins.become.sudo import BecomeModule
 from builders.ansible_playbook import ansible_playbook
 from builders.replayed import replayed
 
@@ -13,10 +14,16 @@ found() {{ printf %s "$1" | grep -o "$2" | head -n 1; }}
 prompt="[$(found "$*" 'sudo via ansible, key=[a-z]*')] password:"
 case $* in
   *sudo.ws*) printf %s "$prompt" >&2; read -r _; found "$*" 'BECOME-SUCCESS-[a-z]*' ;;
-  *sudo*) printf '[sudo: %s] Password: ' "$prompt" >&2; read -r _; exit 1 ;;
+  *sudo*) printf '[sudo: %s] Password: ' "$prompt" >&2; read -r _ || exit 1; found "$*" 'BECOME-SUCCESS-[a-z]*' ;;
 esac
 exec {ssh} "$@"
 """
+
+
+def ansible_knows_the_prompt() -> bool:
+    sudo = BecomeModule()
+    sudo.prompt = "[sudo via ansible, key=a] password:"
+    return sudo.check_password_prompt(f"[sudo: {sudo.prompt}] Password: ".encode())
 
 
 def test_the_report_names_the_sudo_that_works(tmp_path: Path) -> None:
@@ -31,5 +38,8 @@ def test_the_report_names_the_sudo_that_works(tmp_path: Path) -> None:
         ansible_playbook("-i", str(inventory), "-e", values, "playbooks/diagnose.yml")
         return [node["why"] for node in json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))["nodes"]]
 
-    assert ["ansible_become_exe: sudo.ws" in why for why in reasons(ansible_ssh_timeout=1)] == [True] * 4
+    if ansible_knows_the_prompt():
+        assert reasons() == [""] * 4
+    else:
+        assert ["ansible_become_exe: sudo.ws" in why for why in reasons(ansible_ssh_timeout=1)] == [True] * 4
     assert reasons(ansible_become_exe="sudo.ws") == [""] * 4
