@@ -20,22 +20,23 @@ EVENTS = (
     "disk full",
 )
 LEFT_OUT = {
-    "addon.coredns_image_missing": "it is newer than the table, and would change what its seeds mean",
-    "addon.coredns_pull_interrupted": "it is newer than the table, and would change what its seeds mean",
     "etcd.default_quota_reached": "it takes 2 GiB on each member; etcd.no_space is the same fault",
-    "etcd.images_damaged": "it is newer than the table, and would change what its seeds mean",
     "etcd.no_space_slow_disk": "it needs ballast; etcd.no_space is the same fault",
     "host.address_changed": "the operator would have to edit the inventory",
     "host.forward_dropped": "only a canary pod finds it, and a run without a repair starts none",
     "incident.namespace_deleted": "it deletes the objects that must be kept",
+    "kubelet.network_plugin_broken": "it changes a Deployment that must be kept",
     "kubelet.only_etcd_manifest_emptied": "it needs a single control plane node",
     "kubelet.only_manifests_emptied": "it needs a single control plane node",
-    "runtime.container_layer_lost": "it is newer than the table, and would change what its seeds mean",
 }
 _IMPOSSIBLE = {  # by profile, which lacks that runtime, add-on or feature of the kubelet
-    "current": {"incident.unusual_legacy", "runtime.docker_database_corrupted", "runtime.sandbox_lost"},
+    "current": {
+        *("incident.unusual_legacy", "runtime.container_layer_lost"),
+        *("runtime.docker_database_corrupted", "runtime.sandbox_lost"),
+    },
     "legacy": {
         *("addon.coredns_deleted", "addon.coredns_uninstalled", "addon.proxy_deleted"),
+        *("addon.coredns_image_missing", "addon.coredns_pull_interrupted"),
         *("addon.proxy_server_unreachable", "network.without_kube_proxy"),
         *("kubelet.cgroup_outdated", "kubelet.dra_state_zeroed"),
         *("runtime.cri_disabled", "runtime.database_corrupted", "runtime.snapshots_orphaned"),
@@ -63,7 +64,7 @@ class Draw:
 
 
 def draw(seed: int) -> Draw:
-    """A fault that is added to the catalogue changes only the draws that it wins, so a seed stays what it was."""
+    """A fault that is added to the catalogue changes only the draws that it wins."""
     chance = random.Random(seed)
     known = {fault.name: fault for fault in catalogue()}
     profile = "current" if seed % 2 else "legacy"

@@ -19,7 +19,7 @@ from scenarios.recovery import KEPT, asked_for, ends_well, is_kept, on_a_lab, re
 from scenarios.runs import lab, play
 from scenarios.story import ROOT, Story, all_stories
 
-__all__ = ["Outcome", "played", "record", "recorded"]
+__all__ = ["Outcome", "experiment", "played", "record", "recorded"]
 
 _TABLE = ROOT / "tests" / "results" / "chaos.csv"
 _SETTLE = 15  # seconds until the operator is there
@@ -63,9 +63,15 @@ class Outcome:
         }
 
 
+def experiment(seed: int) -> Draw:
+    """A seed of the table keeps its faults, although newer ones may win its draw: it has to repeat what it once found."""
+    drawn = draw(seed)
+    return replace(drawn, faults=recorded().get(seed, drawn.faults))
+
+
 def played(seed: int, keep: bool = False) -> Outcome:
     """On a lab of its own. keep: an outcome that misses a goal is printed and ends the program, and its lab stays up."""
-    drawn = draw(seed)
+    drawn = experiment(seed)
     story = Story(f"chaos-{seed}", "", drawn.profile, drawn.encryption)
     with on_a_lab(story, keep) as data:
         cluster = load(story.lab)
@@ -115,10 +121,11 @@ def _named(drawn: Draw) -> set[str]:
     return {code for each in stories for code in each.codes}
 
 
-def recorded() -> list[int]:
-    """The seeds in the table."""
+def recorded() -> dict[int, tuple[str, ...]]:
+    """The seeds in the table, with their faults."""
     with _TABLE.open(encoding="utf-8", newline="") as table:
-        return [int(row["seed"]) for row in csv.DictReader(table)]
+        rows = csv.DictReader(table)
+        return {int(row["seed"]): tuple(row["faults"].replace(" (partly)", "").split(", ")) for row in rows}
 
 
 def record(outcome: Outcome) -> None:

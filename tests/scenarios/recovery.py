@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -45,7 +46,8 @@ def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ..
 
     It is run again while its report asks for a consent, or has a plan and differs from the one before. The operator runs fsck
     where a corrupted file system is critical. If no node has an image any more, the operator imports the images on one of them: the
-    lab has no registry. Where the report says that curl is missing, the operator installs it.
+    lab has no registry. Where the report says that curl is missing, the operator installs it. Where it only says to wait,
+    the operator waits.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
@@ -59,8 +61,12 @@ def repaired(story: Story, most_runs: int = 5) -> tuple[list[Run], tuple[str, ..
             {host for each in run.report["could_not_tell"] if each["lacks"] == "curl" for host in each["on"]}
         )
         is_stuck = number > 1 and _outcome(run) == _outcome(runs[-2])
-        if not run.rc or not (asked or (run.planned and not is_stuck) or corrupted or lacking):
+        if not run.rc:
             break
+        if not (asked or (run.planned and not is_stuck) or corrupted or lacking):
+            if is_stuck or "The cluster is still starting" not in run.text:
+                break
+            time.sleep(120)
         for host in lacking:
             lab(
                 "exec", "--name", story.lab, host, "--", "mv", "/usr/bin/curl.off", "/usr/bin/curl"

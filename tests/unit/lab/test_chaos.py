@@ -41,6 +41,12 @@ def test_a_new_fault_changes_only_the_draws_that_have_it(faults: list[Fault]) ->
     assert [each for each in map(draw, range(100)) if each not in before and "a.new_one" not in each.faults] == []
 
 
+def test_a_recorded_seed_keeps_its_faults(faults: list[Fault]) -> None:
+    assert running.experiment(20).faults == ("etcd.wal_corrupted", "pki.admin_conf_missing") != draw(20).faults
+    assert running.experiment(9001) == draw(9001)
+    assert {name for each in running.recorded().values() for name in each} <= {fault.name for fault in faults}
+
+
 @pytest.mark.parametrize(
     ("answers", "event", "verdict"),
     [
@@ -94,7 +100,7 @@ def test_an_outcome_is_added_below_the_columns_of_the_table(monkeypatch: pytest.
     drawn = drawing.Draw(9001, "current", ("host.swap_on", "host.clock_wrong"), "reboot", "m2", 1.0)
     outcome = running.Outcome(drawn, ("host.swap_on",), "at 1.0 s", (), "refused", ("a.b@m2",), None, True, "kept")
     running.record(outcome)
-    assert running.recorded() == [*before, 9001]
+    assert running.recorded() == {**before, 9001: drawn.faults}
     with table.open(encoding="utf-8", newline="") as text:
         last = list(csv.DictReader(text))[-1]
     assert last == outcome.row()
