@@ -43,6 +43,7 @@ kr_etcd_hashes() {
   if [ "$kr_mib" -ge "$KR_ETCD_SMALL" ]; then
     kr_etcd_running || [ -n "${KR_SET_COMPARE:-}" ] || return 0
     if kr_etcd_are_compared; then return 0; fi
+    kr_etcd_warm_up
   fi
   kr_val hashed "$kr_ids"
   if [ -z "$kr_shared" ]; then
@@ -53,6 +54,11 @@ kr_etcd_hashes() {
   kr_etcd_as_peer kr_etcd_compare peerURLs /members/hashkv
   kr_text peer_hashes "$kr_said"
 }
+
+# kr_etcd_warm_up: gets the databases of kr_ids into the page cache. HashKV blocks all writes of a member; if it reads
+# gigabytes from the disk, controllers lose their leases. Hash reads the same pages and blocks no write, but its result
+# cannot be compared while the cluster is written to.
+kr_etcd_warm_up() { kr_etcd_patiently kr_etcd_each "$kr_allowed" '{}' clientURLs /v3/maintenance/hash "$kr_ids"; }
 
 # kr_etcd_entry ID URLS: the first of these URLs in the member list into kr_url, and all of the entry into kr_entry.
 kr_etcd_entry() {

@@ -13,6 +13,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import SMALL
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Reply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
@@ -64,6 +65,8 @@ class EtcdClient:
         404: etcd 3.4, which has no hash at its peer URL either.
         """
         body, limit = json.dumps({"revision": revision}), for_size(30, size)
+        if size >= SMALL:
+            self.ask(urls, "/v3/maintenance/hash", "{}", limit)  # see kr_etcd_warm_up in _look/etcd_content.sh
         answers = self.ask(urls, "/v3/maintenance/hashkv", body, limit)
         if all(answer.http != 404 for answer in answers):
             return answers

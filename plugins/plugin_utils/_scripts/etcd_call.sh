@@ -16,7 +16,7 @@ kr_call() {
 kr_n=0
 for kr_u in $KR_ARG_URLS; do
   # Members read all their data for a hash, so they do it at the same time. Only such short lines cannot get mixed.
-  case $KR_ARG_PATH in */hashkv) kr_call "$@" & ;; *) kr_call "$@" ;; esac
+  case $KR_ARG_PATH in */hash | */hashkv) kr_call "$@" & ;; *) kr_call "$@" ;; esac
   kr_n=$((kr_n + 1))
 done
 wait
