@@ -121,6 +121,15 @@ def test_much_data_is_compared_for_a_reason_and_once(
     assert [f"-m {seconds} " in line for line in leader.asked()] == [True] * len(hashes(found))
 
 
+@pytest.mark.parametrize(("size", "before"), [(SMALL - 1, []), (SMALL, ["hash"] * 3)])
+def test_much_data_is_read_from_the_disk_before_writes_are_blocked(
+    leader: Leader, size: int, before: list[str]
+) -> None:
+    assert hashes(leader.asks('*/hash) told "$n" ;;', size, "KR_SET_COMPARE=yes")) == SAME
+    calls = [line.rpartition("/")[2] for line in leader.asked("") if "/maintenance/" in line]
+    assert calls == [*before, "hashkv", "hashkv", "hashkv"]
+
+
 def test_a_member_that_hangs_is_not_given_the_time_for_gigabytes(leader: Leader) -> None:
     hangs = "*//m2*) silent 28 'Operation timed out' ;;"
     assert hashes(leader.asks(hangs, 8 * GIB, "KR_SET_COMPARE=yes")) == (SAME[0], SAME[2])

@@ -307,3 +307,11 @@ def test_etcd_3_4_is_asked_for_its_hashes_at_its_peer_urls(place: str, found: li
     etcd = Etcd([member(n) for n in (3, 1, 2)], {"2", "3"}, hashes={"3": 8}, hash_at=place)
     answers = peer(etcd, ARGS).hashes(["https://m2:2379", "https://m3:2379"], 9, 5)
     assert [answer.data.get("hash", answer.http) for answer in answers] == found
+
+
+@pytest.mark.parametrize(("size", "before"), [(5, []), (2 << 30, ["hash", "hash"])])
+def test_large_members_read_their_disks_before_a_hash_blocks_writes(size: int, before: list[str]) -> None:
+    etcd = Etcd([member(n) for n in (1, 2)], {"1", "2"})
+    answers = peer(etcd, ARGS).hashes(["https://m1:2379", "https://m2:2379"], 9, size)
+    assert [answer.data["hash"] for answer in answers] == [7, 7]
+    assert [path.rpartition("/")[2] for path in etcd.calls] == [*before, "hashkv", "hashkv"]
