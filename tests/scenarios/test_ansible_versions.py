@@ -9,11 +9,11 @@ import os
 import re
 import shutil
 import subprocess
-import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+import tomllib
 
 from scenarios.recovery import on_a_lab
 from scenarios.runs import command, environment, lab
