@@ -22,6 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     read_document,
     rules_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.envelope import open_envelope
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_merge import MARK
 
@@ -29,7 +30,6 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
     from cryptography import x509
     from cryptography.hazmat.primitives import hashes, serialization
     from cryptography.hazmat.primitives.asymmetric import rsa
-    from cryptography.hazmat.primitives.serialization import pkcs7
 
 __all__ = ["Keyring", "KeyringError", "printed_rules"]
 
@@ -86,14 +86,9 @@ class Keyring:
 
     def add(self, host: str, current: str, sealed: str) -> None:
         """Decrypt and add the answer of a host. Raises KeyringError."""
-        decrypt = getattr(pkcs7, "pkcs7_decrypt_der", None)
-        if decrypt is None:
-            raise KeyringError(
-                "the Python package cryptography on the controller is older than 44: pip install -U cryptography"
-            )
         try:
-            packed = decrypt(base64.b64decode(sealed, validate=True), self._certificate, self._key, []).decode("ascii")
-        except (ValueError, TypeError):
+            packed = open_envelope(base64.b64decode(sealed, validate=True), self._key).decode("ascii")
+        except ValueError:
             raise KeyringError("the answer is incomplete or was encrypted for another run") from None
         self._current[host] = current
         path = ""

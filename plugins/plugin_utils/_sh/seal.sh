@@ -10,13 +10,14 @@ kr_seal_pack() {
   done
 }
 
-# kr_seal FILES: each in a line, at most 40.
+# kr_seal FILES: encrypt and print at most 40 files, named one in a line. OAEP is the only padding that FIPS allows.
 kr_seal() {
   kr_have openssl ||
     kr_refuse no_openssl "there is no openssl on this node to encrypt its secrets for the transfer: install it"
   kr_sealed=$(printf '%s\n' "$KR_ARG_CERT" | {
     exec 3<&0
-    kr_seal_pack "$1" | kr_limit 30 openssl cms -encrypt -binary -aes256 -outform DER /dev/fd/3 | base64 | tr -d '\n'
+    kr_seal_pack "$1" | kr_limit 30 openssl cms -encrypt -binary -aes256 -outform DER -recip /dev/fd/3 \
+      -keyopt rsa_padding_mode:oaep -keyopt rsa_oaep_md:sha256 | base64 | tr -d '\n'
   })
   [ -n "$kr_sealed" ] || kr_fail "openssl could not encrypt the files for the transfer"
   kr_value sealed "$kr_sealed"

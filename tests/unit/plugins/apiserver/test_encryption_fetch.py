@@ -6,22 +6,14 @@ import base64
 from typing import Any
 
 import pytest
+from builders.sealed import sealed
 from builders.work import Work
-from cryptography import x509
-from cryptography.hazmat.primitives.serialization import Encoding, pkcs7
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import EncryptionClient
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
 
 PATH = "/etc/kubernetes/secrets.conf"
 WHOLE = f"@file {PATH}\n{base64.b64encode(b'kind: EncryptionConfiguration').decode()}\n"
-
-
-def sealed(text: str, certificate: str) -> str:
-    """As openssl would send it."""
-    builder = pkcs7.PKCS7EnvelopeBuilder().set_data(text.encode())
-    builder = builder.add_recipient(x509.load_pem_x509_certificate(certificate.encode()))
-    return base64.b64encode(builder.encrypt(Encoding.DER, [pkcs7.PKCS7Options.Binary])).decode()
 
 
 def client(*texts: str) -> tuple[EncryptionClient, list[str]]:
@@ -60,3 +52,11 @@ def test_a_refusal_is_not_asked_again() -> None:
     with pytest.raises(KeyringError, match="there is no openssl on this node"):
         made.fetch("m1", PATH)
     assert left == [WHOLE]
+
+
+def test_an_envelope_that_is_cut_off_anywhere_is_refused():
+    keyring = Keyring()
+    whole = base64.b64decode(sealed(WHOLE, keyring.certificate()))
+    for length in range(len(whole)):
+        with pytest.raises(KeyringError, match="incomplete"):
+            keyring.add("m1", PATH, base64.b64encode(whole[:length]).decode())

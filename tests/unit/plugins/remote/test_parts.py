@@ -12,13 +12,12 @@ from typing import Any
 
 import pytest
 import yaml
+from builders.sealed import sealed
 from builders.serving import asked as request_of
 from builders.work import Work, planned
-from cryptography import x509
 from cryptography.hazmat.primitives.ciphers import Cipher
 from cryptography.hazmat.primitives.ciphers.algorithms import AES
 from cryptography.hazmat.primitives.ciphers.modes import CBC
-from cryptography.hazmat.primitives.serialization import Encoding, pkcs7
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import PartFailed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import (
@@ -167,10 +166,7 @@ class Encrypted:
         """What it answers."""
         if script == "encryption_keys":
             text = f"@file {PATH}\n{base64.b64encode(self.files[host]).decode()}\n"
-            builder = pkcs7.PKCS7EnvelopeBuilder().set_data(text.encode())
-            builder = builder.add_recipient(x509.load_pem_x509_certificate(args["cert"].encode()))
-            sealed = base64.b64encode(builder.encrypt(Encoding.DER, [pkcs7.PKCS7Options.Binary])).decode()
-            return f"@value sealed {sealed}\n@done\n"
+            return f"@value sealed {sealed(text, args['cert'])}\n@done\n"
         if script == "encryption_scan":
             lines = [
                 f"r {base64.b64encode(n.encode()).decode()} {base64.b64encode(v).decode()} {base64.b64encode(v[-36:]).decode()}"
