@@ -36,6 +36,11 @@ _CHILDREN = {
     "x509": "clientCAFile",
     **dict.fromkeys(("anonymous", "webhook"), "enabled"),
 }
+# Protections of the kubelet, which it would ignore below any other setting.
+_ONLY_AT_TOP = re.compile(
+    r"tls[A-Z]\w+|serverTLSBootstrap|rotateCertificates|readOnlyPort|protectKernelDefaults|seccompDefault"
+    r"|enable\w+Handlers?|address|authentication|authorization"
+)
 _PARENTS = {
     child: {parent for parent, its in _CHILDREN.items() if child in its.split()}
     for children in _CHILDREN.values()
@@ -150,7 +155,8 @@ def _flaws(value: Any, parent: str) -> Iterator[str]:
             yield from _flaws(each, parent)
     elif isinstance(value, dict):
         for key, each in value.items():
-            if str(key).startswith("-") or (parent in _CHILDREN and parent not in _PARENTS.get(key, (parent,))):
+            is_misplaced = parent in _CHILDREN and parent not in _PARENTS.get(key, (parent,))
+            if str(key).startswith("-") or is_misplaced or (parent and _ONLY_AT_TOP.fullmatch(str(key))):
                 yield f"{key}:"
             yield from _flaws(each, str(key)) if key != "status" else ()
     elif parent in _CHILDREN:

@@ -11,8 +11,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_guards import (
     is_about_data,
     is_alike,
-    would_lose,
+    risky_changes,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_harmless import PROTECTION
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.config_syntax import (
     mended,
     parses,
@@ -31,12 +32,13 @@ __all__ = ["Trouble", "Way", "ways_of"]
 
 _MOST = 3  # each may take a minute to fail
 _PLACES = 2  # of a failure, that are tried
-_LAST_RUN = ("mirror_pod", "container")  # a backup or a peer may be from before the data was moved or encrypted
+# A backup or a peer may be from before the data was moved or encrypted, or before the node was hardened.
+_LAST_RUN = ("mirror_pod", "container")
 # Only if etcd complains about it: that flag is for one start, another version may have converted its data, and a database that
 # has grown into a quota of gigabytes would refuse all writes with a smaller one.
 _OF_ETCD = re.compile(r"force-new-cluster|image: \S*/etcd|(?i:quota.backend.bytes)\W+\d{10}")
 # What a pod can do without. Its other settings are only taken back as a reference has them.
-_OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readinessProbe", "securityContext")
+_OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readinessProbe")
 
 
 @dataclass(frozen=True)
@@ -64,7 +66,7 @@ class Trouble:
 
 
 def ways_of(trouble: Trouble) -> tuple[Way, ...]:
-    """Each of them parses, and no guess takes back what protects the cluster or its data."""
+    """Return the reverts to try. Each one parses, and a guess only changes what is known to be harmless."""
     files, found = trouble.files, list[Way]()
     for way in _all(trouble):
         texts = {path: _readable(files[path], text) for path, text in way.texts.items()}
@@ -73,13 +75,19 @@ def ways_of(trouble: Trouble) -> tuple[Way, ...]:
         }
         is_whole = all(text is None or _is_whole(files[path].form, text) for path, text in texts.items())
         is_safe = way.is_known_to_work or not any(
-            would_lose(files[path].form, files[path].text, text or "") for path, text in texts.items()
+            _risks(trouble, files[path], text or "") for path, text in texts.items()
         )
         if texts and is_whole and is_safe and all(_meaning(texts) != _meaning(each.texts) for each in found):
             found.append(replace(way, texts=texts))
     surest = [each for each in found if each.is_known_to_work][-1:]
     others = [each for each in found if each not in surest][: _MOST - len(surest)]
     return tuple(each for each in found if each in (*surest, *others))
+
+
+def _risks(trouble: Trouble, file: ConfigFile, text: str) -> list[str]:
+    """Return the settings that the new text changes, and that may protect the cluster or its data."""
+    existing = [each.path for each in trouble.changes.files if each.state in ("ok", "withheld")]
+    return risky_changes(file.form, file.text, text, trouble.failure.message if trouble.failure else "", existing)
 
 
 def _meaning(texts: Mapping[str, str | None]) -> dict[str, list[str]]:
@@ -171,9 +179,18 @@ def _taken_back(trouble: Trouble, place: Place) -> Iterator[Way]:
         # A misspelt name is two differences, and it would be no repair only to remove it.
         meant = [each for each in own if each.new is None and any(is_alike(each.key, one.key, 0.7) for one in here)]
         text = None if meant else _one_flag_back(file.text, here[0], place)
-        title = f"take back {place.key or f'line {place.line}'} in {file.path}"
-        yield Way(title, {file.path: text or _reverted(file.text, [*here, *meant])}, is_known_to_work=True)
+        text, whole = text or _reverted(file.text, [*here, *meant]), _reverted(file.text, own)
+        # Half of an edit has never run: OIDC without its required claim lets everybody in.
+        has_run = not risky_changes(file.form, whole, text)
+        yield Way(f"take back {place.key or f'line {place.line}'} in {file.path}", {file.path: text}, has_run)
+        if not has_run and len({_topic(each) for each in _risks(trouble, file, whole)}) == 1:
+            yield Way(f"return {file.path} to {_source(reference)}", {file.path: whole}, is_known_to_work=True)
         return
+
+
+def _topic(setting: str) -> str:
+    """Return the first word of a setting's name, such as oidc or audit."""
+    return re.split(r"[-._]|(?<=[a-z])(?=[A-Z])", setting.removeprefix("ETCD_"))[0]
 
 
 def _is_at(difference: Difference, place: Place) -> bool:
@@ -194,19 +211,37 @@ def _as_before(trouble: Trouble) -> Iterator[Way]:
     files, by_file = trouble.files, dict[str, list[Difference]]()
     references: dict[str, Reference] = {}
     for reference, each in trouble.changes.suspects:
-        lines = f"{each.old or ''}\n{each.new or ''}"
-        is_trusted = not _OF_ETCD.search(lines) and (reference.source in _LAST_RUN or not is_about_data(lines))
-        if each.file in files and each.is_restorable and is_trusted:
+        if each.file in files and each.is_restorable and _is_trusted(trouble, reference, each):
             by_file.setdefault(each.file, []).append(each)
             references[each.file] = reference
     texts = {
         path: None
-        if path in references[path].added and not is_about_data(files[path].text)
+        if path in references[path].added
+        and not is_about_data(files[path].text)
+        and not _loses_protection(trouble, files[path], "")
         else _reverted(files[path].text, own)
         for path, own in by_file.items()
     }
     sources = " and ".join(dict.fromkeys(_source(each) for each in references.values()))
     yield Way(f"return {' and '.join(texts)} to {sources}", texts, is_known_to_work=True)
+
+
+def _is_trusted(trouble: Trouble, reference: Reference, difference: Difference) -> bool:
+    """Return whether a line may be taken back although the component does not complain about that line."""
+    lines, file = f"{difference.old or ''}\n{difference.new or ''}", trouble.files[difference.file]
+    if _OF_ETCD.search(lines):
+        return False
+    if reference.source in _LAST_RUN:
+        return True
+    # A healthy peer has the deleted line today, while a backup may have a line that was deleted to harden the node.
+    is_in_use = reference.source == "peer" and difference.new is None
+    return not is_about_data(lines) and (
+        is_in_use or not _loses_protection(trouble, file, _reverted(file.text, [difference]))
+    )
+
+
+def _loses_protection(trouble: Trouble, file: ConfigFile, text: str) -> bool:
+    return any(PROTECTION.search(each) for each in _risks(trouble, file, text))
 
 
 def _source(reference: Reference) -> str:

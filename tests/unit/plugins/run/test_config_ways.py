@@ -100,11 +100,14 @@ def test_a_slip_is_corrected_although_nothing_shows_what_worked(component, old, 
         ("--authorization-mode=", "--authorisation-mode=", "--authorisation-mode", ""),
         ("Node,RBAC", "Node,RBCA", "--authorization-mode", 'mode "RBCA" is not valid'),
         ("=NodeRestriction", "=NodeRestrictoin", "--enable-admission-plugins", 'plugin "NodeRestrictoin" is unknown'),
-        ("=NodeRestriction", "=NodeRestriction,Gone", "--enable-admission-plugins", 'plugin "Gone" is unknown'),
+        ("=NodeRestriction", "=NodeRestriction,PodPreset", "--enable-admission-plugins", '"PodPreset" is unknown'),
         ("pki/apiserver.crt", "pki/api.pem", "--tls-cert-file", ""),
         ("--secure-port=6443", "--secure-port=https", "--secure-port", ""),
-        (FIRST, f"{FIRST}    - --new=1\n", "--new", ""),
-        (FIRST, f"{FIRST}    - --new\n    - '1'\n", "--new", ""),
+        (FIRST, f"{FIRST}    - --evnet-ttl=1h\n", "--evnet-ttl", ""),
+        (FIRST, f"{FIRST}    - --insecure-port=0\n", "--insecure-port", "unknown flag: --insecure-port"),
+        (FIRST, f"{FIRST}    - --feature-gates=RemoveSelfLink=false\n", "--feature-gates", ""),
+        (FIRST, f"{FIRST}    - --event-ttl=1\n", "--event-ttl", ""),
+        (FIRST, f"{FIRST}    - --event-ttl\n    - '1'\n", "--event-ttl", ""),
     ],
 )
 def test_the_flag_that_is_complained_about(old, new, key, message):
@@ -130,11 +133,101 @@ def test_no_guess_opens_the_cluster_or_leaves_its_data(component, old, new, key)
 
 @pytest.mark.parametrize(
     ("component", "key", "is_kept"),
-    [("kubelet", "--config", True), ("runtime", "--config-file", True), ("kubelet", "--config-dir", False)],
+    [
+        ("kubelet", "--config", True),
+        ("runtime", "--config-file", True),
+        ("kubelet", "--config-dir", True),
+        ("kubelet", "--resolv-conf", False),
+    ],
 )
 def test_no_guess_starts_a_unit_without_its_whole_configuration(component, key, is_kept):
     unit = '[Service]\nEnvironment="ARGS=%s"\n'
     assert ways(component, unit % f"{key}=/gone", key, form="unit") == ([] if is_kept else [unit % ""])
+
+
+def with_flags(component, *flags):
+    """Return the manifest with more flags, and its differences from the healthy one."""
+    lines = [f"    - {flag}" for flag in flags]
+    text = edited(component, f"    - {component}\n", "\n".join([f"    - {component}", *lines, ""]))
+    return text, [Difference("/f", line_of(text, line), line[6:].partition("=")[0], None, line) for line in lines]
+
+
+@pytest.mark.parametrize(
+    ("component", "flag"),
+    [
+        (API, "--oidc-required-claim=hd:example.com"),
+        (API, "--oidc-requried-claim=hd=example.com"),
+        (API, "--oidc-username-prefix=oidc"),
+        (API, "--oidc-groups-prefix=oidc"),
+        (API, "--audit-policy-file=/gone"),
+        (API, "--audit-log-maxage=month"),
+        (API, "--audit-webhook-batch-throttle-qps=x"),
+        (API, "--tls-min-version=TLS1.3"),
+        (API, "--tls-cipher-suites=ECDHE-RSA-AES128-GCM-SHA256"),
+        (API, "--api-audiences=a b"),
+        (API, "--insecure-port=O"),
+        (API, "--bind-address=192.0.2.1"),
+        (API, "--feature-gates=AuthorizeNodeWithSelectors=yes"),
+        (API, "--of-a-future-release=1"),
+        ("etcd", "--peer-cert-allowed-cn=etcd"),
+        ("etcd", "--client-crl-file=/gone"),
+        ("kube-controller-manager", "--cluster-signing-duration=1d"),
+    ],
+)
+def test_a_guess_only_removes_a_flag_that_is_known_to_be_harmless(component, flag):
+    assert ways(component, with_flags(component, flag)[0], flag.partition("=")[0]) == []
+
+
+@pytest.mark.parametrize(
+    ("component", "old", "new", "key"),
+    [
+        (API, "=NodeRestriction", "=NodeRestriction,AlwaysPulImages", "--enable-admission-plugins"),
+        (API, "--allow-privileged=true", "--allow-privileged=no", "--allow-privileged"),
+        (API, "token-auth=true", "token-auth=off", "--enable-bootstrap-token-auth"),
+        (
+            API,
+            "--client-ca-file=/etc/kubernetes/pki/ca",
+            "--client-ca-file=/etc/kubernetes/pki/users",
+            "--client-ca-file",
+        ),
+        (API, "    - --client-ca-file=/etc/kubernetes/pki/ca.crt\n", "", ""),
+        ("kubelet", "kind:", "tlsMinVersion: 13\nkind:", "tlsMinVersion"),
+        ("kubelet", "kind:", "serverTLSBootstrap: sure\nkind:", "serverTLSBootstrap"),
+        ("kubelet", "kind:", "featureGates:\n  RotateKubeletServerCertificate: 1\nkind:", "featureGates"),
+        ("kubelet", "kind:", "tlsCipherSuites: a: b: c\nkind:", ""),
+        ("runtime", "version = 3\n", "version = 3\n[grpc]\ntcp_tls_ca = '/gone'\n", "grpc.tcp_tls_ca"),
+    ],
+)
+def test_no_guess_weakens_a_setting_that_stays_or_is_nested(component, old, new, key):
+    assert ways(component, edited(component, old, new), key, 'plugin "AlwaysPulImages" is unknown') == []
+
+
+def test_a_ca_file_that_exists_is_no_typo():
+    path = "/etc/kubernetes/pki/ca2.crt"
+    text = edited(API, "--client-ca-file=/etc/kubernetes/pki/ca.crt", f"--client-ca-file={path}")
+    assert ways(API, text) == [whole(API)]
+    assert ways(API, text, files=[ConfigFile(path, "other")]) == []
+
+
+def test_a_protection_is_not_indented_to_where_the_kubelet_ignores_it():
+    text = "logging:\n  verbosity: 0\n%stlsMinVersion: VersionTLS13\n"
+    assert ways("kubelet", text % " ")[0] == text % ""
+
+
+@pytest.mark.parametrize("source", ["mirror_pod", "peer", "backup"])
+def test_oidc_is_taken_back_as_a_whole_and_never_only_its_restriction(source):
+    flags = "--oidc-issuer-url=https://example.com", "--oidc-client-id=k8s", "--oidc-required-claim=hd:example.com"
+    text, added = with_flags(API, *flags)
+    found = ways(API, text, "--oidc-required-claim", differences=added, source=source)
+    assert found[0] == whole(API)
+    assert not any("--oidc-issuer-url" in each for each in found)
+
+
+@pytest.mark.parametrize("source", ["peer", "backup"])
+def test_a_reference_from_before_the_hardening_does_not_take_the_hardening_back(source):
+    hardening = "--anonymous-auth=false", "--audit-policy-file=/etc/audit.yaml"
+    text, added = with_flags(API, *hardening, "--bad=1")
+    assert ways(API, text, differences=added, source=source) == [with_flags(API, *hardening)[0]]
 
 
 def test_the_scheduler_can_do_without_a_configuration():
@@ -162,9 +255,9 @@ def test_a_raised_quota_is_only_taken_back_if_etcd_complains_about_it(size, is_k
 
 
 def test_the_rest_of_the_edit_is_kept_if_that_works():
-    text = edited(API, FIRST, f"{FIRST}    - --good=1\n    - --bad=1\n")
-    added = [Difference("/f", line_of(text, key), key, None, f"    - {key}=1") for key in ("--good", "--bad")]
-    assert ways(API, text, "--bad", differences=added) == [text.replace("    - --bad=1\n", ""), whole(API)]
+    text = edited(API, FIRST, f"{FIRST}    - --good=1\n    - --log-opts=1\n")
+    added = [Difference("/f", line_of(text, key), key, None, f"    - {key}=1") for key in ("--good", "--log-opts")]
+    assert ways(API, text, "--log-opts", differences=added) == [text.replace("    - --log-opts=1\n", ""), whole(API)]
 
 
 def test_a_file_is_mounted_before_its_flag_is_taken_back():
@@ -184,12 +277,12 @@ def test_of_a_table_that_is_defined_twice_the_first_stays_and_gets_the_other_set
 @pytest.mark.parametrize(
     ("form", "text", "key", "right"),
     [
-        ("env", 'ARGS="--a=1 --bad=2 --c 3"\n', "--bad", 'ARGS="--a=1 --c 3"\n'),
-        ("env", 'ARGS="--a=1 --bad 2"\n', "--bad", 'ARGS="--a=1"\n'),
-        ("unit", "ExecStart=/k \\\n  --a \\\n  --bad=2\nX=1\n", "--bad", "ExecStart=/k \\\n  --a\nX=1\n"),
-        ("json", '{\n  "a": 1,\n  "bad": 2\n}\n', "bad", '{\n  "a": 1\n}\n'),
+        ("env", 'ARGS="--a=1 --log-opts=2 --c 3"\n', "--log-opts", 'ARGS="--a=1 --c 3"\n'),
+        ("env", 'ARGS="--a=1 --log-opts 2"\n', "--log-opts", 'ARGS="--a=1"\n'),
+        ("unit", "ExecStart=/k \\\n  --a \\\n  --log-opts=2\nX=1\n", "--log-opts", "ExecStart=/k \\\n  --a\nX=1\n"),
+        ("json", '{\n  "a": 1,\n  "log-opts": 2\n}\n', "log-opts", '{\n  "a": 1\n}\n'),
         ("json", '{\n  "a": 1\n  "b": 2\n}\n', "", '{\n  "a": 1,\n  "b": 2\n}\n'),
-        ("yaml", "a: 1\nbad:\n  b: 2\nc: 3\n", "bad", "a: 1\nc: 3\n"),
+        ("yaml", "a: 1\nlog-opts:\n  b: 2\nc: 3\n", "log-opts", "a: 1\nc: 3\n"),
     ],
 )
 def test_other_forms(form, text, key, right):
