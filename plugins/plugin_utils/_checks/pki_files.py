@@ -7,7 +7,11 @@ from urllib.parse import urlsplit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found, Ok, Verdict, check
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.pki import unless_seen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import lost_admin_conf
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import (
+    lost_admin_conf,
+    stray_directory,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import mounted_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import holds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
@@ -43,6 +47,23 @@ def admin_conf_missing(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     evidence = (f"{missing.path}: missing", "created again only if kuberevive_allow contains pki.admin_conf_missing")
     return Found("warning", f"{node.name} has no admin.conf", evidence)
+
+
+@check("pki.kubeconfig_is_directory", on="masters", needs=("pki",))
+def kubeconfig_is_directory(node: Node, cluster: Cluster) -> Verdict:
+    """super-admin.conf is a directory. Only the first control plane node has that file. If kube-vip mounts it on
+    another node, the container runtime makes a directory there, and kube-vip has no credential.
+
+    Repair: reported only, with the manifest that has the mount.
+    """
+    found = stray_directory(node)
+    if found is None:
+        return Ok()
+    mounts = mounted_by(node, found.path)
+    summary = ", and ".join((f"{found.path} is a directory", *mounts))
+    remedy = f"mount {node.layout.admin_conf} instead, then " if mounts else ""
+    why = "a container runtime makes a directory where a pod mounts a file that does not exist"
+    return Found("warning", summary, (why, f"{remedy}remove the directory"))
 
 
 @check("pki.kubeconfig_server_silent", on="masters", needs=("pki",))

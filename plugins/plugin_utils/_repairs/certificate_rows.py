@@ -25,6 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     renew_within_on,
     soon,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import mounted_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import dispute
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.signers import (
@@ -87,6 +88,9 @@ def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple
 
 def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
     """more: names to add besides those that it lacks."""
+    if "not_a_file" in (cert.state, cert.key_state):
+        path = cert.path if cert.state == "not_a_file" else cert.key_path
+        raise Refuse(", and ".join((f"{path} is not a file", *mounted_by(node, path))) + ": move that directory away")
     name, foreign = authority_of(cert), is_foreign(cert, node)
     problem = authority_problem(facts, replace(cert, signed_by=name) if foreign else cert, cluster.now)
     ca = facts.cert(name)

@@ -46,6 +46,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
     renew_within,
     renew_within_on,
     stale_copies,
+    stray_directory,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import closed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
@@ -86,6 +87,7 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     requests = {c.name: each for c in chosen if (each := request_of(c, rows[c.name], node, cluster))}
     # kubeadm adds no names, signs only here, may sign for a year only, and only knows its own paths.
     is_usual = node.is_master and not requests and all(life_of(c, node, cluster) == YEAR for c in chosen)
+    is_usual = is_usual and stray_directory(node) is None  # kubeadm fails on a directory
     command = facts.renew_command if names and is_usual and node.layout.has_default_paths else ""
     how = f"{command} all" if command and whole else command or "openssl with the CA key"
     how += "".join(f", for {len(requests)} on {host}" for host in {each["host"] for each in requests.values()})

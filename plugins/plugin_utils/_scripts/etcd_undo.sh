@@ -38,7 +38,8 @@ kr_undo_data() {
     [ ! -e "$KR_ARG_DATA_DIR/member" ] || kr_member_move_away
     if [ -n "$KR_AT" ]; then
       kr_journal "returned $KR_AT"
-      mv "$KR_AT" "$KR_ARG_DATA_DIR/member" || kr_fail "could not move $KR_AT back to $KR_ARG_DATA_DIR/member"
+      kr_rename "$KR_AT" "$KR_ARG_DATA_DIR/member" ||
+        kr_fail "could not move $KR_AT back to $KR_ARG_DATA_DIR/member"
       # Clients have seen later revisions than it has. What it was restored from itself stays the first line.
       kr_made='' kr_f=$KR_ARG_DATA_DIR/member/restored-from
       [ ! -f "$kr_f" ] || read -r kr_made <"$kr_f"

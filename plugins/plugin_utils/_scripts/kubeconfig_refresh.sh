@@ -66,7 +66,7 @@ kr_keep_text() {
 # shellcheck disable=SC2016 # expanded with the keeper's rights
 kr_copy_write() {
   kr_by_keeper 'umask 077; set -C; new=${1%/*}/.kuberevive.$$
-    [ ! -L "$1" ] && cat >"$new" && { sync "$new" 2>/dev/null || sync; } && mv -f "$new" "$1" ||
+    [ ! -L "$1" ] && [ ! -d "$1" ] && cat >"$new" && { sync "$new" 2>/dev/null || sync; } && mv -f "$new" "$1" ||
       { rm -f "$new"; exit 1; }' ||
     kr_fail "$kr_named could not be written: no space, or the file system is read-only"
   kr_journal "put $kr_copy"

@@ -33,6 +33,7 @@ kr_point() {
   kr_link=$KR_ARG_CERT_DIR/.kuberevive.link.$$
   kr_keep "$KR_CURRENT" # of a link only itself: what it led to is moved away below
   [ -z "$KR_BACKUP" ] || printf '@backup %s\n' "$KR_BACKUP"
+  [ ! -d "$KR_CURRENT" ] || kr_fail "$KR_CURRENT is a directory, so no link is made there: move the directory away"
   ln -s "$KR_TARGET" "$kr_link" || kr_fail "could not create a link in $KR_ARG_CERT_DIR"
   (kr_stop_kubelet) || { rm -f "$kr_link"; exit 4; }
   mv -f "$kr_link" "$KR_CURRENT" || kr_fail "could not link $KR_CURRENT to $KR_TARGET"

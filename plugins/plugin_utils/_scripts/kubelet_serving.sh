@@ -34,7 +34,7 @@ kr_put_back() {
   for kr_f in "$KR_CRT" "$KR_KEY"; do
     kr_copy=$(kr_kept "$kr_f") && ! cmp -s "$kr_f" "$kr_copy" || continue
     [ ! -e "$kr_f" ] || kr_move_away "$kr_f"
-    cp -a "$kr_copy" "$kr_f" || kr_note "could not restore $kr_f from $kr_copy"
+    [ ! -d "$kr_f" ] && cp -a "$kr_copy" "$kr_f" || kr_note "could not restore $kr_f from $kr_copy"
   done
   kr_limit 10 systemctl reset-failed kubelet.service </dev/null >/dev/null 2>&1
   kr_start_kubelet

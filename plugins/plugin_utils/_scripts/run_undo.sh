@@ -98,7 +98,7 @@ kr_return() {
   kr_waiting_place "$1"
   if cut -d' ' -f2 /proc/mounts | grep -qxF -- "$1"; then
     cat "$KR_STAGED" >"$1" && touch -r "$KR_STAGED" "$1" && rm -f "$KR_STAGED"
-  else mv -f "$KR_STAGED" "$1"; fi || { kr_each "$KR_ARG_BACK" kr_unready; kr_fail "could not restore $1"; }
+  else kr_rename "$KR_STAGED" "$1"; fi || { kr_each "$KR_ARG_BACK" kr_unready; kr_fail "could not restore $1"; }
   kr_wrote "$1"
   kr_did "restored $1"
 }

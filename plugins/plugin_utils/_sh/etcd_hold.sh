@@ -80,7 +80,7 @@ kr_move_manifest() {
   kr_backup "$1"
   kr_pin "$1"
   [ -e "$2" ] && kr_move_away "$2"
-  mv "$1" "$2" || kr_fail "could not move $1 to $KR_ARG_HELD_DIR"
+  kr_rename "$1" "$2" || kr_fail "could not move $1 to $KR_ARG_HELD_DIR"
   kr_journal "held $1 $2"
   kr_did "moved $1 to $2"
 }
@@ -89,7 +89,7 @@ kr_move_manifest() {
 kr_back_manifest() {
   [ -n "$1" ] && [ -e "$1" ] || return 0
   if [ -e "$2" ]; then kr_unpin "$1"; kr_move_away "$1"; return 0; fi
-  mv "$1" "$2" || kr_fail "could not move $1 back to $2"
+  kr_rename "$1" "$2" || kr_fail "could not move $1 back to $2"
   kr_journal "unheld $2"
   kr_did "restored $2"
   kr_unpin "$2"

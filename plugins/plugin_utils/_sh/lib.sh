@@ -318,6 +318,9 @@ kr_move_away() {
   printf '@backup %s\n' "$kr_v"
 }
 
+# kr_rename FROM TO: as mv, but fails if TO is a directory: mv would put FROM into it, and report success.
+kr_rename() { [ ! -d "$2" ] && mv -f "$1" "$2"; }
+
 # kr_put PATH MODE OWNER <content: atomically, on the same file system, never half a file. Of a link the file behind it
 # is written, and the link stays: whoever made it goes on with that file. A directory that kubelet watches gets its
 # temporary file outside (kr_put_via).
@@ -339,6 +342,7 @@ kr_put_via() {
 
 # kr_stage TMPDIR PATH MODE OWNER <content: all of it is on the disk, but not yet in its place (kr_unstage).
 kr_stage() {
+  [ ! -d "$2" ] || kr_fail "$2 is a directory, so no file is written there: move the directory away"
   KR_STAGED_FOR=$2 KR_STAGED=$1/.kuberevive.$$
   [ ! -L "$2" ] || kr_stage_behind "$2"
   if ! cat >"$KR_STAGED" || ! chmod "$3" "$KR_STAGED" || ! chown "$4" "$KR_STAGED"; then
@@ -375,7 +379,7 @@ kr_show_change() {
 
 kr_unstage() {
   kr_show_change "$KR_STAGED_FOR" "$KR_STAGED"
-  if ! mv -f "$KR_STAGED" "$KR_STAGED_FOR"; then
+  if ! kr_rename "$KR_STAGED" "$KR_STAGED_FOR"; then
     rm -f "$KR_STAGED"
     kr_fail "could not replace $KR_STAGED_FOR"
   fi

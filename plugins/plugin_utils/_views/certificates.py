@@ -32,6 +32,7 @@ __all__ = [
     "signers",
     "soon",
     "stale_copies",
+    "stray_directory",
     "unproven_copies",
     "unusable_cas",
 ]
@@ -52,7 +53,14 @@ def managed(node: Node) -> tuple[Cert, ...]:
     known = (
         c for c in facts_of(node, PkiFacts).certs if c.kind in MANAGED and c.state != "withheld" and c.name not in left
     )
-    return tuple(c for c in known if c.state != "ok" or c.sha256 or c.not_after)
+    stray = stray_directory(node)
+    return tuple(c for c in known if c is not stray and (c.state != "ok" or c.sha256 or c.not_after))
+
+
+def stray_directory(node: Node) -> Cert | None:
+    """Return super-admin.conf if it is a directory. Joined nodes never had that file, so no credential is lost."""
+    found = facts_of(node, PkiFacts).cert("super-admin.conf")
+    return found if found is not None and found.state == "not_a_file" else None
 
 
 def renew_within(cluster: Cluster) -> timedelta:

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet 
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node, facts_of
 
-__all__ = ["leaked", "logs_in_as_admin", "mount_of", "named_below", "named_by"]
+__all__ = ["leaked", "logs_in_as_admin", "mount_of", "mounted_by", "named_below", "named_by"]
 
 
 # A mount of one of these says nothing of the single file in it.
@@ -38,6 +38,12 @@ def named_by(node: Node, path: str) -> str:
 def mount_of(pod: StaticPod, path: str, exactly: bool = False) -> str:
     """The mount of that static pod in which the file is, or that is the file; empty: none, or of a whole tree."""
     return next((m for m in pod.mounts if _plain(m) == path or (not exactly and _inside(path, _plain(m)))), "")
+
+
+def mounted_by(node: Node, path: str) -> list[str]:
+    """Return a sentence for each static pod that mounts exactly that path."""
+    pods = node.kubelet.pods if node.kubelet is not None else ()
+    return [f"the static pod {pod.pod} mounts it in {pod.path}" for pod in pods if mount_of(pod, path, exactly=True)]
 
 
 def named_below(node: Node, directory: str) -> tuple[str, ...]:
