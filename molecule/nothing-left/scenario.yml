@@ -5,7 +5,7 @@ profile: current
 topology: 1+1
 breaks:
   - {fault: etcd.nothing_left}
-allow: [etcd.start_empty, rbac.join_access, addon.missing]
+allow: [etcd.start_empty]
 settle: 45 # then the new cluster is healthy
 meanwhile: # with the defaults of kubeadm, kube-proxy sets a kernel parameter that the nodes of the lab share
   - at: m1

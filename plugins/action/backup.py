@@ -12,9 +12,10 @@ from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys, store
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.choice import chosen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems import pair_problems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import outdated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import is_same_cluster, outdated
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup, Proof, Receipt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import stage, unpacked, workplace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_make import (
@@ -35,7 +36,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups imp
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import READERS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import authorities
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
+    authorities,
+    other_backups,
+    traits_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted, human
@@ -109,12 +114,12 @@ class ActionModule(StepBase):
             self, cluster, place, keys.recipients(self._option("recipients", "list")), self._option("images", "bool")
         )
         receipt, path = made.receipt, f"{place.location}/{made.receipt.name}"
-        own = [each for each in store.receipts(place) if each.cluster == receipt.cluster]
-        self._write_report(made, own, path)
+        stored = store.receipts(place)
+        self._write_report(made, [each for each in stored if is_same_cluster(each, receipt)], path)
         if receipt.is_proven:
             note_on_nodes(self, cluster, receipt, place.location)
         proof = receipt.proof or Proof()
-        _tell([*proof_lines(proof), *_pruned(place, outdated(own, days, weeks))])
+        _tell([*proof_lines(proof), *store.prune(place, outdated(stored, receipt, days, weeks))])
         result = {"changed": True, "path": path, "backup": to_plain(receipt), "trial_seconds": made.trial_seconds}
         if proof.problems:
             return {
@@ -157,7 +162,7 @@ class ActionModule(StepBase):
         keys.identities(key)
         (place, name), known = self._location(), authorities(cluster)
         hosts = [node.name for node in (*cluster.hosts, *cluster.unseen)]
-        name = name or store.chosen(place, known, hosts)
+        name, others = (name, {}) if name else chosen(store.receipts(place), traits_of(cluster), place.location)
         with store.opened(place, name, key) as unpacker:
             index = unpacker.index
             if index.cluster not in known if known else not any(map(index.machine, hosts)):
@@ -168,9 +173,10 @@ class ActionModule(StepBase):
                     f"{place.location}/{name} is the backup of another cluster, because {how}: name the right one"
                 )
             unpacker.verify()
-        self.store.put_backup(Backup(place.location, name, index, key, self._option("endpoint")))
+        backup = Backup(place.location, name, index, key, self._option("endpoint"), others)
+        self.store.put_backup(backup)
         doubt = f", but was not proven: {'; '.join(index.proof.problems)}" if index.proof.problems else ""
-        _tell([f"The backup {name} from {age(index.made, cluster.now)} is whole{doubt}."])
+        _tell([f"The backup {name} from {age(index.made, cluster.now)} is whole{doubt}{other_backups(backup)}."])
         return {"path": f"{place.location}/{name}"}
 
     def _verify(self) -> dict[str, Any]:
@@ -193,16 +199,6 @@ class ActionModule(StepBase):
         if problems:
             raise BackupError(f"the backup is not proven: {'; '.join(dict.fromkeys(problems))}")
         return {**result, "tried": peer is not None}
-
-
-def _pruned(place: store.Store, receipts: list[Receipt]) -> list[str]:
-    """A destination may forbid it, so that nobody can destroy the backups from here."""
-    try:
-        for each in receipts:
-            store.discard(place, each)
-    except BackupError as error:
-        return [f"Note: older backups were not removed: {error}."]
-    return [f"Removed {counted(receipts, 'older backup')}."] if receipts else []
 
 
 def _tell(sentences: list[str]) -> None:

@@ -121,5 +121,7 @@ def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequen
         login(addresses)
     elif missing := [each for each in inventories if "," not in each and not os.path.exists(each)]:
         raise UsageError(f"the inventory {missing[0]} does not exist: correct the path, or give an address without -i")
+    elif command.name == "list-backups":
+        return  # it connects to no node
     elif not inventories and not any("," in each or os.path.exists(each) for each in constants.DEFAULT_HOST_LIST):
         raise UsageError(f"name a control plane node or an inventory: kuberevive {command.name} root@HOST, or -i FILE")

@@ -68,6 +68,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
 
     try:  # not earlier, because importing Ansible checks the locale and reads its configuration
         from kuberevive.arguments import read  # noqa: PLC0415
+        from kuberevive.backup_key import offer_key  # noqa: PLC0415
         from kuberevive.dialogue import Terminal, repair  # noqa: PLC0415
         from kuberevive.playbooks import LISTING, Playbooks  # noqa: PLC0415
     except AnsibleError as error:
@@ -76,15 +77,18 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
     request = read(command, words)
     own = request.own
     is_preview = any(request.options.get(name) for name in ("check", *LISTING))
+    may_ask, terminal = os.isatty(0) and not own.yes and not is_preview, Terminal(2 if own.json else 1)
     with tempfile.TemporaryDirectory(prefix="kuberevive-") as directory:
         playbooks = Playbooks(request, Path(directory))
         found = playbooks.find_nodes() if request.addresses else None
         if found and (found.exit_code or command.name == "make-inventory"):
             result = found
-        elif command.repairs and os.isatty(0) and not own.yes and not is_preview:
-            result = repair(playbooks.run, own.allow, Terminal(2 if own.json else 1))
+        elif command.repairs and may_ask:
+            result = repair(playbooks.run, own.allow, terminal)
         else:
             result = playbooks.run(own.allow)
+            if may_ask and (public := offer_key(result, terminal)):
+                result = playbooks.run(own.allow, kuberevive_backup_recipients=[public])
     if "Host key verification failed" in str(result):
         _say(2, _UNKNOWN_KEY)
     outcome = {**result.report, "exit_code": result.exit_code, "errors": result.errors}

@@ -68,10 +68,10 @@ class Playbooks:
         options = {name: value for name, value in options.items() if name not in _SELECTING}
         return self._run("make-inventory", options, {**values, "kuberevive_inventory": path}, ())
 
-    def run(self, allow: Sequence[str], *, check: bool = False) -> Result:
-        """The playbook that was asked for, with these consents."""
+    def run(self, allow: Sequence[str], *, check: bool = False, **more: Sequence[str]) -> Result:
+        """The playbook that was asked for, with these consents and further variables."""
         options = {**self._options, "check": True} if check else self._options
-        values = {**self._values(), **({"kuberevive_allow": allow} if allow else {})}
+        values = {**self._values(), **more, **({"kuberevive_allow": allow} if allow else {})}
         return self._run(self._request.command.playbook, options, values, allow)
 
     def _values(self) -> dict[str, Any]:

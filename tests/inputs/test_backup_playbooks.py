@@ -40,7 +40,12 @@ def play(tmp_path, playbook, situation="healthy", **values):
 
 def test_the_first_run_says_how_to_make_and_keep_the_key(tmp_path):
     code, text = play(tmp_path, "backup")
-    assert (code, "age-keygen -o" in text, "two safe places" in text, "inspecting" in text) == (2, True, True, False)
+    assert (code, "offers to make a key" in text, "two safe places" in text, "inspecting" in text) == (
+        2,
+        True,
+        True,
+        False,
+    )
 
 
 def test_a_destination_that_cannot_be_written_is_named_before_any_node_is_asked(tmp_path):
@@ -141,7 +146,7 @@ def test_backups_in_a_bucket(tmp_path, endpoint):
         assert unpacker.files(["m1"]) == CONTENTS
         assert b"".join(unpacker.member(unpacker.index.snapshot)) == DATA * 80
         unpacker.verify()
-    store.discard(place, store.receipts(place)[0])
+    assert store.prune(place, store.receipts(place)[:1]) == ["Removed 1 older backup."]
     code, text = play(tmp_path, "list-backups", backup="s3://backups/shop", backup_endpoint=endpoint)
     assert (code, names[0] in text, f"proven {names[1]}" in text) == (0, False, True), text
     with pytest.raises(BackupError, match=r"s3://none could not be read .*NoSuchBucket"):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import importlib
 import io
 from collections.abc import Iterator
@@ -9,7 +11,7 @@ from contextlib import closing, contextmanager, suppress
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import CHUNK, Reader, Writer
 
 __all__ = ["Bucket"]
@@ -64,24 +66,41 @@ class Bucket:
             yield io.BufferedReader(body, CHUNK)
 
     @contextmanager
-    def writing(self, name: str) -> Iterator[Writer]:
+    def writing(self, name: str, *, keep: bool = True) -> Iterator[Writer]:
         """In parts. The object only exists when the last one is there."""
         with self._errors("written to"):
             of = self._of(name)
             of["UploadId"] = self._client.create_multipart_upload(**of)["UploadId"]
-            upload = _Upload(self._client, of)
+            upload, is_complete = _Upload(self._client, of), False
             try:
                 yield upload
-                upload.complete()
-            except BaseException:
-                with suppress(*self._expected):
-                    self._client.abort_multipart_upload(**of)
-                raise
+                parts = upload.finish()
+                if keep:
+                    self._publish(name, {**of, "MultipartUpload": {"Parts": parts}})
+                    is_complete = True
+            finally:
+                if not is_complete:
+                    with suppress(*self._expected):
+                        self._client.abort_multipart_upload(**of)
 
-    def remove(self, name: str) -> None:
-        """If it is there."""
+    def remove(self, name: str) -> bool:
+        """See Store. No version is named, so Object Lock allows the request and keeps the data."""
         with self._errors("written to"):
-            self._client.delete_object(**self._of(name))
+            return not self._client.delete_object(**self._of(name)).get("DeleteMarker")
+
+    def _publish(self, name: str, upload: dict[str, Any]) -> None:
+        """Complete the upload unless the name is taken. Some servers ignore the condition, and some reject it."""
+        if name in self.sizes():
+            raise NameTaken(self.location, name)
+        try:
+            self._client.complete_multipart_upload(**upload, IfNoneMatch="*")
+        except self._client.exceptions.ClientError as error:
+            status = error.response["ResponseMetadata"]["HTTPStatusCode"]
+            if status in (409, 412):
+                raise NameTaken(self.location, name) from None
+            if status not in (400, 501):
+                raise
+            self._client.complete_multipart_upload(**upload)
 
     def _of(self, name: str) -> dict[str, str]:
         return {"Bucket": self._bucket, "Key": self._prefix + name}
@@ -98,6 +117,8 @@ class Bucket:
 
 
 class _Upload:
+    """Sends parts of equal size, as Cloudflare R2 demands, each with the checksum that Object Lock demands."""
+
     def __init__(self, client: Any, of: dict[str, str]) -> None:
         self._client, self._of = client, of
         self._waiting = bytearray()
@@ -105,17 +126,20 @@ class _Upload:
 
     def write(self, data: bytes, /) -> int:
         self._waiting += data
-        if len(self._waiting) >= _PART:
+        while len(self._waiting) >= _PART:
             self._send()
         return len(data)
 
-    def complete(self) -> None:
+    def finish(self) -> list[dict[str, Any]]:
+        """Send the last part, and return the list of all parts."""
         if self._waiting or not self._parts:
             self._send()
-        self._client.complete_multipart_upload(**self._of, MultipartUpload={"Parts": self._parts})
+        return self._parts
 
     def _send(self) -> None:
+        part, self._waiting = self._waiting, self._waiting[_PART:]
+        del part[_PART:]
         number = len(self._parts) + 1
-        sent = self._client.upload_part(**self._of, PartNumber=number, Body=self._waiting)
+        checksum = base64.b64encode(hashlib.md5(part, usedforsecurity=False).digest()).decode()
+        sent = self._client.upload_part(**self._of, PartNumber=number, Body=part, ContentMD5=checksum)
         self._parts.append({"PartNumber": number, "ETag": sent["ETag"]})
-        self._waiting = bytearray()

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import os
+import secrets
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import CHUNK, Reader, Writer
 
 __all__ = ["Directory"]
@@ -25,16 +26,21 @@ class Directory:
 
     def sizes(self) -> dict[str, int]:
         """Of all files, by name."""
+        found = {}
         with self._errors("read"):
-            return {each.name: each.stat().st_size for each in self._files()}
+            for each in self._files():
+                with suppress(FileNotFoundError):  # another run has just removed the file
+                    found[each.name] = each.stat().st_size
+        return found
 
     def prepare(self) -> None:
         """Creates it, and removes what killed runs have left."""
         with self._errors("written to"):
             self._path.mkdir(mode=0o700, parents=True, exist_ok=True)
             for each in self._path.glob(".kuberevive-*.part"):
-                if time.time() - each.stat().st_mtime > _ABANDONED:
-                    each.unlink(missing_ok=True)
+                with suppress(FileNotFoundError):
+                    if time.time() - each.stat().st_mtime > _ABANDONED:
+                        each.unlink()
 
     @contextmanager
     def reading(self, name: str) -> Iterator[Reader]:
@@ -43,16 +49,17 @@ class Directory:
             yield file
 
     @contextmanager
-    def writing(self, name: str) -> Iterator[Writer]:
+    def writing(self, name: str, *, keep: bool = True) -> Iterator[Writer]:
         """It gets its name when all of it is on the disk."""
-        unfinished = self._path / f".{name}.{os.getpid()}.part"
+        unfinished = self._path / f".{name}.{secrets.token_hex(6)}.part"
         try:
             with self._errors("written to"):
                 with os.fdopen(os.open(unfinished, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb", CHUNK) as file:
                     yield file
                     file.flush()
                     os.fsync(file.fileno())
-                unfinished.rename(self._path / name)
+                if keep:
+                    self._publish(unfinished, name)
         finally:
             with suppress(OSError):
                 unfinished.unlink()
@@ -63,10 +70,20 @@ class Directory:
             finally:
                 os.close(descriptor)
 
-    def remove(self, name: str) -> None:
-        """If it is there."""
+    def remove(self, name: str) -> bool:
+        """See Store."""
         with self._errors("written to"):
             (self._path / name).unlink(missing_ok=True)
+        return True
+
+    def _publish(self, unfinished: Path, name: str) -> None:
+        """Give the file its name. Unlike a rename, a hard link never replaces the file of another run."""
+        try:
+            os.link(unfinished, self._path / name)
+        except OSError as error:
+            if isinstance(error, FileExistsError) or (self._path / name).exists():
+                raise NameTaken(self.location, name) from None
+            unfinished.rename(self._path / name)  # the file system has no hard links
 
     def _files(self) -> list[Path]:
         return [each for each in self._path.iterdir() if each.is_file()] if self._path.exists() else []

@@ -2,8 +2,15 @@
 
 from __future__ import annotations
 
-__all__ = ["BackupError"]
+__all__ = ["BackupError", "NameTaken"]
 
 
 class BackupError(Exception):
     """One sentence for the operator: what is wrong, where, and what to do. It never contains a secret."""
+
+
+class NameTaken(BackupError):
+    """The location already has a file of that name, which is never replaced."""
+
+    def __init__(self, location: str, name: str) -> None:
+        super().__init__(f"{location}/{name} exists already and was not replaced: run again")

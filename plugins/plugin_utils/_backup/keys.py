@@ -11,16 +11,15 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
 
-__all__ = ["age", "identities", "recipients"]
+__all__ = ["NO_RECIPIENT", "age", "generate", "identities", "recipients"]
 
 _MOST = 1 << 20  # bytes of a file with keys
 _PUBLIC = re.compile(r"ssh-[\w-]+ +\S+|(?<!\S)age1\S*")
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-", re.IGNORECASE)
-_FIRST = (
-    "A backup contains all keys and Secrets of the cluster, so it is encrypted for a public key. Make one with "
-    "'age-keygen -o kuberevive-backup.key', and run again with -e kuberevive_backup_recipients=age1..., the public key that it prints. "
-    "Keep the file in two safe places, away from the cluster and from the machine that makes the backups: no backup can be opened "
-    "without it. The public key of an SSH key without a passphrase (ed25519 or RSA) works too"
+NO_RECIPIENT = (
+    "A backup contains all keys and Secrets of the cluster, so it is encrypted for a public key: name one with "
+    "-e kuberevive_backup_recipients=FILE. On a terminal, 'kuberevive backup' offers to make a key; "
+    "ssh-keygen -t ed25519 -N '' -f kuberevive-backup.key makes one, too. Keep the private key in two safe places"
 )
 
 
@@ -32,14 +31,36 @@ def age() -> Any:
         raise BackupError("backups need the Python package pyrage on the controller: pip install pyrage") from None
 
 
+def generate(private: Path, public: Path) -> None:
+    """Write a new key of age to two files. Never replace a file, and leave none after a failure."""
+    identity, created = age().x25519.Identity.generate(), []
+    recipient = identity.to_public()
+    files = ((private, 0o600, f"# public key: {recipient}\n{identity}\n"), (public, 0o644, f"{recipient}\n"))
+    for path, mode, text in files:
+        try:
+            with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "w", encoding="ascii") as file:
+                created.append(path)
+                file.write(text)
+                file.flush()
+                os.fsync(file.fileno())
+        except OSError as error:
+            for each in created:
+                each.unlink()
+            raise BackupError(
+                f"{path} could not be created ({error.strerror}): run this in another directory, "
+                "or name a public key in kuberevive_backup_recipients"
+            ) from None
+
+
 def recipients(given: Iterable[str]) -> list[Any]:
     """Each is a public key, or a file with some. An SSH key may come as several words."""
     text = " ".join(_lines(word) if os.path.isfile(os.path.expanduser(word)) else word for word in given)
     if not text.strip():
-        raise BackupError(_FIRST)
+        raise BackupError(NO_RECIPIENT)
     if _PRIVATE.search(text):
         raise BackupError(
-            "kuberevive_backup_recipients contains a private key: give its public key instead, which 'age-keygen -y FILE' prints"
+            "kuberevive_backup_recipients contains a private key: give its public key instead, "
+            "which is in the .pub file beside it or in its comment"
         )
     before, *after = _PUBLIC.split(text)
     keys = _PUBLIC.findall(text)

@@ -7,17 +7,30 @@ from datetime import timedelta
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Receipt
 
-__all__ = ["before_losses", "outdated"]
+__all__ = ["before_losses", "is_same_cluster", "outdated"]
 
 _UNPROVEN = 3  # so many are kept as long as no proven one follows them
+_RESTORE = 1_000_000_000  # a restore of etcd raises the revision by at least so much
 
 
-def outdated(receipts: Sequence[Receipt], days: int, weeks: int) -> list[Receipt]:
-    """receipts: of one cluster, the oldest first. days, weeks: of so many that have a backup, the newest one is kept.
+def is_same_cluster(one: Receipt, other: Receipt) -> bool:
+    """Return whether two backups share their CA and most of their machines. A drill or a clone only shares the CA.
 
-    Only days with a proven backup count, so a job that fails for a month removes nothing. One without a receipt is never removed.
+    If a receipt has no fingerprints, compare the host names. That is a guess, on which no removal may rest.
     """
-    kept = {each.name for era in _eras(receipts) for each in _kept(era, days, weeks)}
+    is_exact = one.fingerprints and other.fingerprints
+    first, second = (set(each.fingerprints if is_exact else each.hosts) for each in (one, other))
+    return one.cluster == other.cluster and 2 * len(first & second) > max(len(first), len(second))
+
+
+def outdated(stored: Sequence[Receipt], new: Receipt, days: int, weeks: int) -> list[Receipt]:
+    """Return the backups that the new one makes needless. stored: all of the location, the oldest first.
+
+    Only days and weeks with a proven backup count, so a job that fails for a month removes nothing.
+    """
+    receipts = [each for each in stored if each.fingerprints and new.fingerprints and is_same_cluster(each, new)]
+    last = {(frozenset(each.hosts), each.fingerprints): each.name for each in receipts if each.is_proven}
+    kept = {new.name, *last.values(), *(each.name for era in _eras(receipts) for each in _kept(era, days, weeks))}
     newest = max((each.made for each in receipts if each.is_proven), default=None)
     later = [each for each in receipts if each.proof and not each.is_proven and (newest is None or each.made > newest)]
     kept |= {each.name for each in later[-_UNPROVEN:]}
@@ -25,20 +38,23 @@ def outdated(receipts: Sequence[Receipt], days: int, weeks: int) -> list[Receipt
 
 
 def before_losses(receipts: Sequence[Receipt]) -> list[Receipt]:
-    """Each last backup before the cluster was emptied."""
+    """Return each last backup of one cluster before it was emptied, restored or created anew."""
     return [era[-1] for era in _eras(receipts)[:-1]]
 
 
 def _eras(receipts: Sequence[Receipt]) -> list[list[Receipt]]:
-    """The proven ones. A new era, which replaces no earlier one, begins if the cluster was created anew or lost half its objects."""
+    """Split the proven backups where a later one cannot replace the earlier ones.
+
+    That is where the cluster was created anew, lost half of its objects, or was restored or rolled back.
+    """
     eras: list[list[Receipt]] = []
-    uid, most = "", 0
+    uid, most, revision = "", 0, 0
     for receipt, proof in ((each, each.proof) for each in receipts if each.proof and each.is_proven):
-        if not eras or proof.uid != uid or 2 * proof.own < most:
+        if not eras or proof.uid != uid or 2 * proof.own < most or not 0 <= proof.revision - revision < _RESTORE:
             eras.append([])
             most = 0
         eras[-1].append(receipt)
-        uid, most = proof.uid, max(most, proof.own)
+        uid, most, revision = proof.uid, max(most, proof.own), proof.revision
     return eras
 
 

@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
-from contextlib import AbstractContextManager, contextmanager
-from datetime import datetime, timezone
+from collections.abc import Callable, Collection, Iterator
+from contextlib import AbstractContextManager, contextmanager, suppress
+from dataclasses import replace
+from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Protocol
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import Unpacker, unpacking
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.bucket import Bucket
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.index import as_json, receipt_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.keys import identities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import CHUNK, Reader, Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Index, Receipt, parts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
 
-__all__ = ["Store", "check_writable", "chosen", "discard", "located", "opened", "put_receipt", "receipts"]
+__all__ = ["Store", "check_writable", "located", "opened", "prune", "put_archive", "put_receipt", "receipts"]
+
+_ATTEMPTS = 5  # to find a free name for an archive
 
 
 class Store(Protocol):
@@ -34,11 +38,11 @@ class Store(Protocol):
     def reading(self, name: str) -> AbstractContextManager[Reader]:
         """The content."""
 
-    def writing(self, name: str) -> AbstractContextManager[Writer]:
-        """All or nothing."""
+    def writing(self, name: str, *, keep: bool = True) -> AbstractContextManager[Writer]:
+        """Store all data or nothing; raise NameTaken if the file exists. Without keep, drop the data at the end."""
 
-    def remove(self, name: str) -> None:
-        """If it is there."""
+    def remove(self, name: str) -> bool:
+        """Remove the file if it is there. Return False if the store keeps its data as an earlier version."""
 
 
 def located(location: str, endpoint: str = "") -> tuple[Store, str]:
@@ -55,18 +59,11 @@ def located(location: str, endpoint: str = "") -> tuple[Store, str]:
 
 
 def check_writable(store: Store) -> None:
-    """So that no snapshot is taken in vain."""
+    """Try what a backup needs, before a snapshot is taken. Create no file: Object Lock would keep it."""
     store.prepare()
-    try:
-        with store.writing("kuberevive-test") as file:
-            file.write(b"\n")
-            raise _Enough
-    except _Enough:
-        pass
-
-
-class _Enough(Exception):
-    """Ends a write without a trace."""
+    with store.writing("kuberevive-test", keep=False) as file:
+        file.write(b"\n")
+    store.sizes()
 
 
 def receipts(store: Store) -> list[Receipt]:
@@ -78,8 +75,13 @@ def receipts(store: Store) -> list[Receipt]:
 
 def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:
     if _beside(name) in sizes:
-        with store.reading(_beside(name)) as file:
-            stored = receipt_of(file.read(CHUNK))
+        try:
+            with store.reading(_beside(name)) as file:
+                stored = receipt_of(file.read(CHUNK))
+        except BackupError:
+            if name in store.sizes():
+                raise
+            return None  # another run has just removed the backup
         if stored is not None and (stored.name, stored.size) == (name, sizes[name]):
             return stored
     try:
@@ -90,46 +92,48 @@ def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:
         return None
 
 
-def put_receipt(store: Store, index: Index) -> Receipt:
+def put_archive(store: Store, index: Index, write: Callable[[Writer, Index], None]) -> Index:
+    """Store an archive and return its index. If a copy of the cluster has taken the name, use the next second."""
+    for seconds in range(_ATTEMPTS):
+        dated = replace(index, made=index.made + timedelta(seconds=seconds))
+        if not {dated.name, _beside(dated.name)} & store.sizes().keys():
+            with suppress(NameTaken):
+                with store.writing(dated.name) as sink:
+                    write(sink, dated)
+                return dated
+    raise NameTaken(store.location, index.name)
+
+
+def put_receipt(store: Store, index: Index, fingerprints: Collection[str] = ()) -> Receipt:
     """For the archive that was just written."""
     size = store.sizes().get(index.name, 0)
-    receipt = Receipt(index.name, index.made, size, index.proof, tuple(each.name for each in index.machines))
+    hosts = tuple(each.name for each in index.machines)
+    receipt = Receipt(index.name, index.made, size, index.proof, hosts, fingerprints=tuple(sorted(fingerprints)))
     with store.writing(_beside(index.name)) as file:
         file.write(as_json(receipt))
     return receipt
 
 
-def discard(store: Store, receipt: Receipt) -> None:
-    """The archive first: without its receipt, it would be kept for ever."""
-    store.remove(receipt.name)
-    store.remove(_beside(receipt.name))
+def prune(store: Store, outdated: Collection[Receipt]) -> list[str]:
+    """Remove these backups as far as the location allows it, and return sentences for the operator."""
+    freed, errors = [], []
+    for each in outdated:
+        try:
+            freed.append(store.remove(each.name))  # first, because an archive without a receipt is kept for ever
+            with suppress(BackupError):  # a receipt without an archive is ignored
+                store.remove(_beside(each.name))
+        except BackupError as error:
+            errors.append(error)
+    lines = [f"Removed {counted(freed, 'older backup')}."] if freed else []
+    if not all(freed):
+        lines.append("Note: the bucket keeps removed backups as earlier versions until a lifecycle rule expires them.")
+    if errors:
+        lines.append(f"Note: {counted(errors, 'older backup')} could not be removed, and may be locked: {errors[0]}.")
+    return lines
 
 
 def _beside(name: str) -> str:
     return name.removesuffix(".tar.age") + ".json"
-
-
-def chosen(store: Store, authorities: Collection[str], hosts: Collection[str]) -> str:
-    """The newest archive of a cluster that is not known to be unproven, else its newest.
-
-    authorities: public_sha256 of the CAs that its nodes have. If none is left, the names of its hosts tell.
-    """
-    every = receipts(store)
-    if not every:
-        raise BackupError(
-            f"there is no backup in {store.location}: name their directory, or one archive, in kuberevive_backup"
-        )
-    known = {each[:12] for each in authorities}
-    own = [
-        each for each in every if (each.cluster in known if known else not each.hosts or set(each.hosts) & set(hosts))
-    ]
-    if not own:
-        raise BackupError(f"the backups in {store.location} are all of other clusters: correct kuberevive_backup")
-    if not known and len({each.cluster for each in own}) > 1:
-        raise BackupError(
-            f"{store.location} has backups of several clusters with these hosts: name one archive in kuberevive_backup"
-        )
-    return ([each for each in own if each.proof is None or each.is_proven] or own)[-1].name
 
 
 @contextmanager

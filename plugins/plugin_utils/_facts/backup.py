@@ -157,6 +157,8 @@ class Receipt:
     proof: Proof | None = None  # None: the receipt is missing, or does not fit the archive
     hosts: tuple[str, ...] = ()
     format: int = FORMAT
+    # One for each machine of the control plane, to tell a cluster from its copies. Receipts of 1.1.0 have none.
+    fingerprints: tuple[str, ...] = ()
 
     @property
     def cluster(self) -> str:
@@ -178,6 +180,8 @@ class Backup:
     index: Index
     key: str = ""  # path of the file that opens it
     endpoint: str = ""
+    # Other archives of the location that the operator may prefer: the name, and the reason.
+    alternatives: dict[str, str] = field(default_factory=dict)
 
 
 def parts_of(name: str) -> tuple[str, str]:

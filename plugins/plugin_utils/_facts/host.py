@@ -145,6 +145,8 @@ class HostFacts:
     unfinished: tuple[Unfinished, ...] = ()
     last_backup: LastBackup | None = None  # as backup.yml has noted it
     unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
+    # The system UUID from the firmware; empty if the machine has none.
+    hardware: str = ""
 
     def unit(self, name: str) -> Unit | None:
         """The unit of that name (without .service), or None if it was not asked for."""
@@ -159,6 +161,7 @@ def parse(section: Section) -> HostFacts:
         node_time=_seconds(section.value("node_time")),
         hostname=section.value("hostname"),
         machine=machine if len((machine := section.value("machine")).split()) == 3 else "",
+        hardware=section.value("hardware").lower(),
         disks=_disks(section),
         large_files=tuple(LargeFile(name, size) for size, name in _counted(section.all("eater"))),
         swaps=tuple(s.name for s in swaps),

@@ -246,6 +246,8 @@ kr_section_host() {
   read -r kr_w </proc/sys/kernel/random/boot_id
   kr_id=$(sha256sum </etc/machine-id)
   kr_val machine "$kr_w $(readlink /proc/self/ns/pid) ${kr_id%"${kr_id#????????????????}"}"
+  # A hypervisor gives a clone another UUID.
+  { read -r kr_w </sys/class/dmi/id/product_uuid && kr_val hardware "$kr_w"; } 2>/dev/null
   # Whether a run repairs the cluster (see run_lock.sh), and the time by the same clock.
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
   kr_host_repairing

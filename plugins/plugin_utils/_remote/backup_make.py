@@ -14,7 +14,8 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import packing
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, put_receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, put_archive, put_receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import Writer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import SNAPSHOT, Blob, Index, Receipt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
@@ -25,6 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import Source, agreed, streamed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import traits_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_access import no_reference
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import equals
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import ca_of
@@ -92,12 +94,15 @@ def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], 
             },
             prefix=prefix,
         )
-        with store.writing(index.name) as sink, packing(sink, recipients, index, contents) as packer:
-            for blob, file in zip(
-                (index.snapshot, *index.images), (snapshot, *(each for __, each in images)), strict=True
-            ):
-                streamed(work, file, partial(packer.add, blob))
-    return Made(put_receipt(store, index), trial_seconds)
+
+        def write(sink: Writer, dated: Index) -> None:
+            with packing(sink, recipients, dated, contents) as packer:
+                sources = (snapshot, *(each for __, each in images))
+                for blob, file in zip((dated.snapshot, *dated.images), sources, strict=True):
+                    streamed(work, file, partial(packer.add, blob))
+
+        index = put_archive(store, index, write)
+    return Made(put_receipt(store, index, traits_of(cluster).fingerprints), trial_seconds)
 
 
 def _files(work: StepBase, cluster: Cluster) -> tuple[list[Files], list[str]]:

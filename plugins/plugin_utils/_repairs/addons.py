@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import restorable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import begins_anew
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_ADDONS, unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
 
@@ -28,6 +29,11 @@ __all__ = ["check_all_included"]
 
 def _is_restorable(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return finding.about in restorable(node, cluster)
+
+
+def _may_be_on_purpose(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Nobody has deleted the add-ons of a cluster that begins anew, and the consent for that names them."""
+    return not begins_anew(cluster)
 
 
 def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -113,7 +119,7 @@ register(
         "controllers",
         50,
         _plan_restore,
-        answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing"),),
+        answers=(Case("addon.missing", when=_is_restorable, consent="addon.missing", asks=_may_be_on_purpose),),
         scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
         precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh addon_restore.sh",
         undo=Undoing("if_named", "pods depend on the add-on"),
@@ -123,7 +129,8 @@ Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), an
 and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without its ConfigMap,
 CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported, unless the cluster begins anew (C(etcd.start_empty)).
 
-Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing).
+Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing)
+or C(etcd.start_empty).
 """,
     )
 )

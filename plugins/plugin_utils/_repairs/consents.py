@@ -69,8 +69,9 @@ CONSENTS: dict[str, str] = {
         "installed again. Its service account tokens and encrypted Secrets only work with the keys of that cluster"
     ),
     "etcd.start_empty": (
-        "give up all objects of the cluster, because no data of etcd is left, and make the empty cluster usable. The kubelets stop all "
-        "pods. What is on the volumes stays, but nothing names it any more"
+        "give up all objects of the cluster, because no data of etcd is left, and make the empty cluster usable, with "
+        "kubeadm's default CoreDNS and kube-proxy. The kubelets stop all pods. What is on the volumes stays, but "
+        "nothing names it any more"
     ),
     "etcd.data_not_kept": (
         "stop an etcd that has its data only inside its container, and start it with the data in its volume. What it has now is saved "

@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
     backup_hint,
     of_when,
+    other_backups,
     restore_consent,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_names import ca_keys
@@ -223,7 +224,8 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
             if best.salvage and best.is_salvaged
             else ""
         )
-        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}).{content} What is known: {known}", consent)
+        others = other_backups(cluster.backup)
+        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}){others}.{content} What is known: {known}", consent)
     return consent
 
 

@@ -19,6 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
     backup_hint,
     of_when,
+    other_backups,
     restore_consent,
     saved,
 )
@@ -78,7 +79,7 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
     if is_covered and all(is_blank(each) or not each.reachable for each in cluster.etcd_hosts):
         raise Refuse(
             f"no machine of the control plane has its data. The cluster can return to {of_when(cluster)}: all later changes are lost, and"
-            " pods that were created since are stopped",
+            f" pods that were created since are stopped{other_backups(cluster.backup)}",
             whole,
         )
     member = "; its etcd member is replaced" if cluster.is_etcd_host(node) else ""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses, is_same_cluster
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Proof, Receipt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import last_backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
@@ -41,19 +41,39 @@ def proof_lines(proof: Proof) -> list[str]:
 
 
 def listing(receipts: Sequence[Receipt], location: str, now: datetime) -> list[str]:
-    """A table, the oldest first."""
+    """Return a table for each cluster and for each copy of one, the oldest backup first."""
     if not receipts:
         return [f"There is no backup in {location}."]
-    clusters = dict.fromkeys(each.cluster for each in receipts)
-    before = {each.name for name in clusters for each in before_losses([r for r in receipts if r.cluster == name])}
+    groups: list[list[Receipt]] = []
+    for each in reversed(receipts):
+        group = next((known for known in groups if _belongs(each, known[-1])), [])
+        if not group:
+            groups.insert(0, group)
+        group.insert(0, each)
+    lines = [f"Backups in {location}:"]
+    for group in groups:
+        hosts = group[-1].hosts
+        names = ", ".join(hosts[:5]) + f" and {len(hosts) - 5} more" * (len(hosts) > 5)
+        remark = "" if group[-1].fingerprints else " (machines not recorded, so never removed automatically)"
+        lines += [f"Of {names or 'unknown hosts'}{remark}:", *_table(group, now)]
+    if any(map(before_losses, groups)):
+        lines.append("* The last one before the cluster was emptied or restored. Later ones do not replace it.")
+    return lines
+
+
+def _belongs(receipt: Receipt, newest: Receipt) -> bool:
+    """Return whether both backups are shown in one table."""
+    if bool(receipt.fingerprints) != bool(newest.fingerprints):
+        return False
+    return is_same_cluster(receipt, newest) or not (receipt.hosts or newest.hosts)
+
+
+def _table(receipts: Sequence[Receipt], now: datetime) -> list[str]:
+    before = {each.name for each in before_losses(receipts)}
     rows = [("MADE", "SIZE", "KEYS", "STATE", "ARCHIVE")]
     for each in receipts:
         state = "no receipt" if each.proof is None else "proven" if each.is_proven else "NOT PROVEN"
         keys = str(each.proof.keys) if each.proof else "?"
         rows.append((age(each.made, now), human(each.size), keys, state + "*" * (each.name in before), each.name))
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]
-    note = [
-        "* The last one before the cluster lost half of its objects, or was created anew. Later ones do not replace it."
-    ]
-    return [f"Backups in {location}:", *lines, *(note if before else ())]
+    return ["  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip() for row in rows]

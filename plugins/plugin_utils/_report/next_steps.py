@@ -18,7 +18,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import backup_hint, last_backup
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_blank
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
 
 __all__ = ["NextStep", "first_of", "next_steps"]
@@ -59,11 +62,16 @@ def next_steps(
     if planned:  # after them, these may be possible
         covered |= {(c, r.host) for r in (*judgement.refusals, *judgement.undecided) if r.later for c in r.codes}
     stopped = _stopped(judgement, done)
+    if restore := _from_backup(stopped, cluster, again):
+        covered |= {key for key, no in stopped.items() if no.kind == "node_rebuild" and _lacks_backup(no, cluster)}
+    # A master that does not answer may have newer data than the backup, so reaching that master comes first.
+    found += restore if all(node.reachable or node.is_bare for node in cluster.masters) else []
     groups = _root_causes(judgement, cluster, covered, stopped)
     for same in groups:
         hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
         found.append(_for_problem(same[0], hosts, stopped, cluster, again))
         found += _last_resort(same, stopped, cluster, again)
+    found += restore
     told = covered | {(each.code, each.host) for same in groups for tree in same for each in tree}
     left = {(each.code, each.host) for each in judgement.findings}
     refusals = set(judgement.refusals)
@@ -92,6 +100,26 @@ def _stopped(judgement: Judgement, done: Collection[StepReport]) -> Stopped:
     return {
         (code, each.host): each for each in (*judgement.undecided, *undone, *judgement.refusals) for code in each.codes
     }
+
+
+def _from_backup(stopped: Stopped, cluster: Cluster, again: Collection[str]) -> list[NextStep]:
+    """Return the command that opens a backup, if a repair lacks one, and one is known or nothing else can help."""
+    last, is_lost = last_backup(cluster), bool(cluster.masters) and all(map(is_blank, cluster.masters))
+    is_wanted = any(_lacks_backup(no, cluster) for no in stopped.values())
+    if cluster.backup is not None or not ((is_wanted or is_lost) if last else (is_wanted and is_lost)):
+        return []
+    values = {"kuberevive_backup": last[1] if last else "LOCATION", "kuberevive_backup_key": "KEYFILE"}
+    which = (
+        f"the backup from {age(last[0], cluster.now)}"
+        if last
+        else "a backup, if you have one (its directory or bucket is LOCATION)"
+    )
+    text = f"Restore what is lost from {which}. Replace KEYFILE with the file of its private key, and run:"
+    return [NextStep(text, rerun.with_values(rerun.another(again, "restore-cluster") if is_lost else again, values))]
+
+
+def _lacks_backup(no: Refusal, cluster: Cluster) -> bool:
+    return cluster.backup is None and backup_hint(cluster) in no.reason
 
 
 def _root_causes(

@@ -2,25 +2,70 @@
 
 from __future__ import annotations
 
+import hashlib
+import shlex
+from collections.abc import Collection
+from dataclasses import dataclass
 from datetime import datetime, timezone
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Entry, Machine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup, Entry, Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = [
     "RESTORE",
+    "Traits",
     "authorities",
     "backup_hint",
     "last_backup",
     "of_when",
     "or_backup",
+    "other_backups",
     "restore_consent",
     "saved",
     "saved_file",
+    "traits_of",
 ]
 
 RESTORE = "backup.restore=TIME"  # a consent
+
+
+@dataclass(frozen=True)
+class Traits:
+    """What tells the backups of a cluster from others in the same location."""
+
+    authorities: Collection[str] = ()
+    # The names of the control plane's hosts, and the fingerprints of those that could be inspected.
+    hosts: Collection[str] = ()
+    fingerprints: Collection[str] = ()
+    # The time of the last proven backup that a node remembers.
+    noted: datetime | None = None
+
+
+def traits_of(cluster: Cluster) -> Traits:
+    """Collect the traits that the nodes still show."""
+    plane = (*cluster.control_plane, *(node for node in cluster.unseen if node.is_master))
+    last, fingerprints = last_backup(cluster), set(map(_fingerprint, plane)) - {""}
+    return Traits(authorities(cluster), [node.name for node in plane], fingerprints, last[0] if last else None)
+
+
+def _fingerprint(node: Node) -> str:
+    """Hash what survives a reboot, but differs on a clone or on a machine that was installed again."""
+    if node.host is None:
+        return ""
+    machine_id = node.host.machine.rpartition(" ")[2]
+    return hashlib.sha256(f"{node.name} {node.login} {machine_id} {node.host.hardware}".encode()).hexdigest()[:16]
+
+
+def other_backups(backup: Backup | None) -> str:
+    """Return the end of a question that names the other plausible backups, and how to choose one."""
+    if backup is None:
+        return ""
+    text = ""
+    for name, why in backup.alternatives.items():
+        path = shlex.quote(f"{backup.location}/{name}")  # once for Ansible, and below for the shell
+        text += f". Another backup {why}: add -e {shlex.quote(f'kuberevive_backup={path}')} to use it"
+    return text
 
 
 def saved(node: Node, cluster: Cluster) -> Machine | None:

@@ -18,9 +18,11 @@ from builders.backups import CONTENTS, DATA, INDEX, Key, entry, stored
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys, store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import packing
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.choice import chosen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Entry, Proof
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import Traits
 
 STORED = Path(__file__).parents[3] / "fixtures" / "archives" / "format-1"
 
@@ -153,7 +155,7 @@ def test_a_snapshot_that_arrives_damaged_leaves_no_file(place, key, data):
         packing(sink, [key.recipient], INDEX, CONTENTS) as packer,
     ):
         packer.add(INDEX.snapshot, [data])
-    assert (place.sizes(), store.chosen(place, [], ["m1"])) == (before, earlier)
+    assert (place.sizes(), [each.name for each in store.receipts(place)]) == (before, [earlier])
 
 
 def test_a_full_disk_is_named_and_loses_nothing(tmp_path, key):
@@ -185,14 +187,17 @@ def test_the_newest_proven_backup_of_this_cluster_is_chosen(place, key):
     def on(day, **more):
         return stored(place, key, replace(INDEX, made=INDEX.made + timedelta(days=day), **more))
 
+    def choice(*authorities):
+        return chosen(store.receipts(place), Traits(authorities, ["m1"]), place.location)[0]
+
     ours = [on(0), on(1), on(2, proof=Proof(("no",)))]
     other = on(3, cluster="d" * 64)
     Path(place.location, f".{INDEX.name}.7.part").write_bytes(b"of a killed run")
-    assert (store.chosen(place, ["c" * 64], []), store.chosen(place, ["d" * 64], [])) == (ours[1], other)
+    assert (choice("c" * 64), choice("d" * 64)) == (ours[1], other)
     with pytest.raises(BackupError, match="all of other clusters"):
-        store.chosen(place, ["e" * 64], ["m1"])
+        choice("e" * 64)
     with pytest.raises(BackupError, match="several clusters"):
-        store.chosen(place, [], ["m1"])
+        choice()
 
 
 def test_an_archive_that_does_not_fit_its_receipt_is_not_called_proven(place, key):
@@ -215,7 +220,7 @@ def test_public_keys_as_people_give_them(tmp_path, key, place):
 
 def test_keys_that_cannot_be_right_are_refused_and_never_shown(key):
     for given, words in (
-        ([], "age-keygen -o"),
+        ([], "offers to make a key"),
         ([key.path], "contains a private key"),
         ([str(key.identity)], "contains a private key"),
         ([str(key.recipient)[:-1]], "not a valid public key"),

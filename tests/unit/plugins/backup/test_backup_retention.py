@@ -18,8 +18,8 @@ def after(proofs, days=7, weeks=4, hours=24):
     """The numbers of those that are left."""
     kept = []
     for number, proof in enumerate(proofs):
-        kept.append(Receipt(str(number), INDEX.made + timedelta(hours=number * hours), 1, proof))
-        gone = outdated(kept, days, weeks)
+        kept.append(Receipt(str(number), INDEX.made + timedelta(hours=number * hours), 1, proof, fingerprints=("a",)))
+        gone = outdated(kept, kept[-1], days, weeks)
         kept = [each for each in kept if each not in gone]
     return [int(each.name) for each in kept]
 
@@ -58,3 +58,39 @@ def test_whatever_comes_the_newest_proven_one_stays():
         ]
         proven = [number for number, proof in enumerate(proofs) if proof and not proof.problems]
         assert proven[-1] in after(proofs, chance.randrange(3), chance.randrange(3), chance.randrange(1, 99))
+
+
+def test_a_master_that_was_down_or_replaced_does_not_stop_the_removals():
+    kept = []
+    for day, machines in enumerate(["abc"] * 5 + ["ab"] * 5 + ["abd"] * 5):
+        kept.append(Receipt(str(day), INDEX.made + timedelta(days=day), 1, GOOD, fingerprints=tuple(machines)))
+    assert [each.name for each in kept if each not in outdated(kept, kept[-1], 2, 0)] == ["4", "9", "13", "14"]
+
+
+@pytest.mark.parametrize("revision", [499, 1_000_000_500], ids=["rolled back", "restored"])
+def test_the_last_backup_before_a_return_to_older_data_stays(revision):
+    assert after([Proof(revision=500)] * 3 + [Proof(revision=revision)] * 3, 1, 0) == [2, 5]
+
+
+@pytest.mark.parametrize("seed", range(30))
+def test_any_history_of_a_cluster_and_its_copies_in_one_location(seed):
+    chance, now = random.Random(seed), INDEX.made
+    sites = {site: {f"{host}{n}": f"{site}{n}" for n in range(3)} for site, host in zip("PCD", "mmd", strict=True)}
+    kept, makers, last, removed = [], {}, {}, 0
+    for number in range(150):
+        site, now = chance.choice("PPCD"), now + timedelta(seconds=chance.choice((1, 3600, 86400, 900000)))
+        if chance.random() < 0.05:  # a master is replaced
+            sites[site][chance.choice(list(sites[site]))] = f"{site}-{number}"
+        hosts = tuple(sorted(chance.sample(list(sites[site]), chance.choice((3, 3, 3, 2, 1)))))
+        prints = tuple(sites[site][host] for host in hosts) if chance.random() > 0.1 else ()  # none: made by 1.1.0
+        odd = (Proof(("no",)), Proof(uid="u1", own=3), Proof(uid="u2"), Proof(uid="u1", own=40, revision=7), None)
+        proof = chance.choice((*[GOOD] * 20, *odd))
+        new = Receipt(str(number), now, 1, proof, hosts, fingerprints=prints)
+        makers[new.name] = site
+        if new.is_proven:
+            last[site, hosts] = new
+        gone = outdated([*kept, new], new, chance.randrange(8), chance.randrange(5))
+        kept, removed = [each for each in (*kept, new) if each not in gone], removed + len(gone)
+        assert all(makers[each.name] == site and each.fingerprints and each.proof for each in gone)
+        assert all(each in kept for each in (new, *last.values()))
+    assert removed > 10

@@ -188,6 +188,7 @@ def test_a_cluster_that_begins_anew_lacks_all_that_kubeadm_creates(by_kubeadm: b
     findings, _ = judge(replace(subject, allow=frozenset(("etcd.start_empty",))))
     due = {"rbac.kubeadm_object_missing", "rbac.kubeadm_config_missing", "addon.missing"}
     assert due & {each.code for each in findings} == (due if by_kubeadm else set())
+    assert {(f.repair, f.consent) for f in findings if f.code == "addon.missing"} <= {("addon_restore", "")}
 
 
 @pytest.mark.parametrize("kept", ["", "kube-system/kubeadm-config"])

@@ -1,0 +1,95 @@
+"""Chooses the backup that a run uses, and finds the others that the operator may prefer. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses, is_same_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Proof, Receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import Traits
+
+__all__ = ["chosen"]
+
+_LOSSES = 2  # the latest ones are named; list-backups marks all
+
+
+def chosen(stored: Sequence[Receipt], traits: Traits, location: str) -> tuple[str, dict[str, str]]:
+    """Return the newest proven archive of the cluster, else its newest, and the alternatives with their reasons.
+
+    stored: the oldest first. Raise BackupError if no archive fits, or if those of several clusters fit equally.
+    """
+    if not stored:
+        raise BackupError(
+            f"there is no backup in {location}: name their directory, or one archive, in kuberevive_backup"
+        )
+    known = {each[:12] for each in traits.authorities}
+    related = [each for each in stored if not known or each.cluster in known]
+    if not related:
+        raise BackupError(f"the backups in {location} are all of other clusters: correct kuberevive_backup")
+    fitting = [
+        each for each in related if _is_certain(each, traits) or not each.hosts or set(each.hosts) & set(traits.hosts)
+    ]
+    if not fitting:
+        raise BackupError(
+            f"the backups in {location} are all of other hosts, such as {_described(related[-1])}: "
+            "to use one of them, name that archive in kuberevive_backup"
+        )
+    own = _own(fitting, traits, location)
+    best = ([each for each in own if each.is_proven] or own)[-1]
+    return best.name, {each.name: why for each, why in _alternatives(best, own, fitting, traits)}
+
+
+def _is_certain(receipt: Receipt, traits: Traits) -> bool:
+    """Return whether the backup was made on one of these machines, or the nodes remember it."""
+    is_noted = bool(traits.authorities) and receipt.proof is not None and receipt.made == traits.noted
+    return is_noted or bool(set(receipt.fingerprints) & set(traits.fingerprints))
+
+
+def _own(fitting: list[Receipt], traits: Traits, location: str) -> list[Receipt]:
+    """Leave out the backups of copies of the cluster."""
+    if certain := [each for each in fitting if _is_certain(each, traits)]:
+        last = certain[-1]
+        # A later backup that only has the same host names would be remembered, too, if it was of this cluster.
+        return [
+            each
+            for each in fitting
+            if each in certain
+            or (is_same_cluster(each, last) and (each.made < last.made or (each.fingerprints and last.fingerprints)))
+        ]
+    own = [each for each in fitting if each.hosts] or fitting
+    last = ([each for each in own if each.fingerprints] or own)[-1]
+    rivals = [each for each in own if not (is_same_cluster(each, last) if each.hosts else each.cluster == last.cluster)]
+    if rivals:
+        raise BackupError(
+            f"{location} has backups of several clusters with these hosts, or of copies of one: "
+            f"{_described(last)} and {_described(rivals[-1])}. Name one archive in kuberevive_backup; "
+            "list-backups shows all"
+        )
+    return own
+
+
+def _alternatives(
+    best: Receipt, own: list[Receipt], fitting: list[Receipt], traits: Traits
+) -> Iterator[tuple[Receipt, str]]:
+    lacking = set(traits.hosts) - set(best.hosts)
+    for each in [each for each in own if each.is_proven and lacking & set(each.hosts)][-1:]:
+        yield each, f"is older, but has the files of {', '.join(sorted(lacking & set(each.hosts)))}"
+    for each in before_losses(own)[-_LOSSES:]:
+        then, now = ((one.proof or Proof()).own for one in (each, best))
+        yield each, f"is from before the cluster was emptied, restored or copied ({then} objects instead of {now})"
+    newest = {_doubt(each, own): each for each in fitting if each.made > best.made}
+    for doubt, each in newest.items():
+        problem = f" ({each.proof.problems[0]})" if each.proof and each.proof.problems else ""
+        yield each, f"is newer, but {doubt}{problem}"
+
+
+def _doubt(receipt: Receipt, own: list[Receipt]) -> str:
+    if receipt.proof is None:
+        return "has no receipt"
+    return "not proven" if receipt in own else "may be of a copy of this cluster"
+
+
+def _described(receipt: Receipt) -> str:
+    hosts = ", ".join(receipt.hosts[:3]) + ", ..." * (len(receipt.hosts) > 3)
+    return f"{receipt.name} ({hosts or 'no receipt'})"

@@ -1,0 +1,98 @@
+"""Directories and buckets that are shared, locked, or strict about parts."""
+
+from __future__ import annotations
+
+import os
+import random
+import threading
+from dataclasses import replace
+from datetime import timedelta
+from unittest.mock import Mock
+
+import pytest
+from builders.backups import INDEX, Key, stored
+from builders.strict_bucket import StrictBucket
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
+
+
+@pytest.fixture
+def server():
+    with StrictBucket() as mock:
+        threading.Thread(target=mock.serve_forever, args=(0.01,)).start()
+        yield mock
+        mock.shutdown()
+
+
+@pytest.fixture
+def bucket(server, monkeypatch):
+    settings = dict.fromkeys(("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_DEFAULT_REGION"), "test")
+    settings |= dict.fromkeys(("AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"), os.devnull)
+    for name, value in {**settings, "AWS_EC2_METADATA_DISABLED": "true", "no_proxy": "127.0.0.1"}.items():
+        monkeypatch.setenv(name, value)
+    return store.located("s3://backups", f"http://127.0.0.1:{server.server_port}")[0]
+
+
+@pytest.mark.parametrize("writes", [(0,), (16 << 20,), (17_000_001, 18_000_002, 5), (1, 34 << 20)])
+def test_parts_are_equal_and_have_a_checksum(server, bucket, writes):
+    chunks = [random.Random(size).randbytes(size) for size in writes]
+    with bucket.writing("file") as sink:
+        for chunk in chunks:
+            sink.write(chunk)
+    assert hash(server.objects["file"]) == hash(b"".join(chunks))
+
+
+def test_the_write_check_sends_a_part_and_leaves_nothing_to_lock(server, bucket):
+    store.check_writable(bucket)
+    server.denied = {("PUT", "kuberevive-test")}
+    with pytest.raises(BackupError, match="AccessDenied"):
+        store.check_writable(bucket)
+    assert (server.objects, server.uploads) == ({}, {})
+
+
+def test_a_locked_backup_keeps_its_receipt_and_does_not_stop_the_removal_of_others(server, bucket, tmp_path):
+    key = Key(tmp_path / "key")
+    names = [stored(bucket, key, replace(INDEX, made=INDEX.made + timedelta(days=day))) for day in range(3)]
+    server.denied = {("DELETE", names[0])}
+    removed, versions, locked = store.prune(bucket, store.receipts(bucket))
+    assert (removed, "lifecycle rule" in versions, "1 older backup could not" in locked) == (
+        "Removed 2 older backups.",
+        True,
+        True,
+    )
+    assert [(each.name, each.is_proven) for each in store.receipts(bucket)] == [(names[0], True)]
+
+
+@pytest.mark.parametrize("kind", ["directory", "no hard links", "honoured", "ignored", "rejected"])
+def test_two_backups_of_the_same_second_are_both_kept(server, bucket, tmp_path, monkeypatch, kind):
+    server.condition = kind
+    place = Directory(str(tmp_path)) if kind in ("directory", "no hard links") else bucket
+    if kind == "no hard links":
+        monkeypatch.setattr(os, "link", Mock(side_effect=PermissionError))
+
+    def overtaken(sink, index):
+        sink.write(b"clone")
+        if index == INDEX:
+            store.put_archive(place, INDEX, lambda other, _: other.write(b"production"))
+
+    later = store.put_archive(place, INDEX, overtaken)
+    assert (place.sizes(), server.uploads) == ({INDEX.name: len("production"), later.name: len("clone")}, {})
+
+
+def test_an_object_that_appears_after_the_last_listing_is_not_replaced(server, bucket, monkeypatch):
+    server.objects["file"] = b"production"
+    monkeypatch.setattr(bucket, "sizes", dict)
+    with pytest.raises(NameTaken), bucket.writing("file") as sink:
+        sink.write(b"clone")
+    assert server.objects == {"file": b"production"}
+
+
+def test_a_backup_that_another_run_removes_meanwhile_is_left_out(tmp_path, monkeypatch):
+    place = Directory(str(tmp_path / "backups"))
+    stored(place, Key(tmp_path / "key"))
+    before = place.sizes()
+    store.prune(place, store.receipts(place))
+    monkeypatch.setattr(place, "sizes", Mock(side_effect=[before, {}]))
+    assert store.receipts(place) == []
