@@ -9,12 +9,14 @@ module: addon_follow
 short_description: Let the objects and pods of the cluster follow a new CA or address of its control plane
 version_added: 1.1.0
 description:
-  - Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, replaces the
-    pods of kube-proxy. After a change of the CA, replaces the pods with a service account of their own in kube-system, and those
-    of DaemonSets in the network of their node.
-  - "After M(kuberevive.cluster.keys_new), it does so in all namespaces, but for pods with an C(emptyDir). Secrets whose service
-    account token is rejected get a new one. Root's copy of admin.conf is replaced on the control plane nodes. Pods that nothing
-    would create again are never deleted: the result names those that are left."
+  - Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, names the
+    other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets whose service
+    account token is rejected get a new one, and root's copy of admin.conf is replaced on the control plane nodes.
+  - Replaces the pods of kube-proxy, and after a change of the CA those of CoreDNS. Other pods with a service account of their own
+    need the consent C(addon.replace_pods), for which the report lists them. These are the pods of kube-system and of DaemonSets
+    in the network of their node, and with new keys the pods of all namespaces.
+  - Pods are evicted one by one, within their disruption budgets. Storage drivers, pods with local data, and pods that nothing
+    would create again are only named.
   - Needs C(kubectl) on the node, and the consent of that change or C(addon.repair_unfinished).
 options:
   allow:

@@ -9,8 +9,9 @@ module: network_pod
 short_description: Replace the pod of the network plugin on a node, so that it installs its configuration and programs again
 version_added: 1.0.0
 description:
-  - Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits
+  - Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits
     for each new pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.
+    Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
   - Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 options:
   allow:

@@ -9,7 +9,7 @@ module: proxy_server
 short_description: Let kube-proxy use the API server that the kubelets use
 version_added: 1.0.0
 description:
-  - Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods on all nodes. Needs C(kubectl) on
+  - Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs C(kubectl) on
     the node, and the consent C(addon.proxy_server_unreachable).
 options:
   allow:

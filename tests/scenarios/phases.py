@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 import sys
 import time
@@ -122,6 +123,8 @@ def converge(story: Story) -> bool:
             _try_snapshots(story)
         with served(story, story.served and first) as tallies, meanwhile(story, first):
             run = _run(story, number, debug)
+        if story.asks and first:
+            run = _answer(story, run)
         if story.is_undone and first and run.rc == expected_rc(story) and undo(story, run):
             run = play(story, story.playbook, "repaired-again", debug=debug)
     if first:
@@ -142,6 +145,17 @@ def _run(story: Story, number: int, debug: bool) -> Run:
     if not story.unattended:
         return play(story, story.playbook, name, debug=debug)
     return unattended.by_timer(story, "renew", name) if number == 1 else unattended.by_hand(story, "renew", name)
+
+
+def _answer(story: Story, run: Run) -> Run:
+    """Check the lists in the questions that the run has ended with, and run again with these consents."""
+    for consent, patterns in story.asks.items():
+        listed = "\n".join(
+            line for each in run.report["refused"] if each["consent"] == consent for line in each["diff"]
+        )
+        if lacking := [each for each in patterns if not (re.search(each, listed) and re.search(each, run.text))]:
+            raise SystemExit(f"scenario {story.name}: the question for {consent} lacks {lacking}:\n{_tail(run)}")
+    return play(story, story.playbook, "answered", "-e", json.dumps({"kuberevive_allow": list(story.asks)}))
 
 
 def _try_snapshots(story: Story) -> None:

@@ -50,6 +50,8 @@ class Story:
     settle: int = 15  # seconds the broken cluster gets before it is looked at
     playbook: str = "recover-power-loss"
     allow: tuple[str, ...] = ()  # {m3} is the address of that node, if it has moved; {backup} the time of the backup
+    # Consents that the repair must ask for at its end, each with the patterns of its list. A further run gets them.
+    asks: dict[str, list[str]] = field(default_factory=dict)
     settings: dict[str, Any] = field(default_factory=dict)  # other variables that the operator sets
     finds: frozenset[tuple[str, str]] = frozenset()  # root causes: exactly these
     evidence: dict[str, str] = field(default_factory=dict)  # finding code -> words that its evidence has

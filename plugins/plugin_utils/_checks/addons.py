@@ -25,9 +25,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import reporting_master, started_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import (
-    MOVED,
     OF_ADDONS,
     marks,
+    outdated_pods,
     unfinished,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.witnesses import witnesses
@@ -201,13 +201,15 @@ def _follower(cluster: Cluster) -> Node | None:
 def _not_followed(node: Node, cluster: Cluster) -> Verdict:
     """A run has given the control plane another CA or address. ConfigMaps, tokens in Secrets and running pods still have the earlier one.
 
-    Repair: `addon_follow`, with the consent of that change.
+    Repair: `addon_follow`, with the consent of that change, and `addon.replace_pods` for the pods that it lists.
     """
     found = [(master.name, each) for master in cluster.masters for each in marks(master)]
     if not found or cluster.locked_by is not None or cluster.would("addon_follow"):
         return Ok()
-    what = " and ".join(sorted({"address" if each.name.startswith(MOVED) else "CA" for __, each in found}))
+    pods = [outdated_pods(each.name) for __, each in found]
+    what = " and ".join(sorted({"address" if scope == "proxy" else "CA" for scope, __ in pods}))
+    who = "pods" if all(before for __, before in pods) else "ConfigMaps and pods"
     evidence = tuple(
         f"if you have corrected that yourself, remove {each.path} on {host}" for host, each in found if each.path
     )
-    return Found("warning", f"ConfigMaps and pods may still have the earlier {what} of the API server", evidence)
+    return Found("warning", f"{who} may still have the earlier {what} of the API server", evidence)

@@ -21,12 +21,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW, TO_OLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_choice import REPLACE_PODS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import (
     CA_RENEWED,
     MOVED,
     NEW_KEYS,
     OLD_KEYS,
     marks,
+    outdated_pods,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -44,14 +46,29 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if node.apiserver is None or not node.apiserver.listening:
         raise Refuse("no API server runs", later=True)
     check_all_included(cluster)
-    names = {each.name for master in cluster.masters for each in marks(master)}
+    pods = {each.name: outdated_pods(each.name) for master in cluster.masters for each in marks(master)}
+    names = {name for name, (__, before) in pods.items() if not before}
+    common = {
+        **admin_args(node),
+        "marks": {m.name: [each.path for each in marks(m)] for m in cluster.masters if marks(m)},
+        "replaces": {
+            "what": max((scope for scope, __ in pods.values()), key=("proxy", "ca", "keys").index),
+            "before": 0 if names else max(before for __, before in pods.values()),
+            "only_addons": REPLACE_PODS not in cluster.allow,
+        },
+    }
+    if not names:
+        title = "replace the pods that have the earlier CA or address of the API server, one by one"
+        if REPLACE_PODS not in cluster.allow:
+            raise Refuse(f"{title}: this needs consent", REPLACE_PODS)
+        return Planned(title, common, REPLACE_PODS)
     given = [_given(name, cluster) for name in sorted(names)]
     if not all(given):
         raise Refuse(
             "pods would be replaced, and this run does not have the consent of the change that needs it", _LATE
         )
     args = {
-        **admin_args(node),
+        **common,
         "old": list(moves(cluster)),
         "new": list(moves(cluster).values()),
         "new_ca": any(not name.startswith(MOVED) for name in names),
@@ -59,7 +76,6 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "root_copies": {
             m.name: rows for m in cluster.masters if names & {OLD_KEYS, NEW_KEYS} and (rows := _root_copy(m))
         },
-        "marks": {m.name: [each.path for each in marks(m)] for m in cluster.masters if marks(m)},
     }
     return Planned(
         "update the ConfigMaps of the cluster, and replace the pods that have their earlier content", args, given[0]
@@ -99,14 +115,16 @@ register(
         undo=Undoing("never", "the control plane does not have its earlier CA or address"),
         doc="""Let the objects and pods of the cluster follow a new CA or address of its control plane.
 
-Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, replaces the pods of
-kube-proxy. After a change of the CA, replaces the pods with a service account of their own in kube-system, and those of DaemonSets in the
-network of their node.
+Changes the ConfigMaps C(cluster-info), C(kube-proxy) and C(kubeadm-config), which are backed up. After a move, names
+the other ConfigMaps and workloads that contain the old address. After M(kuberevive.cluster.keys_new), Secrets whose
+service account token is rejected get a new one, and root's copy of admin.conf is replaced on the control plane nodes.
 
-After M(kuberevive.cluster.keys_new), it does so in all namespaces, but for pods with an C(emptyDir). Secrets whose service account token
-is rejected get a new one.
-Root's copy of admin.conf is replaced on the control plane nodes.
-Pods that nothing would create again are never deleted: the result names those that are left.
+Replaces the pods of kube-proxy, and after a change of the CA those of CoreDNS. Other pods with a service account of
+their own need the consent C(addon.replace_pods), for which the report lists them. These are the pods of kube-system
+and of DaemonSets in the network of their node, and with new keys the pods of all namespaces.
+
+Pods are evicted one by one, within their disruption budgets. Storage drivers, pods with local data, and pods that
+nothing would create again are only named.
 
 Needs C(kubectl) on the node, and the consent of that change or C(addon.repair_unfinished).
 """,

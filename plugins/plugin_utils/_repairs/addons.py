@@ -53,11 +53,11 @@ def check_all_included(cluster: Cluster) -> None:
 
 def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     found = unfinished(node, cluster, OF_ADDONS)
-    if any(each.name == "proxy-pods" for each in found):
+    args = {**admin_args(node), "marks": [each.path for each in found if each.name != "proxy-pods"]}
+    if pod_marks := [each.path for each in found if each.name == "proxy-pods"]:
         check_all_included(cluster)
-    return Planned(
-        "finish the interrupted repair of an add-on", {**admin_args(node), "marks": [each.path for each in found]}
-    )
+        args |= {"pod_marks": pod_marks, "replaces": {"what": "proxy"}}
+    return Planned("finish the interrupted repair of an add-on", args)
 
 
 def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -74,7 +74,8 @@ def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
             "the kubelets do not agree on another API server that all nodes can use: edit the ConfigMap manually"
         )
     return Planned(
-        f"let kube-proxy use {server} instead of {old}, and restart it", {**admin_args(node), "server": server}
+        f"let kube-proxy use {server} instead of {old}, and restart it",
+        {**admin_args(node), "server": server, "replaces": {"what": "proxy"}},
     )
 
 
@@ -85,7 +86,6 @@ register(
         39,
         _plan_finish,
         answers=(Case("addon.repair_unfinished", consent="addon.repair_unfinished"),),
-        scripts="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
         precheck="api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh",
         undo=Undoing("never", "the objects that it replaced are in the backup directory"),
         doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
@@ -103,12 +103,11 @@ register(
         40,
         _plan_server,
         answers=(Case("addon.proxy_server_unreachable", when=critical, consent="addon.proxy_server_unreachable"),),
-        scripts="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
         precheck="api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh",
         undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
         doc="""Let kube-proxy use the API server that the kubelets use.
 
-Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods on all nodes. Needs C(kubectl) on
+Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs C(kubectl) on
 the node, and the consent C(addon.proxy_server_unreachable).
 """,
     )

@@ -12,10 +12,15 @@ _REMOVAL = "backup.remove=RUN"
 
 CONSENTS: dict[str, str] = {
     "addon.missing": "create CoreDNS or kube-proxy again with kubeadm, although somebody may have replaced it on purpose",
-    "addon.proxy_server_unreachable": "set the API server of the kubelets in the ConfigMap of kube-proxy, and restart its pods",
+    "addon.proxy_server_unreachable": "set the API server of the kubelets in the ConfigMap of kube-proxy, and replace its pods one by one",
     "addon.repair_unfinished": (
         "give CoreDNS or kube-proxy the settings that it had before an interrupted repair, even if somebody has edited them since, or "
-        "replace the pods that still have an earlier CA or address of the API server"
+        "replace their pods that still have an earlier CA or address of the API server"
+    ),
+    "addon.replace_pods": (
+        "replace the listed pods, which started before the control plane got its CA or address, one by one and within "
+        "their disruption budgets. A workload with one replica is down meanwhile. Storage drivers and pods with local "
+        "data are only named"
     ),
     "apiserver.encryption_config_not_loaded": (
         "restart an API server although its encryption configuration, which was modified after it started, is proven to be "
@@ -88,7 +93,8 @@ CONSENTS: dict[str, str] = {
     ),
     "host.address_move=HOST:ADDRESS": (
         "move a node to its new IPv4 address: its etcd member, certificates and manifests, and the kubeconfigs of all nodes and the "
-        "ConfigMaps that have the old one. Make sure that the node keeps this address"
+        "ConfigMaps of kubeadm that have the old one. The pods of kube-proxy are replaced. Other objects with the old "
+        "address, as of Cilium or Calico, are only named. Make sure that the node keeps this address"
     ),
     "host.addresses_move": (
         "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding names"
@@ -102,7 +108,7 @@ CONSENTS: dict[str, str] = {
         "control plane node gets the keys of the cluster, and its etcd member is replaced"
     ),
     "network.delete_pod": (
-        "delete the pod of the network plugin on a node where no pod gets a network. Running pods of that node may lose their "
+        "evict the listed pod of the network plugin on a node where no pod gets a network. Running pods of that node may lose their "
         "connections until the new one is ready, which may have to pull its image"
     ),
     "network.open_ports": (
@@ -133,7 +139,8 @@ CONSENTS: dict[str, str] = {
     "pki.ca_renew_same_key": (
         "renew a CA with the same key, give its certificate to all nodes, and restart etcd, the control plane and the kubelets one "
         "after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs elsewhere and running pods need the "
-        "certificate, too; if the old one has expired, the system pods that use the API are replaced"
+        "certificate, too; if the old one has expired, the pods of kube-proxy and CoreDNS are replaced, and a "
+        "second question lists the others"
     ),
     "pki.keys_from=HOST": (
         "replace the CAs and service account keys that differ on other control plane nodes with those of this host, unless others are "
@@ -141,12 +148,13 @@ CONSENTS: dict[str, str] = {
     ),
     "pki.new_keys": (
         "move all nodes of the inventory to the CAs and service account keys that the control plane has now, and make new ones for those "
-        "that are lost. All components restart, and pods with a service account of their own are replaced, unless they have an emptyDir. "
-        "Kubeconfigs and tokens outside the nodes stop working"
+        "that are lost. All components restart, and the pods of kube-proxy and CoreDNS are replaced; a second "
+        "question lists the others. Kubeconfigs and tokens outside the nodes stop working"
     ),
     "pki.old_keys": (
-        "put back the CA and the service account key from before they were replaced, restart the control plane, and replace the system "
-        "pods that use the API. What the newer keys have signed is rejected afterwards; they are backed up"
+        "put back the CA and the service account key from before they were replaced, restart the control plane, and replace the "
+        "pods of kube-proxy and CoreDNS; a second question lists the others. "
+        "What the newer keys have signed is rejected afterwards; they are backed up"
     ),
     "pki.user_kubeconfig": (
         "write the new administrator credentials to old copies of admin.conf that belong to users other than root: check "

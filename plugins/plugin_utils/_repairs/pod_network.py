@@ -63,7 +63,8 @@ def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     master = serving(cluster)[0]
     if lacks_proxy(master, cluster):
         raise Refuse("kube-proxy does not work, so a new pod may not reach the API server: repair that first")
-    args = {**admin_args(master), "master": master.name, "node": own.lease.name, "working": "yes"}
+    pods = {"what": "network", "node": own.lease.name}
+    args = {**admin_args(master), "master": master.name, "replaces": pods, "working": "yes"}
     return Planned(f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args)
 
 
@@ -77,14 +78,14 @@ register(
             Case(f"kubelet.{name}", when=_needs_pod, consent=_CONSENT, asks=_needs_pod)
             for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
         ),
-        precheck="api.sh x509.sh admin.sh addon_lib.sh network_pod.sh",
         precheck_at="master",
         alone=True,
         undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
         doc="""Replace the pod of the network plugin on a node, so that it installs its configuration and programs again.
 
-Deletes the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits for each new
+Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits for each new
 pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.
+Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
 
 Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
 """,

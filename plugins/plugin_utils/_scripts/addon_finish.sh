@@ -7,7 +7,6 @@ for kr_mark in $KR_ARG_MARKS; do
   [ -f "$kr_mark" ] || continue
   kr_private "${kr_mark%/*/*}" || kr_refuse not_ours "${kr_mark%/*/*} is a link, or belongs to another user"
   kr_addon=${kr_mark##*/unfinished-} kr_of=${kr_mark%/*}
-  if [ "$kr_addon" = proxy-pods ]; then kr_proxy_restart "$kr_mark"; continue; fi
   kr_earlier=$(kr_addon_before "$kr_mark")
   if [ ! -s "$kr_earlier" ] && kr_addon_put_back "$kr_mark"; then
     kr_did "$kr_addon had no objects before run ${kr_of##*/}: there is nothing to put back"

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
 # After a change of the control plane's addresses (KR_ARG_OLD, KR_ARG_NEW), its CA (KR_ARG_NEW_CA) or all its keys
-# (KR_ARG_NEW_KEYS). Needs addon_lib.sh and address_text.sh. KR_ARG_DO:
-# objects  changes the ConfigMaps and the rejected tokens in Secrets, and lists the running pods
-# pods     deletes KR_ARG_PODS ("NAMESPACE NAME"); KR_ARG_PROXY: those of kube-proxy are among them
-# Requires: do
-# Optional: ca new_ca new_keys old pods proxy
+# (KR_ARG_NEW_KEYS). Needs addon_lib.sh and address_text.sh.
+# Changes the ConfigMaps and the rejected tokens in Secrets. Then notes in the mark KR_ARG_PODS_MARK, with the time,
+# that the pods which have started by now are outdated.
+# Requires: pods_mark
+# Optional: ca new_ca new_keys old
 
 # shellcheck disable=SC2034 # for kr_move_text: the entries of certSANs and of the endpoints of etcd
 KR_MOVE_ALSO='^ *- '
@@ -63,31 +63,12 @@ kr_is_published() {
   case $kr_root in '' | *"$(cat "$KR_ARG_CA")"*) ;; *) return 1 ;; esac
 }
 
-kr_follow_objects() {
-  kr_ca=$(base64 <"$KR_ARG_CA" | tr -d '\n')
-  kr_follow_map kube-public cluster-info
-  kr_follow_map kube-system kube-proxy
-  kr_follow_map kube-system kubeadm-config
-  [ -z "$KR_ARG_NEW_CA" ] || kr_wait 120 "kube-controller-manager to publish the CA" kr_is_published ||
-    kr_fail "ConfigMap kube-system/kube-root-ca.crt does not have $KR_ARG_CA: check --root-ca-file"
-  [ -z "$KR_ARG_NEW_KEYS" ] || kr_follow_tokens
-  kr_row='pod|{.metadata.namespace}|{.metadata.name}|{.metadata.ownerReferences[0].kind}|{.spec.serviceAccountName}'
-  kr_row="$kr_row|{.spec.hostNetwork}|{.spec.volumes[*].emptyDir}|{.metadata.labels.k8s-app}"
-  kr_kubectl get pods -A --field-selector status.phase=Running -o "jsonpath={range .items[*]}$kr_row{\"\\n\"}{end}" ||
-    kr_fail "the pods could not be listed"
-}
-
-kr_follow_pods() {
-  for kr_space in $(printf '%s\n' "$KR_ARG_PODS" | cut -d' ' -f1 | sort -u); do
-    printf '%s\n' "$KR_ARG_PODS" | sed -n "s/^$kr_space //p" | xargs -n 100 | while read -r kr_names; do
-      # shellcheck disable=SC2086 # names of pods have no blanks
-      kr_kubectl -n "$kr_space" delete pods --ignore-not-found --wait=false $kr_names >/dev/null </dev/null || exit 1
-      kr_progress
-    done || kr_fail "not all pods of $kr_space could be deleted"
-    kr_did "replaced $(printf '%s\n' "$KR_ARG_PODS" | grep -c "^$kr_space ") pods of $kr_space"
-  done
-  [ -z "${KR_ARG_PROXY:-}" ] || kr_wait 120 "a new pod of kube-proxy" kr_proxy_runs ||
-    kr_fail "no new pod of kube-proxy runs: kubectl -n kube-system describe daemonset kube-proxy"
-}
-
-"kr_follow_$KR_ARG_DO"
+kr_ca=$(base64 <"$KR_ARG_CA" | tr -d '\n')
+kr_follow_map kube-public cluster-info
+kr_follow_map kube-system kube-proxy
+kr_follow_map kube-system kubeadm-config
+[ -z "$KR_ARG_NEW_CA" ] || kr_wait 120 "kube-controller-manager to publish the CA" kr_is_published ||
+  kr_fail "ConfigMap kube-system/kube-root-ca.crt does not have $KR_ARG_CA: check --root-ca-file"
+[ -z "$KR_ARG_NEW_KEYS" ] || kr_follow_tokens
+kr_mark_unfinished "$KR_ARG_PODS_MARK-$(date +%s)"
+kr_value mark "$KR_UNFINISHED"

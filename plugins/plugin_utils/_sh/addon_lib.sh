@@ -28,18 +28,6 @@ kr_addon_put_back() {
   grep -v '^ *"resourceVersion":' "$kr_before" | kr_kubectl replace -f - >/dev/null && rm -f "$1"
 }
 
-kr_proxy_runs() { kr_kubectl get pods -l k8s-app=kube-proxy --no-headers | grep -q ' Running '; }
-
-# kr_proxy_restart MARK: all pods at once. Their rules stay, and a rolling restart would stop at a node that is off.
-kr_proxy_restart() {
-  kr_kubectl delete pods -l k8s-app=kube-proxy --wait=false >/dev/null ||
-    kr_fail "delete its pods: kubectl -n kube-system delete pods -l k8s-app=kube-proxy"
-  rm -f "$1"
-  kr_did "deleted the pods of kube-proxy"
-  kr_wait 120 "a new pod of kube-proxy" kr_proxy_runs ||
-    kr_fail "no new pod of kube-proxy runs: kubectl -n kube-system describe daemonset kube-proxy"
-}
-
 kr_admin
 [ -n "$KR_CONF" ] || kr_refuse no_kubeconfig "there is no kubeconfig with administrator rights on this node"
 kr_have kubectl || kr_refuse no_kubectl "there is no kubectl on this node"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
 from dataclasses import replace
 
@@ -17,12 +18,15 @@ __all__ = [
     "OLD_KEYS",
     "is_rekeyed",
     "marks",
+    "outdated_pods",
     "unfinished",
     "with_mark",
 ]
 
 # Changes of the control plane that other nodes, objects and pods have to follow. MOVED is followed by OLD-NEW, two IPv4 addresses.
 CA_RENEWED, OLD_KEYS, NEW_KEYS, MOVED = "ca-renewed", "keys-old", "keys-new", "moved-"
+# Only pods still have to follow: those of that scope (pod_choice.py) that started before these epoch seconds.
+_PODS = re.compile(r"pods-(proxy|ca|keys)-([0-9]{1,12})")
 OF_IMAGES = ("images",)
 OF_ADDONS = {
     "coredns": "CoreDNS may have the default settings of kubeadm",
@@ -42,7 +46,15 @@ def unfinished(node: Node, cluster: Cluster, names: Collection[str]) -> list[Unf
 def marks(node: Node) -> list[Unfinished]:
     """Of the changes that others have to follow."""
     found = node.host.unfinished if node.host is not None else ()
-    return [each for each in found if each.name in (CA_RENEWED, OLD_KEYS, NEW_KEYS) or each.name.startswith(MOVED)]
+    of_keys = (CA_RENEWED, OLD_KEYS, NEW_KEYS)
+    return [each for each in found if each.name in of_keys or each.name.startswith(MOVED) or _PODS.fullmatch(each.name)]
+
+
+def outdated_pods(mark: str) -> tuple[str, int]:
+    """Return the scope of the pods that must follow the mark, and their latest start: 0 until the objects follow."""
+    if found := _PODS.fullmatch(mark):
+        return found[1], int(found[2])
+    return "proxy" if mark.startswith(MOVED) else "keys" if mark == NEW_KEYS else "ca", 0
 
 
 @once

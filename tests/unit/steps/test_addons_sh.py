@@ -19,7 +19,6 @@ MAP = '"data": "  server: https://10.0.0.9:6443\\n  name: a",\n  "resourceVersio
 KUBECTL = """case $* in
   *kubeadm-config*) printf 'apiVersion: kubeadm.k8s.io/v1beta3\\nkubernetesVersion: v1.30.1\\n' ;;
   *jsonpath*) echo 'mode: ipvs' ;;
-  *'get pods'*) echo 'kube-proxy-a 1/1 Running 0' ;;
   *' get '*) cat "$0.map" ;;
   *' replace '*) tee "$0.map" ;;
   *) echo "$*" >>"$0.more" ;;
@@ -88,7 +87,7 @@ def test_only_the_server_of_kube_proxy_is_changed(machine: Machine) -> None:
     assert (machine.root / "bin/kubectl.map").read_text() == MAP.replace("10.0.0.9", "api.example")
     assert Path(answer.backup, "addon-kube-proxy.json").read_text() == MAP
     assert answer.done
-    assert "delete pods -l k8s-app=kube-proxy" in (machine.root / "bin/kubectl.more").read_text()
+    assert Path(answer.values["mark"]).is_file()
 
 
 POWER_CUT = "kr_did() { kill -KILL $$; }"  # after the first change, and without any trap
@@ -108,11 +107,10 @@ def test_the_next_run_puts_the_config_map_back_after_a_power_cut(machine: Machin
     assert (machine.root / "bin/kubectl.map").read_text() == MAP.splitlines(keepends=True)[0]
 
 
-def test_the_next_run_restarts_kube_proxy_after_a_power_cut(machine: Machine) -> None:
+def test_the_pods_of_kube_proxy_are_marked_for_the_next_run_after_a_power_cut(machine: Machine) -> None:
     machine.run(f"{LIB} proxy_server.sh", POWER_CUT, server="https://api.example:6443")
     assert not (machine.root / "bin/kubectl.more").exists()
-    finish(machine)
-    assert "delete pods -l k8s-app=kube-proxy" in (machine.root / "bin/kubectl.more").read_text()
+    assert (machine.root / "vault/run1/unfinished-proxy-pods").is_file()
     assert "api.example" in (machine.root / "bin/kubectl.map").read_text()
 
 

@@ -44,10 +44,11 @@ def test_maps_follow_and_only_a_rejected_token_is_renewed(machine):
         "new_ca": "yes",
         "new_keys": "yes",
         "ca": root / "ca.crt",
-        "do": "objects",
+        "pods_mark": "pods-keys",
     }
     answer = machine.run("api.sh x509.sh admin.sh addon_lib.sh address_text.sh addon_follow.sh", AT_ONCE, **args)
     assert answer.done, vars(answer)
+    assert [str(each) for each in root.rglob("unfinished-pods-keys-[0-9]*")] == [answer.values["mark"]]
     wanted = (MAPS["cluster-info"] + MAPS["kubeadm-config"]).replace("@", "10.0.0.2").replace("b2xk", "bmV3Cg==")
     assert (root / "bin/kubectl.replaced").read_text() == wanted
     asked = (root / "bin/kubectl.asked").read_text()

@@ -59,6 +59,13 @@ def _with_quorum(
     progress = EtcdProgress(work, step.host, args["data_dir"])
     wait(240, lambda: "" if etcd.reads(args["client_urls"][:1])[0].ok else "no answer", progress)
     yield etcd.prove()
+    if admin:
+        search = {**admin, "old": [args["from"]]}
+        answer = work.pipe("api.sh x509.sh admin.sh addon_lib.sh address_search.sh", search, at=etcd.peer)
+        unread = (
+            () if answer.done else (f"ConfigMaps and workloads were not searched for {args['from']}: {answer.why}",)
+        )
+        yield Part(lines=(*answer.lines, *unread))
 
 
 def _status(old: str, new: str, text: str) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.pod_replacement import Replacer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -14,5 +15,4 @@ __all__ = ["apply"]
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """On the node itself, only a backup is made."""
     yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
-    answer = work.pipe("api.sh x509.sh admin.sh addon_lib.sh network_pod.sh", step.args, at=step.args["master"])
-    yield work.outcome(answer, step.title)
+    yield from Replacer(work, step.args, step.args["master"]).replace_all()

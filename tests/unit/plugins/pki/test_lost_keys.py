@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat,
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import Found
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.kubelet_credential import client_cert_untrusted
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import addon_follow, keys_new
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import keys_new
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import NEW_KEYS, OLD_KEYS, with_mark
@@ -176,34 +176,3 @@ def test_the_mark_comes_before_new_keys_which_belong_together():
         hashlib.sha256(each.public_key().public_bytes(Encoding.DER, PublicFormat.PKCS1)).digest() for each in (ca, key)
     }
     assert (len(halves), ca.extensions.get_extension_for_class(x509.BasicConstraints).value.ca) == (1, True)
-
-
-PODS = """\
-pod|kube-system|proxy|DaemonSet|kube-proxy|true||kube-proxy
-pod|kube-system|dns|ReplicaSet|coredns|||kube-dns
-pod|kube-system|etcd-m1|Node||true||
-pod|flannel|agent|DaemonSet|flannel|true|{}|
-pod|shop|operator|ReplicaSet|operator|||
-pod|shop|cache|StatefulSet|cache||{}|
-pod|shop|bare||operator|||
-pod|shop|job|Job|operator|||
-pod|shop|web|ReplicaSet|default|||
-@done
-"""
-
-
-@pytest.mark.parametrize(
-    ("new_ca", "new_keys", "deleted"),
-    [(False, False, "proxy"), (True, False, "proxy dns agent"), (True, True, "proxy dns agent operator")],
-)
-def test_which_pods_are_replaced_and_that_the_marks_go_last(new_ca, new_keys, deleted):
-    pods = []
-
-    def answers(script, args, host):
-        pods.extend(each.split()[1] for each in args.get("pods", ()))
-        return PODS if args.get("do") == "objects" else ""
-
-    work = Work(answers)
-    args = {"new_ca": new_ca, "new_keys": new_keys, "marks": {"m2": ["/mark"]}, "root_copies": {}}
-    said = " ".join(line for part in addon_follow.apply(work, planned("addon_follow", args)) for line in part.lines)
-    assert (pods, work.asked[-1], "shop/cache" in said) == (deleted.split(), ("mark", "m2"), new_ca)

@@ -84,7 +84,9 @@ def test_a_pod_that_would_not_be_replaced_is_not_deleted(silent: str, hooks: tup
         )
     steps, refusals = plan(subject, findings)
     assert [why in r.reason for r in refusals] == [True] * bool(why)
-    assert [(s.kind, s.args["node"], s.args["master"]) for s in steps] == [("network_pod", "w1", "m1")] * (not why)
+    assert [(s.kind, s.args["replaces"]["node"], s.args["master"]) for s in steps] == [("network_pod", "w1", "m1")] * (
+        not why
+    )
 
 
 @pytest.mark.parametrize(("ready", "is_refused"), [(4, False), (0, True), (None, True)])
