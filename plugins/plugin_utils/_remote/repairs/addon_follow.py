@@ -14,7 +14,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 
 __all__ = ["apply"]
 
-_LIBRARIES = "api.sh x509.sh admin.sh addon_lib.sh"
+_FOLLOW = "api.sh x509.sh admin.sh addon_lib.sh address_text.sh addon_follow.sh"
+_SEARCH = "api.sh x509.sh admin.sh addon_lib.sh address_search.sh"
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
@@ -22,10 +23,10 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     args = {key: value for key, value in step.args.items() if key not in ("marks", "root_copies", "replaces")}
     scope, marks = Scope(**step.args["replaces"]), step.args["marks"]
     if not scope.before:
-        answer = work.pipe(f"{_LIBRARIES} address_text.sh addon_follow.sh", {**args, "pods_mark": f"pods-{scope.what}"})
+        answer = work.pipe(_FOLLOW, {**args, "pods_mark": f"pods-{scope.what}"})
         yield work.outcome(answer, step.title)
         if args["old"]:
-            yield work.outcome(work.pipe(f"{_LIBRARIES} address_search.sh", args), step.title)
+            yield work.outcome(work.pipe(_SEARCH, args), step.title)
         if args["new_ca"]:
             yield did(
                 False, "other copies of admin.conf may have the earlier CA: fetch-kubeconfig.yml gets a current one"
