@@ -10,3 +10,4 @@ bugfixes:
   - backup - S3 uploads have the checksums that Object Lock needs, and parts of equal size.
   - backup - ``kuberevive list-backups`` needs no inventory.
   - report - if a repair lacks a backup, the next step is the command that restores it.
+  - command - on a terminal, it asks for a consent even if no other repair is due.

@@ -64,6 +64,8 @@ def read(command: Command, words: Sequence[str]) -> Request:
             action.nargs, action.required = "*", False  # addresses stand where it expects playbooks
     options = {name: value for name, value in vars(cli.parser.parse_intermixed_args(rest)).items() if value is not None}
     addresses = [str(each) for each in options.pop("args", ())]
+    if command.name == "list-backups" and not addresses and not _has_default_inventory():
+        options.setdefault("inventory", ["localhost,"])  # the playbook connects to no host
     _check_nodes(command, addresses, options.get("inventory", []))
     own.allow = _consents(own.allow, options.get("extra_vars", []))
     if command.name == "rollback" and own.run is None and "extra_vars" not in options:
@@ -109,6 +111,10 @@ def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:
         raise UsageError(f"kuberevive_allow must be {error}") from None
 
 
+def _has_default_inventory() -> bool:
+    return any("," in each or os.path.exists(each) for each in constants.DEFAULT_HOST_LIST)
+
+
 def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequence[str]) -> None:
     """Ansible would go on with a warning, and without hosts."""
     if file := next((each for each in addresses if os.path.isfile(each)), ""):
@@ -121,7 +127,5 @@ def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequen
         login(addresses)
     elif missing := [each for each in inventories if "," not in each and not os.path.exists(each)]:
         raise UsageError(f"the inventory {missing[0]} does not exist: correct the path, or give an address without -i")
-    elif command.name == "list-backups":
-        return  # it connects to no node
-    elif not inventories and not any("," in each or os.path.exists(each) for each in constants.DEFAULT_HOST_LIST):
+    elif not inventories and not _has_default_inventory():
         raise UsageError(f"name a control plane node or an inventory: kuberevive {command.name} root@HOST, or -i FILE")

@@ -114,6 +114,8 @@ def _from_backup(stopped: Stopped, cluster: Cluster, again: Collection[str]) -> 
         if last
         else "a backup, if you have one (its directory or bucket is LOCATION)"
     )
+    if last and last[1].startswith("s3://"):
+        which += "; storage that is not Amazon's also needs -e kuberevive_backup_endpoint=URL"
     text = f"Restore what is lost from {which}. Replace KEYFILE with the file of its private key, and run:"
     return [NextStep(text, rerun.with_values(rerun.another(again, "restore-cluster") if is_lost else again, values))]
 

@@ -21,11 +21,16 @@
     - inventory_hostname in survey_judgement.keep_logs_of
 
 # A phase also visits hosts without a step, because an earlier repair may uncover one. Without any change, none can.
+# A preview visits them if a consent is missing, too: the command only asks about phases that had their turn.
 - name: Create the groups of hosts to repair
   ansible.builtin.add_host:
     name: "{{ survey_visit.1 }}"
     groups: ["kr_{{ survey_visit.0.key }}"]
-  loop: "{{ survey_judgement.order | dict2items | subelements('value') if survey_judgement.kinds or survey_judgement.may_change else [] }}"
+  loop: >-
+    {{ survey_judgement.order | dict2items | subelements('value')
+       if survey_judgement.kinds or survey_judgement.may_change
+          or (ansible_check_mode and survey_judgement.refused | selectattr('consent') | list)
+       else [] }}
   loop_control:
     loop_var: survey_visit
     label: "{{ survey_visit.0.key }}: {{ survey_visit.1 }}"

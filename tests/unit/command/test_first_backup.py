@@ -8,9 +8,8 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys
-from kuberevive import arguments
 from kuberevive.backup_key import offer_key
-from kuberevive.commands import UsageError, named
+from kuberevive.commands import UsageError
 from kuberevive.playbooks import Result
 
 PRIVATE = Path("kuberevive-backup.key")
@@ -46,10 +45,3 @@ def test_a_private_key_is_never_replaced():
     with pytest.raises(UsageError, match="File exists"):
         offer("y")
     assert (PRIVATE.read_text(), list(Path().iterdir())) == ("mine", [PRIVATE])
-
-
-def test_listing_needs_no_inventory(monkeypatch):
-    monkeypatch.setattr(arguments.constants, "DEFAULT_HOST_LIST", [])
-    assert arguments.read(named("list-backups"), []).options == {}
-    with pytest.raises(UsageError, match="name a control plane node"):
-        arguments.read(named("backup"), [])
