@@ -5,7 +5,7 @@
 #        lets in only clients of KR_ARG_PEER_CA, like the member whose KR_ARG_PEER_CERT and KR_ARG_PEER_KEY it has
 # end    ends that etcd, and removes the place
 # note   remembers the last proven backup, KR_ARG_LAST, for later diagnoses
-# Writes only: below /var/lib/kuberevive.
+# Writes only: below /var/lib/kuberevive, and the directory of kr_make_bin.
 # shellcheck disable=SC2034 # lib.sh and etcd_tools.sh read them
 # Requires: do
 # Optional: address file last name peer_ca peer_cert peer_key peer_urls place
@@ -21,8 +21,9 @@ kr_work_home() {
 # kr_work_remove PLACE
 kr_work_remove() {
   if read -r kr_pid 2>/dev/null <"$1/trial/pid" &&
-    [ "$(readlink "/proc/$kr_pid/exe")" = "$(readlink -f "$1")/trial/trial" ]
+    [ "$(readlink "/proc/$kr_pid/exe")" = "$(readlink -f "$1/trial/bin")/trial" ]
   then kill -9 "$kr_pid"; fi
+  kr_remove_trial "$1/trial"
   rm -rf "$1"
 }
 
@@ -42,13 +43,14 @@ kr_work_note() {
 # The programs of the running member. Its copy has another name, so that no inspection takes it for the member.
 kr_work_programs() {
   kr_pid=$(kr_own_process etcd) || kr_fail "etcd does not run on this node, and its program is needed"
-  cp "/proc/$kr_pid/exe" "$KR_TRIAL/trial" && kr_limit 20 "$KR_TRIAL/trial" --version >/dev/null 2>&1 ||
-    kr_fail "the program of etcd cannot be run in $KR_TRIAL"
+  kr_make_bin
+  cp "/proc/$kr_pid/exe" "$KR_TRIAL/bin/trial" && kr_limit 20 "$KR_TRIAL/bin/trial" --version >/dev/null 2>&1 ||
+    kr_fail "the program of etcd cannot be run outside of its container"
   KR_ARCH=$(tr '\000' '\n' <"/proc/$kr_pid/environ" | grep '^ETCD_UNSUPPORTED_ARCH=')
   kr_beside=$(readlink "/proc/$kr_pid/exe")
   for kr_name in etcdutl etcdctl; do
     for kr_at in "/proc/$kr_pid/root${kr_beside%/*}/$kr_name" "$(command -v "$kr_name")"; do
-      [ ! -f "$kr_at" ] || { cp -L "$kr_at" "$KR_TRIAL/$kr_name"; break; }
+      [ ! -f "$kr_at" ] || { cp -L "$kr_at" "$KR_TRIAL/bin/$kr_name"; break; }
     done
   done
   kr_find_restorer || kr_fail "there is no etcdutl beside etcd, and none on this node: install it"
@@ -79,6 +81,8 @@ kr_work_try() {
     kr_fail "the snapshot could not be restored: $(grep -E 'panic|rror' "$KR_TRIAL/log" | head -n 1 | cut -c1-300)"
   set -- --name trial --data-dir "$KR_TRIAL/new" --heartbeat-interval 20 --election-timeout 200 \
     --listen-client-urls "$kr_url" --advertise-client-urls "$kr_url" --listen-peer-urls "$KR_ARG_PEER_URLS"
+  # Above its quota, an etcd before 3.5.7 rejects even a transaction that only reads.
+  set -- "$@" --quota-backend-bytes $((KR_BYTES + 2147483648))
   for kr_of in '' peer-; do
     set -- "$@" "--${kr_of}client-cert-auth" "--${kr_of}trusted-ca-file=$KR_ARG_PEER_CA" \
       "--${kr_of}cert-file=$KR_ARG_PEER_CERT" "--${kr_of}key-file=$KR_ARG_PEER_KEY"
@@ -86,7 +90,7 @@ kr_work_try() {
   # It outlives this script, and ends by itself if the run is killed.
   # shellcheck disable=SC2016,SC2086 # the inner shell expands it; one word or none
   env -i PATH="$PATH" $KR_ARCH setsid timeout -s KILL $((3600 * KR_FACTOR)) \
-    sh -c 'echo $$ >"$0/pid"; exec "$0/trial" "$@"' \
+    sh -c 'echo $$ >"$0/pid"; exec "$0/bin/trial" "$@"' \
     "$KR_TRIAL" "$@" >"$KR_TRIAL/log" 2>&1 </dev/null 5<&- 8>&- 9>&- &
   KR_LIMITER=$!
   kr_wait_on kr_work_loaded "$KR_BYTES" 180 "the start of etcd with the snapshot" kr_trial_settled

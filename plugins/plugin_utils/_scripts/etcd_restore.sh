@@ -31,7 +31,8 @@ kr_take_program() {
   tr '\000' '\n' <"/proc/$kr_pid/environ" | grep '^ETCD_' |
     grep -vE '^ETCD_(DATA_DIR|WAL_DIR|FORCE_NEW_CLUSTER|LISTEN_(CLIENT|PEER)_URLS)=' >"$KR_TRIAL/settings"
   kr_take_config
-  if ! cp "/proc/$kr_pid/exe" "$KR_TRIAL/etcd" || ! kr_limit 20 "$KR_TRIAL/etcd" --version >/dev/null 2>&1; then
+  if ! cp "/proc/$kr_pid/exe" "$KR_TRIAL/bin/etcd" ||
+    ! kr_limit 20 "$KR_TRIAL/bin/etcd" --version >/dev/null 2>&1; then
     kr_refuse program "the program of etcd cannot be run outside of its container"
   fi
 }
@@ -68,7 +69,7 @@ kr_try() {
   (
     # shellcheck disable=SC2163 # each line is NAME=VALUE
     while IFS= read -r kr_word; do export "$kr_word"; done <"$KR_TRIAL/settings"
-    exec "$KR_TRIAL/etcd" "$@"
+    exec "$KR_TRIAL/bin/etcd" "$@"
   ) >"$KR_TRIAL/log" 2>&1 9>&- &
   KR_TRIAL_PID=$!
 }
@@ -122,14 +123,15 @@ kr_take_tools() {
   mkdir "$KR_IMAGE"
   [ -n "$KR_UNIT" ] || [ -z "$kr_image" ] || kr_rt_extract "$kr_image" "$KR_IMAGE" kr_take_from_image
   for kr_name in etcdutl etcdctl; do
-    [ -x "$KR_TRIAL/$kr_name" ] || ! kr_have "$kr_name" || cp "$(command -v "$kr_name")" "$KR_TRIAL/$kr_name"
+    [ -x "$KR_TRIAL/bin/$kr_name" ] || ! kr_have "$kr_name" ||
+      cp "$(command -v "$kr_name")" "$KR_TRIAL/bin/$kr_name"
   done
 }
 
 kr_take_from_image() {
   for kr_name in etcdutl etcdctl; do
     for kr_dir in usr/local/bin usr/bin; do
-      [ ! -f "$KR_IMAGE/$kr_dir/$kr_name" ] || cp -L "$KR_IMAGE/$kr_dir/$kr_name" "$KR_TRIAL/$kr_name"
+      [ ! -f "$KR_IMAGE/$kr_dir/$kr_name" ] || cp -L "$KR_IMAGE/$kr_dir/$kr_name" "$KR_TRIAL/bin/$kr_name"
     done
   done
 }
@@ -145,7 +147,7 @@ kr_bump() {
   [ -z "${KR_ARG_UNFENCED:-}" ] && [ "${kr_idle:-0}" -gt $((2 * ${kr_need:-0} + 262144)) ] || return 0
   kr_choose_tool
   case $KR_CAN in *--bump-revision*) ;; *) return 0 ;; esac
-  [ "$(kr_tool version | kr_minor_version)" = "$("$KR_TRIAL/etcd" --version | kr_minor_version)" ] || return 0
+  [ "$(kr_tool version | kr_minor_version)" = "$("$KR_TRIAL/bin/etcd" --version | kr_minor_version)" ] || return 0
   kr_proven_at=$kr_revision
   if kr_restore_file "$KR_TRIAL/member/snap/db" --skip-hash-check && kr_restored_status &&
     [ "${kr_revision:-0}" -ge $((kr_proven_at + KR_ARG_BUMP)) ]; then
@@ -219,7 +221,7 @@ kr_end_trial() {
     mv "$KR_TRIAL/member" "$KR_ARG_DATA_DIR/member"
   fi
   [ -n "$KR_TAKEN" ] || kr_value kept yes # the old data is in its place
-  if ! grep -qF " $KR_IMAGE " /proc/self/mounts || umount "$KR_IMAGE"; then rm -rf "$KR_TRIAL"; fi
+  if ! grep -qF " $KR_IMAGE " /proc/self/mounts || umount "$KR_IMAGE"; then kr_remove_trial "$KR_TRIAL"; fi
   if [ -n "$KR_STOPPED$KR_MADE" ]; then
     (kr_back "$KR_UNIT" "$KR_HELD_ETCD" "$KR_ARG_MANIFEST")
     [ -z "$KR_API_UNIT$KR_HELD_API" ] || (kr_back "$KR_API_UNIT" "$KR_HELD_API" "$KR_ARG_APISERVER_MANIFEST")
@@ -246,8 +248,9 @@ kr_room "$KR_ARG_DATA_DIR" $((${kr_need:-0} + 131072)) "" "a copy of the etcd da
 [ -e "$KR_ARG_DATA_DIR/member/snap/db" ] || [ ! -f "$KR_TRIAL/member/restored-from" ] || KR_TRIAL=$KR_TRIAL-$KR_RUN
 KR_IMAGE=$KR_TRIAL/image-$(date +%s)-$$ # containerd 2.2 does not mount an image at the same path twice
 trap kr_end_trial EXIT
-rm -rf "$KR_TRIAL"
+kr_remove_trial "$KR_TRIAL"
 mkdir "$KR_TRIAL" || kr_refuse no_room "could not create $KR_TRIAL"
+kr_make_bin
 if [ "$KR_ARG_SOURCE" = member ]; then kr_take_program
 elif ! kr_choose_tool; then
   kr_refuse no_tool "there is no etcdutl in the image of etcd, and none on this node: install it"

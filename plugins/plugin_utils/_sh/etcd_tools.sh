@@ -1,16 +1,41 @@
 # shellcheck shell=sh disable=SC2034 # the scripts read what these functions set
-# Makes new data of a file of etcd (KR_BYTES large), with the copies of etcdctl and etcdutl in the directory KR_TRIAL.
+# Makes new data of a file of etcd (KR_BYTES large), with the copies of etcdctl and etcdutl in $KR_TRIAL/bin.
 # The member is called KR_ARG_NAME, and is at KR_ARG_PEER_URLS. KR_ARG_BUMP: by how much the revision is raised.
 # Optional: bump name peer_urls
 
+KR_BIN_PLACES='/run /usr/local/lib /opt'
+
+# kr_runs_in DIRECTORY: tests whether a program in the directory can be run.
+kr_runs_in() { { echo '#!/bin/sh' >"$1/runs" && chmod 700 "$1/runs" && "$1/runs"; } 2>/dev/null; }
+
+# kr_make_bin: makes $KR_TRIAL/bin for copies of programs. On a disk with noexec, that is a link to another disk.
+kr_make_bin() {
+  if kr_runs_in "$KR_TRIAL" && mkdir "$KR_TRIAL/bin"; then return 0; fi
+  for kr_place in $KR_BIN_PLACES; do
+    kr_idle=$(kr_df "$kr_place" 4)
+    [ "${kr_idle:-0}" -ge 262144 ] && kr_bin=$(mktemp -d "$kr_place/.kuberevive-bin.XXXXXX" 2>/dev/null) || continue
+    if kr_runs_in "$kr_bin" && ln -s "$kr_bin" "$KR_TRIAL/bin"; then return 0; fi
+    rm -rf "$kr_bin"
+  done
+  kr_refuse noexec "the programs of etcd cannot be run in $KR_TRIAL, nor in any of $KR_BIN_PLACES: one of these \
+needs 256 MiB of free space, and a mount without noexec"
+}
+
+# kr_remove_trial DIRECTORY: removes it, and the copies of programs that kr_make_bin has put on another disk.
+kr_remove_trial() {
+  kr_bin=$(readlink "$1/bin")
+  case ${kr_bin##*/} in .kuberevive-bin.*) rm -rf "$kr_bin" ;; esac
+  rm -rf "$1"
+}
+
 # kr_tool WORD…: the one of the two that restores snapshots (etcdctl no longer does since 3.6).
-kr_tool() { kr_bulk "restore of the etcd database" "$KR_BYTES" "$KR_TRIAL/$KR_RESTORES" "$@"; }
+kr_tool() { kr_bulk "restore of the etcd database" "$KR_BYTES" "$KR_TRIAL/bin/$KR_RESTORES" "$@"; }
 
 # kr_find_restorer: its name into KR_RESTORES, and what it says of itself into KR_CAN.
 kr_find_restorer() {
   KR_RESTORES='' KR_CAN=''
   for kr_name in etcdctl etcdutl; do
-    kr_help=$(kr_limit 20 "$KR_TRIAL/$kr_name" snapshot restore --help 2>&1)
+    kr_help=$(kr_limit 20 "$KR_TRIAL/bin/$kr_name" snapshot restore --help 2>&1)
     case $kr_help in *--skip-hash-check*) KR_RESTORES=$kr_name KR_CAN=$kr_help ;; esac
   done
   [ -n "$KR_RESTORES" ]

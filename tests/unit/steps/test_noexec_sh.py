@@ -1,0 +1,42 @@
+"""The copies of etcd's programs run although the disk of the data is mounted with noexec."""
+
+from __future__ import annotations
+
+import subprocess
+
+import pytest
+from builders.small_steps import Machine
+
+TRY = """
+KR_TRIAL={root}/data KR_BIN_PLACES='{places}'
+kr_make_bin
+cp {root}/bin/etcdutl "$KR_TRIAL/bin/"
+kr_find_restorer && kr_value tool "$KR_RESTORES"
+kr_remove_trial "$KR_TRIAL" 2>/dev/null
+"""
+
+
+@pytest.fixture
+def machine(tmp_path, shell):
+    if subprocess.run(["unshare", "-rm", "true"], capture_output=True, check=False).returncode:
+        pytest.skip("needs a mount namespace")
+    for name in ("data", "closed", "open"):
+        (tmp_path / name).mkdir()
+    mounts = f'for at in data closed; do mount -t tmpfs -o noexec,size=1g none {tmp_path}/$at || exit; done; exec "$@"'
+    made = Machine(tmp_path, ["unshare", "-rm", "sh", "-c", mounts, "sh", *shell])
+    made.program("etcdutl", "echo --skip-hash-check")
+    return made
+
+
+def tried(machine, *names):
+    text = TRY.format(root=machine.root, places=" ".join(f"{machine.root}/{name}" for name in names))
+    return machine.run("etcd_tools.sh backup_work.sh", text, do="end", place=machine.root / "place")
+
+
+def test_the_programs_run_on_another_disk_and_are_removed_there(machine):
+    assert tried(machine, "missing", "closed", "open").values["tool"] == "etcdutl"
+    assert not list((machine.root / "open").iterdir())
+
+
+def test_without_such_a_disk_the_refusal_names_noexec(machine):
+    assert "a mount without noexec" in tried(machine, "closed").refused[1]
