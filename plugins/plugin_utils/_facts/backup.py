@@ -44,6 +44,8 @@ class Entry:
     form: str = ""  # as of ConfigFile
     text: str = field(default="", repr=False)  # without secrets: of a configuration file, and of a CA's certificate
     key: str = ""  # public_sha256 of the key or the first certificate in it
+    # It was only saved because settings name it, so a restore never replaces the machine's own file.
+    is_named: bool = False
 
 
 @dataclass(frozen=True)
@@ -76,6 +78,10 @@ class Machine:
     pairs: tuple[Pair, ...] = ()
     encryption: str = ""  # path of the encryption configuration
     entries: tuple[Entry, ...] = ()
+    # The resources that its API server keeps in another etcd, each with the hosts and ports of that etcd.
+    overrides: dict[str, tuple[str, ...]] = field(default_factory=dict)
+    # The settings that were left out, each with the reason. None in an archive of 1.1.0, which did not look for all.
+    lacks: tuple[str, ...] | None = None
 
     def resolved(self, path: str) -> str:
         """Where its links lead from that path."""

@@ -99,7 +99,7 @@ kr_runtime_kind() {
 # One question for all sections.
 KR_SYSTEMD='' KR_SYSTEMD_RC=0 KR_PLANE_UNITS=''
 KR_OTHER_UNITS='chronyd chrony systemd-timesyncd ntpd ntp ntpsec keepalived haproxy kube-vip systemd-resolved firewalld
-ufw nftables iptables netfilter-persistent kube-lb kube-proxy image-cri-shim registry'
+ufw nftables iptables netfilter-persistent kube-lb kube-proxy image-cri-shim registry nginx etcd-events'
 kr_systemd() {
   kr_have systemctl || return 0
   for kr_u in "$ETCD_UNIT" "$APISERVER_UNIT" "$KCM_UNIT" "$SCHEDULER_UNIT"; do

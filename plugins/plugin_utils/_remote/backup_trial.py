@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import lacks_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import covers, ranges
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import RecordCount
 
@@ -49,7 +50,7 @@ def proof_of(
 ) -> Proof:
     """peer: as of peer_args. file: the snapshot, in a workplace on that host. prefix: of the keys in etcd."""
     problems, limits = pair_problems(machines, contents)
-    proof = Proof(tuple(problems), tuple(limits))
+    proof = Proof(tuple(problems), (*limits, *lacks_of(machines)))
     try:
         trial = _started(work, peer, file)
         proof = _counted(proof, EtcdClient(work, trial), f"/{prefix.strip('/')}/")

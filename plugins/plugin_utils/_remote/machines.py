@@ -6,6 +6,7 @@ import base64
 import hashlib
 import multiprocessing
 import posixpath
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from multiprocessing.connection import Connection
@@ -19,10 +20,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems im
     keys_in,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Entry, Machine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import history_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.machines import named_in, outline, wanted
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.services import (
+    NOT_FROM_PEERS,
+    SETTINGS,
+    is_written_at_work,
+    paths_in,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 __all__ = ["Files", "read_machine", "read_machines"]
@@ -31,6 +39,12 @@ Files = tuple[Machine, dict[str, bytes]]  # and the content of each of its files
 _SCRIPT = "programs.sh machine_give.sh"
 _AT_ONCE = 10
 _MOST = 1 << 26  # bytes of one answer
+# The longest chain of files that name each other.
+_DEPTH = 8
+
+
+class _TooLarge(AnsibleError):
+    """An answer has exceeded _MOST."""
 
 
 @dataclass
@@ -43,6 +57,11 @@ class _Answers:
     links: dict[str, str] = field(default_factory=dict)
     parts: dict[str, str] = field(default_factory=dict)
     programs: dict[str, str] = field(default_factory=dict)
+    # The paths that were only read because settings name them.
+    named: set[str] = field(default_factory=set)
+    # Why a file was not read, by its path.
+    unread: dict[str, str] = field(default_factory=dict)
+    lacks: list[str] = field(default_factory=list)
 
     def take(self, line: str) -> None:
         kind, *words, last = line.split(" ")
@@ -58,8 +77,8 @@ class _Answers:
             self.parts[path] = words[0]
         elif kind == "program":
             self.programs[text] = words[0][1:]
-        elif kind == "unreadable" or (kind == "large" and path in self.parts and path.startswith("/etc/")):
-            raise AnsibleError(f"{text} is {'larger than 1 MiB' if kind == 'large' else kind}")
+        elif kind in ("unreadable", "large"):
+            self.unread[path] = "larger than 1 MiB" if kind == "large" else kind
         else:
             self.values[kind] = text
 
@@ -71,6 +90,7 @@ def read_machine(work: StepBase, node: Node, cluster: Cluster) -> Files:
     history = history_of(work, work.variables, cluster, node.name)
     if history.why:
         raise AnsibleError(f"its configuration could not be read: {history.why}")
+    node = _without_web_server(work, node, cluster)
     asked = wanted(node, history)
     found = _Answers(parts=dict(asked.files))
     _ask(work, node, found, files=list(asked.files), trees=asked.trees, places=asked.places, units=asked.units)
@@ -83,6 +103,14 @@ def read_machine(work: StepBase, node: Node, cluster: Cluster) -> Files:
             files.append(each)
             found.parts.setdefault(each, found.parts[path])
     _ask(work, node, found, files=files, places=places, programs=list(dict.fromkeys(programs)))
+    for path, why in found.unread.items():
+        if why == "unreadable" or (path in found.parts and path.startswith("/etc/")):
+            raise AnsibleError(f"{path} is {why}")
+        if found.parts.get(path):
+            found.lacks.append(f"{path}, which is {why}")
+    for part, trees in asked.services.items():
+        _read_settings(work, node, found, part, trees)
+    found.named.update(_add(work, node, found, "", dict.fromkeys(asked.mounted, True)))
     floating = node.kubelet.floating if node.kubelet is not None else ()
     addresses = (tuple(line.split()) for line in found.values.get("addresses", "").splitlines())
     machine = replace(
@@ -91,8 +119,65 @@ def read_machine(work: StepBase, node: Node, cluster: Cluster) -> Files:
         addresses=tuple(each for each in addresses if len(each) == 2 and each[1] not in floating),
         programs=found.programs,
         entries=tuple(_described(each, found, history) for each in _with_links(found)),
+        lacks=tuple(dict.fromkeys(found.lacks)),
     )
     return machine, {each.path: found.contents[each.path] for each in machine.entries if each.kind == "file"}
+
+
+def _without_web_server(work: StepBase, node: Node, cluster: Cluster) -> Node:
+    """Return the node without its unit nginx, unless nginx forwards to the port of the API servers."""
+    if node.host is None or "nginx" not in outline(node).units:
+        return node
+    ports = {"6443", *(flag_value(each.apiserver.flags, "secure-port") for each in cluster.masters if each.apiserver)}
+    found = _Answers()
+    _add(work, node, found, "nginx", dict.fromkeys(SETTINGS["nginx"], True))
+    if ports & set(re.findall(r":([0-9]+)", b"\n".join(found.contents.values()).decode(errors="replace"))):
+        return node
+    return replace(node, host=replace(node.host, units=tuple(u for u in node.host.units if u.name != "nginx")))
+
+
+def _read_settings(work: StepBase, node: Node, found: _Answers, part: str, trees: Sequence[str]) -> None:
+    """Read the directories of a service whole, then the files that its files name, and so on."""
+    _add(work, node, found, part, dict.fromkeys(trees, True))
+    seen = dict.fromkeys((*trees, *found.programs), True)
+    for __ in range(_DEPTH):
+        paths: dict[str, bool] = {}
+        for own in (each for each in found.contents if found.parts.get(each) == part):
+            for path, is_whole in paths_in(found.contents[own]).items():
+                if path not in seen or (is_whole and not seen[path]):
+                    paths[path] = seen[path] = is_whole
+        if not paths:
+            return
+        if part not in NOT_FROM_PEERS:
+            found.parts |= {path: part for path in paths if path in found.contents and path not in found.parts}
+        unknown = {path: is_whole for path, is_whole in paths.items() if path not in found.contents}
+        found.named.update(_add(work, node, found, part, unknown))
+    found.lacks.append(f"the files that the settings of {part} name through more than {_DEPTH} others")
+
+
+def _add(work: StepBase, node: Node, found: _Answers, part: str, paths: dict[str, bool]) -> list[str]:
+    """Read paths as paths_in returns them, and return those that are new. Note what cannot be read as a lack."""
+    if not paths:
+        return []
+    more = _Answers()
+    try:
+        _ask(work, node, more, named=list(paths), settings=[path for path, is_whole in paths.items() if is_whole])
+    except _TooLarge:
+        found.lacks.append(f"settings of {part or 'a load balancer'}, which are larger than {_MOST >> 20} MiB")
+    found.lacks += [f"{path}, which is {why}" for path, why in more.unread.items() if not is_written_at_work(path)]
+    # A known file can be named through a link, such as /etc/kubernetes/pki of Kubespray.
+    links = Machine("", entries=tuple(Entry(path, "link", target=to) for path, to in found.links.items()))
+    new = [
+        path
+        for path in more.entries
+        if path not in found.entries and links.resolved(path) not in found.entries and not is_written_at_work(path)
+    ]
+    for path in new:
+        found.entries[path] = more.entries[path]
+        found.parts.setdefault(path, part)
+        if path in more.contents:
+            found.contents[path] = more.contents[path]
+    return new
 
 
 def _is_unit(path: str) -> bool:
@@ -109,7 +194,9 @@ def _ask(work: StepBase, node: Node, found: _Answers, **args: Sequence[str]) -> 
     work.pull(_SCRIPT, args, node.name, take)
     *lines, last = bytes(said).partition(b"\n@data\n")[2].decode(errors="replace").splitlines() or [""]
     if last != "@done":
-        raise AnsibleError(f"its files could not be read to the end, or are larger than {_MOST >> 20} MiB")
+        if len(said) == _MOST:
+            raise _TooLarge(f"its files are larger than {_MOST >> 20} MiB")
+        raise AnsibleError("its files could not be read to the end")
     try:
         for line in lines:
             found.take(line)
@@ -137,7 +224,7 @@ def _with_links(found: _Answers) -> list[Entry]:
 
 
 def _described(entry: Entry, found: _Answers, history: History) -> Entry:
-    entry = replace(entry, part=found.parts.get(entry.path, ""))
+    entry = replace(entry, part=found.parts.get(entry.path, ""), is_named=entry.path in found.named)
     if entry.kind != "file":
         return entry
     content = found.contents[entry.path]
@@ -149,7 +236,7 @@ def _described(entry: Entry, found: _Answers, history: History) -> Entry:
         size=len(content),
         sha256=digest,
         form=known.form if known else "unit" if _is_unit(entry.path) else "",
-        text=known.text if known else content.decode(errors="replace") if is_public else "",
+        text=known.text if known else content.decode(errors="replace") if is_public and not entry.is_named else "",
         key=next(iter(keys_in(content)), ""),
     )
 

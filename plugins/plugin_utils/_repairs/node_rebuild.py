@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     Undoing,
     register,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import lacks_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
     backup_hint,
     of_when,
@@ -77,9 +78,11 @@ def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
     if given := next((name for name in (own, *[whole] * is_covered) if name in cluster.allow), ""):
         return given
     if is_covered and all(is_blank(each) or not each.reachable for each in cluster.etcd_hosts):
+        lacks = lacks_of(cluster.backup.index.machines) if cluster.backup is not None else []
+        notes = "".join(f". Note: {each}" for each in lacks[:5])
         raise Refuse(
             f"no machine of the control plane has its data. The cluster can return to {of_when(cluster)}: all later changes are lost, and"
-            f" pods that were created since are stopped{other_backups(cluster.backup)}",
+            f" pods that were created since are stopped{notes}{other_backups(cluster.backup)}",
             whole,
         )
     member = "; its etcd member is replaced" if cluster.is_etcd_host(node) else ""

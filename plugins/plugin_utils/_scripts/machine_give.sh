@@ -3,7 +3,9 @@
 # the controller's memory. Needs programs.sh. After the line @data, a line for each thing; its last word is in base64.
 # KR_ARG_FILES; KR_ARG_TREES: directories with all that is in them; KR_ARG_PLACES: directories without it;
 # KR_ARG_UNITS: names of units, for their files; KR_ARG_PROGRAMS: for their versions.
-# Optional: files places programs trees units
+# KR_ARG_NAMED: paths or patterns that settings name; KR_ARG_SETTINGS: directories of settings, with all that is in
+# them. Of these two, links are followed, and compiled programs are left out.
+# Optional: files named places programs settings trees units
 
 kr_coded() { printf %s "$1" | base64 | tr -d '\n'; }
 
@@ -24,12 +26,28 @@ kr_give_named() {
 }
 kr_link_target() { case $(readlink "$1") in /*) readlink "$1" ;; *) echo "${1%/*}/$(readlink "$1")" ;; esac; }
 
-# Without what kubeadm and our own runs have put aside.
+# kr_give_below FUNCTION DIRECTORY OPTION-OF-FIND: without what kubeadm and our own runs have put aside.
+kr_give_below() {
+  find "$3" "$2/" -xdev \( -path "$2/tmp" -o -name 'kuberevive-*' -o -name '.kuberevive*' -o -name .git \) -prune \
+    -o -print 2>/dev/null | while IFS= read -r kr_found; do "$1" "${kr_found%/}"; done
+}
+
 kr_give_tree() {
   [ ! -L "$1" ] || kr_give_path "$1"
-  find "$1/" -xdev \( -path "$1/tmp" -o -name 'kuberevive-*' -o -name '.kuberevive*' \) -prune -o -print 2>/dev/null |
-    while IFS= read -r kr_found; do kr_give_path "${kr_found%/}"; done
+  kr_give_below kr_give_path "$1" -H
 }
+
+kr_give_setting() {
+  if [ -f "$1" ] && [ "$(head -c 4 "$1" 2>/dev/null | base64)" = f0VMRg== ]; then return 0; fi # the mark of ELF
+  kr_give_path "$1"
+}
+
+kr_give_settings() { kr_give_below kr_give_setting "$1" -L; }
+
+kr_give_matches() (
+  IFS=$NL
+  for kr_match in $1; do [ ! -e "$kr_match" ] || kr_give_setting "$kr_match"; done
+)
 
 kr_give_unit() {
   for kr_found in $(kr_limit 10 systemctl show -p FragmentPath -p DropInPaths "$1.service" | cut -d= -f2-); do
@@ -51,6 +69,8 @@ echo "addresses $(kr_coded "$(kr_own_addresses)")"
 kr_give_each kr_give_named "${KR_ARG_FILES:-}"
 kr_give_each kr_give_tree "${KR_ARG_TREES:-}"
 kr_give_each kr_give_path "${KR_ARG_PLACES:-}"
+kr_give_each kr_give_matches "${KR_ARG_NAMED:-}"
+kr_give_each kr_give_settings "${KR_ARG_SETTINGS:-}"
 kr_give_each kr_give_unit "${KR_ARG_UNITS:-}"
 kr_give_each kr_give_program "${KR_ARG_PROGRAMS:-}"
 echo @done

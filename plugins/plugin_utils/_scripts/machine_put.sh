@@ -4,11 +4,12 @@
 #         KR_ARG_OWNERS, the name KR_ARG_HOSTNAME and one of KR_ARG_ADDRESSES; says its name and its addresses
 # put     writes KR_ARG_UNIT_ROWS, holds the units KR_ARG_HELD, writes KR_ARG_ROWS, enables KR_ARG_UNITS and
 #         starts them, except for the kubelet. A row: kind|mode|owner|keep: one that is there stays|base64|path
+#         The units KR_ARG_RESTARTED are restarted: their package may have started them with its own settings
 # hold    only keeps KR_ARG_HELD from starting
 # finish  notes that the node has all its files
 # Writes only: the files of a node that has lost them.
 # Requires: do
-# Optional: addresses held hostname owners programs rows runtime_unit source stopped unit_rows units
+# Optional: addresses held hostname owners programs restarted rows runtime_unit source stopped unit_rows units
 
 kr_lacking_programs() {
   printf '%s\n' "${KR_ARG_PROGRAMS:-}" | while read -r kr_wanted kr_name; do
@@ -41,7 +42,8 @@ kr_machine_fits() {
     kr_refuse address "the machine lacks the address that it has in $KR_ARG_SOURCE: give it \
 ${KR_ARG_ADDRESSES%%"$NL"*}, or also allow host.addresses_move"
   for kr_process in ${KR_ARG_STOPPED:-}; do
-    ! kr_find_own "$kr_process" || kr_refuse running \
+    # An interrupted rebuild may have started the etcd for events.
+    ! kr_find_own "$kr_process" || [ "$KR_PIDS" = " $(kr_unit_pid etcd-events)" ] || kr_refuse running \
       "$kr_process still runs here, and may have the only copy of data or keys: save them, then reboot the machine"
   done
 }
@@ -97,7 +99,9 @@ kr_machine_put() {
       kubelet) ;;
       "$KR_ARG_RUNTIME_UNIT")
         kr_limit 120 systemctl restart "$kr_unit.service" || kr_note "$kr_unit.service does not start" ;;
-      *) kr_limit 30 systemctl start --no-block "$kr_unit.service" ;;
+      *)
+        case $NL${KR_ARG_RESTARTED:-}$NL in *"$NL$kr_unit$NL"*) kr_verb=restart ;; *) kr_verb=start ;; esac
+        kr_limit 30 systemctl "$kr_verb" --no-block "$kr_unit.service" ;;
     esac
   done
 }

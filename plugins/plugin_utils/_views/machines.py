@@ -8,21 +8,22 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Machine, Pair
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.identity import CAS, account_files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_blank
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.services import (
+    BESIDE,
+    SETTINGS,
+    is_of_system,
+    paths_in,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
-__all__ = ["BESIDE", "Wanted", "is_of_system", "named_in", "outline", "unfit", "wanted"]
+__all__ = ["Wanted", "named_in", "outline", "unfit", "wanted"]
 
-# Units that installers put beside the components.
-BESIDE = ("haproxy", "image-cri-shim", "keepalived", "kube-lb", "kube-proxy", "kube-vip", "registry")
 _NETWORK = "/etc/cni/net.d"
-_OF_SYSTEM = re.compile(
-    r"/etc(/(hosts|resolv.conf|localtime|passwd|group|shadow|machine-id|os-release|ssl|environment))?"
-    r"|/etc/(ssl/certs|pki|ca-certificates)(/.*)?|/(proc|sys|dev|run|var/run|var/log|tmp)(/.*)?"
-)
-_PATH = re.compile(r"(?<![\w:/.])/[\w./@+-]+")
+_BALANCER = re.compile(r"haproxy|keepalived|nginx|envoy|kube-vip")
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,10 @@ class Wanted:
     trees: tuple[str, ...]
     places: tuple[str, ...]  # directories without their content
     units: tuple[str, ...]
+    # For the runtime and each of these units, the directories of its settings.
+    services: dict[str, tuple[str, ...]]
+    # What load balancers in static pods mount outside /etc.
+    mounted: tuple[str, ...]
 
 
 def unfit(node: Node) -> str:
@@ -45,11 +50,6 @@ def unfit(node: Node) -> str:
         return f"its layer {unread[0]} could not be inspected ({node.sections.get(unread[0], node.why)})"
     is_held = (node.etcd and node.etcd.manifest_held) or (node.apiserver and node.apiserver.manifest_held)
     return "a repair of its etcd member is unfinished" if is_held else ""
-
-
-def is_of_system(path: str) -> bool:
-    """Whether it belongs to the operating system, although a component uses it."""
-    return bool(_OF_SYSTEM.fullmatch(path))
 
 
 def wanted(node: Node, history: History) -> Wanted:
@@ -69,9 +69,17 @@ def wanted(node: Node, history: History) -> Wanted:
     trees = {path for path in (node.layout.conf_dir, *keys, *manifests, *mounts) if not is_of_system(path)}
     data = (node.etcd.data_dir,) if node.etcd is not None and node.etcd.here and node.etcd.data_dir else ()
     tops = (path for path in sorted(trees) if not any(path.startswith(f"{other}/") for other in trees))
-    return Wanted(
-        files, tuple(tops), data, tuple(name for name in _units(node) if name in BESIDE or name == _shim(node))
+    units = tuple(name for name in _units(node) if name in BESIDE or name == _shim(node))
+    services = {"runtime": SETTINGS.get(node.runtime.kind, ())} if node.runtime is not None else {}
+    services |= {name: SETTINGS.get(name, ()) for name in units}
+    mounted = (
+        path
+        for pod in pods
+        if _BALANCER.search(f"{pod.pod} {pod.image}")
+        for path in map(posixpath.normpath, pod.mounts)
+        if path.count("/") > 1 and not is_of_system(path) and not path.startswith(("/etc/", "/lib", "/usr/lib"))
     )
+    return Wanted(files, tuple(tops), data, units, services, tuple(mounted))
 
 
 def _files(node: Node, history: History) -> Iterator[tuple[str, str]]:
@@ -98,7 +106,7 @@ def named_in(unit: str) -> tuple[list[str], list[str], list[str]]:
     text = re.sub(r"(?m)^\s*[#;].*", "", unit)
     programs = re.findall(r"(?m)^\s*ExecStart *= *[-@+!]*(/\S+)", text)
     places = re.findall(r"(?m)^\s*WorkingDirectory *= *-?(/\S+)", text)
-    others = (posixpath.normpath(path) for path in _PATH.findall(text) if path.startswith(("/etc/", "/var/lib/")))
+    others = (path for path in paths_in(text.encode()) if path.startswith(("/etc/", "/var/lib/")))
     return programs, places, [path for path in others if path not in programs and not is_of_system(path)]
 
 
@@ -111,7 +119,8 @@ def _units(node: Node) -> tuple[str, ...]:
     if host is None:
         return ()
     own = (host.runtime_unit, _shim(node), "kubelet") if node.kubelet is not None else ()
-    beside = (each.name for each in host.units if each.name in BESIDE and each.enabled == "enabled")
+    used = (each.name for each in host.units if each.enabled == "enabled" or each.active == "active")
+    beside = (name for name in used if name in BESIDE)
     return tuple(dict.fromkeys(name.removesuffix(".service") for name in (*own, *host.plane_units, *beside) if name))
 
 
@@ -133,7 +142,19 @@ def outline(node: Node) -> Machine:
         stateful=tuple(filter(None, own)),
         pairs=tuple(_pairs(node)),
         encryption=api.encryption.file.path if api is not None and api.encryption and api.encryption.file else "",
+        overrides=_overrides(flag_values(api.flags if api is not None else ())),
     )
+
+
+def _overrides(flags: dict[str, str]) -> dict[str, tuple[str, ...]]:
+    """Return the resources that kube-apiserver keeps in another etcd, each with the hosts and ports of that etcd."""
+
+    def servers(urls: str) -> tuple[str, ...]:
+        return tuple(re.sub(r"^(\w+://)?(.*@)?|/.*", "", url) for url in re.findall(r"[^,;\s\"']+", urls))
+
+    own = set(servers(flags.get("etcd-servers", "")))
+    pairs = (each.partition("#") for each in flags.get("etcd-servers-overrides", "").split(","))
+    return {name.strip("/ \"'"): servers(urls) for name, __, urls in pairs if urls and not own & set(servers(urls))}
 
 
 def _pairs(node: Node) -> Iterator[Pair]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import re
 import time
 from collections.abc import Iterator
 from contextlib import suppress
@@ -33,16 +34,24 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.machines import read_machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.machines import BESIDE
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import may_start_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import address_swaps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.services import (
+    BESIDE,
+    EVENTS,
+    NOT_FROM_PEERS,
+    SETTINGS,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step
 
 __all__ = ["PUT", "apply"]
 
 PUT = "programs.sh unit_hold.sh machine_put.sh"
 _Files = list[tuple[Entry, bytes]]
-# Their settings differ between the nodes in ways that cannot be derived, such as a priority.
-_NOT_FROM_PEERS = ("keepalived", "kube-vip", "registry")
+# The network plugin, device drivers and Docker write these files themselves, with the values of their node.
+_OF_ONE_NODE = re.compile(r"/etc/(cni|cdi)/.*|.*/net\.d/.*|/etc/docker/key\.json")
+_OF_SERVICES = tuple(f"{path}/" for paths in SETTINGS.values() for path in paths)
+_JOINS = re.compile(rb"""(?i)(initial[-_]cluster[-_]state["']?[=: ]+["']?)existing""")
 _ONCE = ("bootstrap-kubelet.conf", "super-admin.conf")  # files that kubeadm gives to one node, or for a short time
 
 
@@ -51,10 +60,9 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     is_saved = step.args["source"] == BACKUP
     machine, files = _saved(work, step.host) if is_saved else _of_peer(work, step)
     if step.args["keeps_etcd"]:
-        files = [(entry, data) for entry, data in files if entry.part != "etcd"]
-        machine = replace(
-            machine, stateful=(), units=tuple(name for name in machine.units if name not in machine.stateful)
-        )
+        files = [(entry, data) for entry, data in files if entry.part not in ("etcd", EVENTS)]
+        units = tuple(name for name in machine.units if name not in (*machine.stateful, EVENTS))
+        machine = replace(machine, stateful=(), units=units)
     programs = [f"{version or '-'} {path}" for path, version in machine.programs.items()]
     answer = work.pipe(
         PUT, {**step.args, "programs": programs, "owners": sorted({each.owner for each, __ in files})}, 120
@@ -75,7 +83,11 @@ def _saved(work: StepBase, host: str) -> tuple[Machine, _Files]:
         machine, contents = unpacker.index.machine(host), unpacker.files([host])
     if machine is None:
         raise StepRefused("no_source", f"the backup does not have {host}")
-    return machine, [(entry, contents[host].get(entry.path, b"")) for entry in machine.entries]
+    files = [(entry, contents[host].get(entry.path, b"")) for entry in machine.entries]
+    if not may_start_empty(unpacker.index.machines):
+        return replace(machine, units=tuple(name for name in machine.units if name != EVENTS)), files
+    # Without their data, the members for events have no cluster to join, and must found one.
+    return machine, [(entry, _JOINS.sub(rb"\1new", data) if entry.part == EVENTS else data) for entry, data in files]
 
 
 def _of_peer(work: StepBase, step: Step) -> tuple[Machine, _Files]:
@@ -85,11 +97,11 @@ def _of_peer(work: StepBase, step: Step) -> tuple[Machine, _Files]:
         machine, contents = read_machine(work, peer, Cluster((peer,), datetime.now(timezone.utc)))
     except AnsibleError as error:
         raise StepRefused("no_source", f"the files of {peer.name} could not be read: {error}") from None
-    units = tuple(name for name in machine.units if name not in _NOT_FROM_PEERS)
+    units = tuple(name for name in machine.units if name not in NOT_FROM_PEERS)
     entries = [
         each
         for each in machine.entries
-        if each.part not in _NOT_FROM_PEERS
+        if each.part not in NOT_FROM_PEERS
         and (
             not each.path.startswith(f"{machine.manifests_dir}/")
             or each.path in step.args["manifests"]
@@ -100,28 +112,16 @@ def _of_peer(work: StepBase, step: Step) -> tuple[Machine, _Files]:
     entries = [each for each in entries if not each.path.endswith(_ONCE) or each.path.encode() in manifests]
     # Root's kubeconfig may have the keys of other clusters.
     entries = [each for each in entries if not each.path.startswith("/root/") or each.path == peer.layout.admin_conf]
-    # The network plugin writes its files itself, and they may have the addresses of that node's pods.
-    entries = [each for each in entries if not each.path.startswith("/etc/cni/")]
+    entries = [each for each in entries if not _OF_ONE_NODE.fullmatch(each.path)]
     if step.args["only_kubelet"]:
         units = tuple(
             name for name in units if name in ("kubelet", machine.runtime_unit, "kube-proxy") or "cri" in name
         )
         entries = [each for each in entries if each.part in ("runtime", *units) or each.path == machine.manifests_dir]
-        text = b"".join(contents.get(each.path, b"") for each in entries)
-        programs = {path: version for path, version in machine.programs.items() if path.encode() in text}
-        machine = replace(machine, roles=("workers",), stateful=(), programs=programs)
-    else:
-        left_out = {
-            path
-            for each in machine.entries
-            if each.part in _NOT_FROM_PEERS
-            for path in machine.programs
-            if path.encode() in contents.get(each.path, b"")
-        }
-        machine = replace(
-            machine, programs={path: version for path, version in machine.programs.items() if path not in left_out}
-        )
-    return replace(machine, units=units), [(each, contents.get(each.path, b"")) for each in entries]
+        machine = replace(machine, roles=("workers",), stateful=())
+    text = b"".join(contents.get(each.path, b"") for each in entries)
+    programs = {path: version for path, version in machine.programs.items() if path.encode() in text}
+    return replace(machine, units=units, programs=programs), [(each, contents.get(each.path, b"")) for each in entries]
 
 
 def _inspected(work: StepBase, host: str) -> Node:
@@ -153,7 +153,10 @@ def _adapted(work: StepBase, step: Step, model: Machine, files: _Files, answer: 
         by_address = f"{parts[0]}-{swaps[parts[2]]}" if parts[0] and parts[2] in swaps else ""
         swaps[member.name] = next(names, swaps.get(member.name) or by_address or hostname)
     different = {old: new for old, new in swaps.items() if old and old != new}
-    return Successor(different, partial(_signed, work, step), step.args["server"]).files(files)
+    # A registry may run on the model, so the runtime's mirrors and their certificates stay as they are.
+    same = [each for each in files if each[0].part == "runtime" and not each[0].form]
+    successor = Successor(different, partial(_signed, work, step), step.args["server"])
+    return [*same, *successor.files([each for each in files if each not in same])]
 
 
 def _signed(work: StepBase, step: Step, request: Request) -> bytes:
@@ -183,11 +186,16 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
 
     def row(entry: Entry, data: bytes) -> str:
         # What the machine still has of these is its own, or its package's.
-        is_kept = entry.path.startswith(("/usr/", "/lib/", "/root/")) or (
-            source != BACKUP
-            and (
-                entry.part in ("runtime", *BESIDE)
-                or (entry.part == "kubelet" and entry.path.startswith("/etc/") and entry.form in ("unit", "env"))
+        is_packaged = entry.path.startswith(("/usr/", "/lib/", "/root/")) and not entry.path.startswith(_OF_SERVICES)
+        is_kept = (
+            entry.is_named
+            or is_packaged
+            or (
+                source != BACKUP
+                and (
+                    entry.part in ("runtime", *BESIDE)
+                    or (entry.part == "kubelet" and entry.path.startswith("/etc/") and entry.form in ("unit", "env"))
+                )
             )
         )
         path = f"{machine.held_dir}/{entry.path.rpartition('/')[2]}" if entry.path in held else entry.path
@@ -204,6 +212,7 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
         "rows": [row(*each) for each in ordered if not each[0].path.endswith(".service")],
         "held": [each for each in machine.stateful if not each.startswith("/")],
         "units": machine.units,
+        "restarted": [name for name in machine.units if name in BESIDE and source == BACKUP],
         "runtime_unit": machine.runtime_unit,
     }
 

@@ -63,6 +63,12 @@ def test_one_consent_covers_a_lost_control_plane_and_says_what_is_lost():
     assert [each.consent for each in refusals] == ["node.rebuild=w1"]
 
 
+def test_the_question_says_what_the_backup_lacks():
+    saved = (replace(each, overrides={"pods": ("e9:2379",)}) for each in SAVED)
+    _, refusals = planned(with_backup(bare(*MASTERS), *saved), "node_rebuild")
+    assert "lacks the pods and their etcd at e9:2379" in refusals[0].reason
+
+
 def test_the_consent_for_another_backup_allows_nothing():
     assert (
         planned(with_backup(bare(*MASTERS, allow=["backup.restore=20250101T000000Z"]), *SAVED), "node_rebuild")[0] == []

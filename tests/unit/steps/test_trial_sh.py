@@ -1,7 +1,8 @@
-"""The copies of etcd's programs run although the disk of the data is mounted with noexec."""
+"""The trial of a snapshot works on a disk with noexec, and above the default quota of etcd."""
 
 from __future__ import annotations
 
+import os
 import subprocess
 
 import pytest
@@ -40,3 +41,16 @@ def test_the_programs_run_on_another_disk_and_are_removed_there(machine):
 
 def test_without_such_a_disk_the_refusal_names_noexec(machine):
     assert "a mount without noexec" in tried(machine, "closed").refused[1]
+
+
+def test_the_quota_of_the_trial_exceeds_its_snapshot(tmp_path, shell):
+    machine, snapshot = Machine(tmp_path, shell), tmp_path / "snapshot.db"
+    snapshot.touch()
+    os.truncate(snapshot, 8 << 30)
+    machine.program("etcd", f'[ "$1" = --version ] || echo "$*" >{tmp_path}/flags')
+    machine.program("curl", f"test -s {tmp_path}/flags")
+    skipped = "".join(f"kr_{name}() {{ :; }}\n" for name in ("room", "find_restorer", "restore_file", "restored_status"))
+    skipped += f'kr_own_process() {{ echo $$; }}; cp() {{ [ "$1" = -L ] || ln {tmp_path}/bin/etcd "$2"; }}'
+    args = dict.fromkeys(("peer_ca", "peer_cert", "peer_key"), "/x")
+    assert machine.run("etcd_tools.sh backup_work.sh", skipped, do="try", place=tmp_path, file=snapshot, **args).done
+    assert f"--quota-backend-bytes {10 << 30} " in (tmp_path / "flags").read_text()
