@@ -1,3 +1,4 @@
+---
 bugfixes:
   - >-
     backup - an archive has all settings of the container runtime, keepalived, haproxy and nginx, and the files that they name, such as

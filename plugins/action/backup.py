@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
@@ -29,13 +30,18 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_ba
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing, proof_lines
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import (
+    listing,
+    note_lines,
+    proof_lines,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import READERS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import lacks_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
     authorities,
     other_backups,
@@ -194,8 +200,8 @@ class ActionModule(StepBase):
                     proof = proof_of(
                         self, peer_args(peer), f"{place}/snapshot.db", index.machines, contents, index.prefix
                     )
-                problems, lines = proof.problems, proof_lines(proof)
-        _tell(lines)
+                problems, lines = proof.problems, proof_lines(replace(proof, limits=()))
+        _tell([*lines, *note_lines(list(dict.fromkeys((*index.proof.limits, *lacks_of(index.machines)))))])
         if problems:
             raise BackupError(f"the backup is not proven: {'; '.join(dict.fromkeys(problems))}")
         return {**result, "tried": peer is not None}

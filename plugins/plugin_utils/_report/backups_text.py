@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
-__all__ = ["last_line", "listing", "proof_lines"]
+__all__ = ["last_line", "listing", "note_lines", "proof_lines"]
 
 _SHOWN = ("namespaces", "nodes", "deployments", "persistentvolumes", "secrets")
 _LIMITS = 10
@@ -24,10 +24,15 @@ def last_line(cluster: Cluster) -> str:
     return f"Last backup: {age(last[0], cluster.now)}, in {last[1]}" if last else "Last backup: none is known."
 
 
+def note_lines(limits: Sequence[str]) -> list[str]:
+    """Return a note for each thing that a restore needs besides the backup."""
+    more = [f"Note: and {len(limits) - _LIMITS} more."] if len(limits) > _LIMITS else []
+    return [*(f"Note: {each}." for each in limits[:_LIMITS]), *more]
+
+
 def proof_lines(proof: Proof) -> list[str]:
     """What its trial has shown, and what a restore needs besides it."""
-    more = [f"Note: and {len(proof.limits) - _LIMITS} more."] if len(proof.limits) > _LIMITS else []
-    notes = [*(f"Note: {each}." for each in proof.limits[:_LIMITS]), *more]
+    notes = note_lines(proof.limits)
     if proof.problems:
         return notes
     objects = ", ".join(f"{name}: {proof.objects.get(name, 0)}" for name in _SHOWN)

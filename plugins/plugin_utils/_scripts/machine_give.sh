@@ -12,6 +12,7 @@ kr_coded() { printf %s "$1" | base64 | tr -d '\n'; }
 kr_give_path() {
   [ ! -L "$1" ] || echo "link $(kr_coded "$(readlink "$1")") $(kr_coded "$1")"
   kr_is=$(stat -L -c '%s %a %U:%G %u:%g' "$1" 2>/dev/null) || return 0
+  case $kr_is in *' '*' '*' '*' '*) kr_is=$(stat -L -c '%s %a %u:%g %u:%g' "$1") ;; esac # a group like "domain users"
   if [ -d "$1" ]; then echo "directory $kr_is $(kr_coded "$1")"
   elif [ ! -f "$1" ]; then return 0
   elif [ "${kr_is%% *}" -gt 1048576 ]; then echo "large $(kr_coded "$1")"

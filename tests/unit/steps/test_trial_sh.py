@@ -49,7 +49,9 @@ def test_the_quota_of_the_trial_exceeds_its_snapshot(tmp_path, shell):
     os.truncate(snapshot, 8 << 30)
     machine.program("etcd", f'[ "$1" = --version ] || echo "$*" >{tmp_path}/flags')
     machine.program("curl", f"test -s {tmp_path}/flags")
-    skipped = "".join(f"kr_{name}() {{ :; }}\n" for name in ("room", "find_restorer", "restore_file", "restored_status"))
+    skipped = "".join(
+        f"kr_{name}() {{ :; }}\n" for name in ("room", "find_restorer", "restore_file", "restored_status")
+    )
     skipped += f'kr_own_process() {{ echo $$; }}; cp() {{ [ "$1" = -L ] || ln {tmp_path}/bin/etcd "$2"; }}'
     args = dict.fromkeys(("peer_ca", "peer_cert", "peer_key"), "/x")
     assert machine.run("etcd_tools.sh backup_work.sh", skipped, do="try", place=tmp_path, file=snapshot, **args).done
