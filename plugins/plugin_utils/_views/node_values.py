@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
@@ -86,18 +86,55 @@ def swaps_of(peer: Node, node: Node) -> dict[str, str]:
         return {}
     theirs, ours = ([each for each in k.addresses if each[1] not in k.floating] for k in (peer.kubelet, node.kubelet))
     swaps = {peer.kubelet.hostname: node.kubelet.hostname, peer.kubelet.node_name: node.kubelet.node_name}
-    return {old: new for old, new in (swaps | address_swaps(theirs, ours)).items() if old and new and old != new}
+    return {old: new for old, new in (swaps | address_swaps(theirs, ours, peer)).items() if old and new and old != new}
 
 
-def address_swaps(theirs: Iterable[Sequence[str]], ours: Collection[Sequence[str]]) -> dict[str, str]:
-    """For each of their addresses the most similar of ours. Both are pairs of interface and address."""
-    swaps = {}
+def address_swaps(theirs: Collection[Sequence[str]], ours: Collection[Sequence[str]], peer: Node) -> dict[str, str]:
+    """Map the peer's addresses to the most similar of ours, never two to one. Both are pairs of interface and address.
+
+    An address that both machines have stays, and so does the cluster's endpoint unless it is the peer's own address.
+    """
+    bound, endpoints = _bound_addresses(peer), _endpoints(peer)
+    shared = {address for __, address in theirs} & {address for __, address in ours}
+    advertised = _host(peer.pki.apiserver) if peer.pki is not None else ""
+    virtual = endpoints - bound - {advertised}
+    claims = []
     for interface, address in theirs:
         alike = [
-            (_in_common(own, address), on == interface, own) for on, own in ours if (":" in own) == (":" in address)
+            (_in_common(own, address), on == interface, own not in endpoints, own)
+            for on, own in ours
+            if (":" in own) == (":" in address) and own not in shared
         ]
-        swaps[address] = max(alike)[2] if alike else address
+        if alike and address not in shared | virtual:
+            common, is_same_interface, __, own = max(alike)
+            rank = (address in bound, common, is_same_interface, address == peer.login, address not in endpoints)
+            claims.append((rank, address, own))
+    swaps: dict[str, str] = {}
+    # Of two equal claims the first wins: a virtual IP is added after the address of the machine.
+    for _rank, address, own in sorted(claims, key=lambda claim: claim[0], reverse=True):
+        if own not in swaps.values():
+            swaps.setdefault(address, own)
     return swaps
+
+
+def _bound_addresses(node: Node) -> set[str]:
+    """Return the addresses of the node's etcd and kubelet, which are no virtual IPs."""
+    used = node.kubelet.needs.listens_at if node.kubelet is not None else ()
+    members = {_host(url) for url in node.etcd.peer_urls} if node.etcd is not None and node.etcd.here else set()
+    return members | {each.address for each in used if each.component != "kube-apiserver"}
+
+
+def _endpoints(node: Node) -> set[str]:
+    """Return the hosts at which the node's kubeconfigs call the API."""
+    found = {_host(cert.server) for cert in node.pki.certs} if node.pki is not None else set()
+    if node.kubelet is not None:
+        found |= {_host(node.kubelet.kubeconfig_server), node.kubelet.endpoint.address if node.kubelet.endpoint else ""}
+    return found
+
+
+def _host(server: str) -> str:
+    """Return the host of a URL or of HOST:PORT. Unlike urlsplit, this accepts the text of a damaged file."""
+    return re.sub(r"^\w+://|(:[0-9]+)?(/.*)?$", "", server).strip("[]")
 
 
 def _in_common(one: str, other: str) -> int:

@@ -143,7 +143,7 @@ def _adapted(work: StepBase, step: Step, model: Machine, files: _Files, answer: 
         model.hostname: hostname,
         model.node_name: step.args["node_name"] or hostname.lower(),
     }
-    swaps |= address_swaps(model.addresses, addresses)
+    swaps |= address_swaps(model.addresses, addresses, _inspected(work, model.name))
     if (member := _inspected(work, model.name).etcd) is not None and member.here and not step.args["only_kubelet"]:
         listed = {url: name for name, url in initial_members(member.initial_cluster)} | step.args["members"]
         names = (
