@@ -136,6 +136,21 @@ def test_a_value_with_a_page_of_zeros_is_named_and_not_used(member):
     assert key.decode().removeprefix("/registry/") in (*summary.lost, *summary.older)
 
 
+def test_a_log_that_ends_early_does_not_cover_a_later_gap(member):
+    value = max(own[-1] for own in member.etcd.history.values() if len(own[-1][1] or b"") > 2 * PAGE)[1]
+    copies = [found.start() // PAGE + 1 for found in re.finditer(re.escape(value[:40]), member.database)]
+    found, summary = saved(destroyed(member.database, copies), member.log[: len(member.log) // 2])
+    assert (value in found.values(), summary.gaps > 0) == (False, True)
+
+
+def test_the_log_replaces_garbage_that_no_key_and_no_parser_shows(member):
+    value = max(value for value in member.etcd.expected.values() if len(value) > 2 * PAGE + 500)
+    copies = [found.start() // PAGE + 1 for found in re.finditer(re.escape(value), member.database)]
+    found, summary = saved(destroyed(member.database, copies, lambda: b"x" * PAGE), member.log)
+    assert found == member.etcd.expected
+    assert (summary.is_damaged, summary.gaps) == (True, 0)
+
+
 @pytest.mark.parametrize("what", ["a branch", "the root", "both meta pages"])
 def test_what_is_cut_off_comes_back_and_deleted_objects_only_with_their_names(member, what):
     branches, _ = tree_of(member.database)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-__all__ = ["mounts_of", "paths_of"]
+__all__ = ["mounts_of", "path_on_node", "paths_of"]
 
 _PATH = re.compile(r"(?:^|[=,:])(/[^=,:\s]+)")
 
@@ -18,16 +18,21 @@ def mounts_of(pod: dict[str, Any]) -> tuple[str, ...]:
 
 def paths_of(pod: dict[str, Any]) -> tuple[str, ...]:
     """Absolute paths in its containers' commands, arguments and variables that are in one of its mounts, as the node has them."""
-    mounts = sorted(_mounts(pod), key=lambda pair: -len(pair[0]))
     found: dict[str, None] = {}
     for container in _containers(pod):
         variables = [str(e.get("value") or "") for e in _dicts(container.get("env"))]
         arguments = [str(w) for key in ("command", "args") for w in (container.get(key) or [])]
         for path in (p for argument in (*arguments, *variables) for p in _PATH.findall(argument)):
-            inner, host = next(((i, h) for i, h in mounts if path == i or path.startswith(i + "/")), ("", ""))
-            if host:
-                found[host + path[len(inner) :]] = None
+            if outer := path_on_node(pod, path):
+                found[outer] = None
     return tuple(found)
+
+
+def path_on_node(pod: dict[str, Any], path: str) -> str:
+    """Return where that path of a container is on the node, or "" if it is in no mount."""
+    mounts = sorted(_mounts(pod), key=lambda pair: -len(pair[0]))
+    inner, host = next(((i, h) for i, h in mounts if path == i or path.startswith(i + "/")), ("", ""))
+    return host + path[len(inner) :] if host else ""
 
 
 def _mounts(pod: dict[str, Any]) -> Iterator[tuple[str, str]]:

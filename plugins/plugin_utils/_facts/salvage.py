@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-__all__ = ["Salvage"]
+__all__ = ["RETAINED", "Salvage"]
+
+# The label of a volume that was given the policy Retain as a precaution. Its value is the earlier policy.
+RETAINED = "kuberevive-reclaim-policy"
 
 
 @dataclass(frozen=True)
@@ -29,7 +32,21 @@ class Salvage:
     doubtful: tuple[str, ...] = ()  # objects from pages that may have been freed, so they may have been deleted
     orphans: int = 0  # objects from which a lost owner is removed
     volumes: tuple[str, ...] = ()  # those that get the policy Retain, because their claim is lost
-    unread: int = 0  # encrypted objects, whose owners are unknown
+    # The number of other volumes that get that policy, and the label RETAINED.
+    retained: int = 0
+    # The number of objects that could not be decrypted or are in an unknown form, their names, and the reasons.
+    unread: int = 0
+    closed: tuple[str, ...] = ()
+    key_problems: tuple[str, ...] = ()
+    # Pods without an owner whose Node object is lost.
+    stranded: tuple[str, ...] = ()
+    # Why the file was not transferred. It may be whole, and all other fields are empty.
+    unexamined: str = ""
+
+    @property
+    def is_unprotected(self) -> bool:
+        """Whether Kubernetes may delete a saved object because another one is lost."""
+        return bool(self.gaps and (self.unread or self.stranded))
 
     @property
     def objects(self) -> int:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator
-from functools import partial
+from functools import cache, partial
 
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import after_mark, completed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage_keys import keys_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Hopeless, Stream
@@ -23,18 +24,22 @@ _BLOCK = 4096  # bytes
 
 def examine_sources(work: StepBase, cluster: Cluster, findings: Collection[Finding]) -> bool:
     """Each file once for a run, if the cluster may have to continue with it. Returns whether there is anything new to judge."""
-    found = {}
-    for host, path in (each for each in to_examine(cluster, findings) if each not in cluster.salvages):
+    found, keys = dict(cluster.salvages), cache(partial(keys_of, work))
+    for host, path in to_examine(cluster, findings):
+        if (host, path) in found and not found[host, path].unexamined:
+            continue
         try:
             if work.streams(host):
-                found[host, path] = examine(files_on(work, host, path)).summary()
+                found[host, path] = examine(files_on(work, host, path), keys()).summary()
+            else:
+                found[host, path] = Salvage(unexamined="the connection is neither ssh nor paramiko")
         except Hopeless as error:
             found[host, path] = Salvage(why=str(error))
-        except AnsibleError:  # the next evaluation tries again
-            continue
-    if found:
-        work.store.put_note("salvages", cluster.salvages | found)
-    return bool(found)
+        except AnsibleError as error:  # the next evaluation tries again
+            found.setdefault((host, path), Salvage(unexamined=str(error) or "the transfer failed"))
+    if found != cluster.salvages:
+        work.store.put_note("salvages", found)
+    return found != cluster.salvages
 
 
 def files_on(work: StepBase, host: str, database: str) -> Files:

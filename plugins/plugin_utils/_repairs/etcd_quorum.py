@@ -50,6 +50,7 @@ __all__: list[str] = []
 
 _OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
 _OF_DAMAGED = "etcd.snapshot_damaged"  # a consent
+_UNPROTECTED = "etcd.objects_unprotected"  # a consent
 _BUMP = 1_000_000_000  # revisions, as etcd.io recommends
 _BUSY = 1000  # revisions in a second: more than a cluster writes on average
 _OFFERS = {
@@ -130,6 +131,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         "archived": best.is_archived,
         "running": is_split,
         "salvaged": to_plain(best.salvage) if best.is_salvaged else None,
+        "unprotected": _UNPROTECTED in cluster.allow,
         "empty": not best.path,
         "source_revision": best.revision if is_earlier and not is_foreign else 0,
         "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
@@ -199,10 +201,9 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         consent = restore_consent(cluster)
     elif best.kind == "snapshot":
         consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
-    # Whoever names a snapshot takes it for whole, and may give the first consent without any report.
-    is_partial = best.kind == "snapshot" and best.has_gaps and _OF_DAMAGED not in cluster.allow
-    if consent not in cluster.allow or is_partial:
-        consent += f" {_OF_DAMAGED}" if is_partial else ""
+    further = [each for each in _further_consents(best) if each not in cluster.allow]
+    if consent not in cluster.allow or further:
+        consent = " ".join((consent, *further))
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
             raise Refuse(
                 f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
@@ -219,14 +220,28 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
             raise Refuse(f"{_OFFERS['split'].format(host=node.name)}. What is known: {known}", consent)
         kind = "salvaged" if best.is_salvaged and best.kind == "database" and kind != "newer" else kind
         offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
-        content = (
-            f" Of it, {'; '.join((saved(best.salvage), *losses(best.salvage)))}."
-            if best.salvage and best.is_salvaged
-            else ""
-        )
+        content = _content(best)
         others = other_backups(cluster.backup)
         raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}){others}.{content} What is known: {known}", consent)
     return consent
+
+
+def _further_consents(best: Source) -> list[str]:
+    """Return the consents for what an operator cannot expect who names a source without having seen a report."""
+    is_unprotected = bool(best.unchecked) or (best.salvage is not None and best.salvage.is_unprotected)
+    return [_OF_DAMAGED] * (best.kind == "snapshot" and best.has_gaps) + [_UNPROTECTED] * is_unprotected
+
+
+def _content(best: Source) -> str:
+    """Return a sentence on what the file has and lacks, or nothing if the file is whole."""
+    if best.unchecked:
+        return (
+            f" The file has no checksum and could not be read ({best.unchecked}). If a part of it is missing,"
+            " Kubernetes deletes the objects and volumes whose owner or claim is lost."
+        )
+    if best.salvage is None or not best.is_salvaged:
+        return ""
+    return f" Of it, {'; '.join((saved(best.salvage), *losses(best.salvage)))}."
 
 
 def _rolled_back(cluster: Cluster) -> str:
@@ -312,7 +327,8 @@ Refused before anything is stopped if the server certificate of that member is u
 peer certificate of any member is.
 
 Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the committed requests
-in the log. Objects whose owner or claim is lost are changed so that no controller deletes them. The original files are only read.
+in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also encrypted ones. Where
+that is not possible, it needs C(etcd.objects_unprotected). The original files are only read.
 
 If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the consent
 C(etcd.start_empty) lets the cluster begin anew.

@@ -9,9 +9,12 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import RETAINED
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.syntax import PROTOBUF, document_of, type_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import (
     Malformed,
     Span,
+    coded,
     fields,
     first,
     part,
@@ -20,9 +23,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire i
 
 __all__ = ["Protection", "kind_of", "name_of", "protection"]
 
-_PROTOBUF = b"k8s\0"
+_ENDED = ("Succeeded", "Failed")
 # Numbers of the fields, from the envelope on.
-_OWNERS, _POLICY = (2, 1, 13), (2, 2, 5)
+_METADATA, _OWNERS, _POLICY = (2, 1), (2, 1, 13), (2, 2, 5)
 
 
 class _Reference(NamedTuple):
@@ -36,6 +39,10 @@ class _Object(NamedTuple):
     uid: str
     owners: tuple[_Reference, ...] = ()
     claim: _Reference | None = None  # of a volume that is deleted with it
+    # The reclaim policy of a volume, unless that is Retain.
+    policy: str = ""
+    # The node of a pod that has not ended.
+    node: str = ""
 
 
 @dataclass
@@ -44,7 +51,17 @@ class Protection:
 
     orphans: dict[bytes, tuple[_Reference, ...]] = field(default_factory=dict)  # objects, each with its lost owners
     volumes: dict[bytes, _Reference] = field(default_factory=dict)  # each with its lost claim
-    unread: int = 0  # objects that are encrypted, or in an unknown form
+    # All other volumes that get the policy Retain, each with the policy that it had.
+    retained: dict[bytes, str] = field(default_factory=dict)
+    # Objects whose key is missing, or whose form is unknown.
+    closed: list[bytes] = field(default_factory=list)
+    # Pods whose Node object is lost, and that no owner would replace. Kubernetes deletes such pods.
+    stranded: list[bytes] = field(default_factory=list)
+
+    @property
+    def unread(self) -> int:
+        """The number of objects that could not be checked."""
+        return len(self.closed)
 
     @property
     def lost(self) -> list[str]:
@@ -52,23 +69,33 @@ class Protection:
         references = [*(each for own in self.orphans.values() for each in own), *self.volumes.values()]
         return sorted({f"{each.kind} {each.name}" for each in references})
 
+    def changes(self, key: bytes) -> bool:
+        """Return whether that object has to be changed."""
+        return key in self.orphans or key in self.volumes or key in self.retained
+
     def applied(self, key: bytes, value: bytes) -> bytes:
-        """Without the lost owners, and with the policy Retain. Never longer than before."""
-        if key not in self.orphans and key not in self.volumes:
+        """Return the decrypted value without its lost owners, and with the policy Retain."""
+        if not self.changes(key):
             return value
-        lost = self.orphans.get(key, ())
-        if value.startswith(_PROTOBUF):
+        lost, earlier = self.orphans.get(key, ()), self.retained.get(key)
+        is_retained = key in self.volumes or key in self.retained
+        if value.startswith(PROTOBUF):
             data = replaced(value[4:], _OWNERS, {each.raw: None for each in lost})
+            if earlier:
+                metadata = data[slice(*part(first(data, part(first(data, (0, len(data))), 2)), 1))]
+                label = coded(11, coded(1, RETAINED.encode()) + coded(2, earlier.encode()))
+                data = replaced(data, _METADATA, {metadata: metadata + label})
             policies: dict[bytes, bytes | None] = {b"Delete": b"Retain", b"Recycle": b"Retain"}
-            return _PROTOBUF + (replaced(data, _POLICY, policies) if key in self.volumes else data)
-        document = json.loads(value)
+            return PROTOBUF + (replaced(data, _POLICY, policies) if is_retained else data)
+        document = document_of(value)
         owners = document["metadata"].pop("ownerReferences", None) or ()
         if kept := [each for each in owners if str(each.get("uid")) not in {one.uid for one in lost}]:
             document["metadata"]["ownerReferences"] = kept
-        if key in self.volumes:
+        if earlier:
+            document["metadata"]["labels"] = {**(document["metadata"].get("labels") or {}), RETAINED: earlier}
+        if is_retained:
             document["spec"]["persistentVolumeReclaimPolicy"] = "Retain"
-        text = json.dumps(document, separators=(",", ":"), ensure_ascii=False).encode(errors="surrogatepass")
-        return text if len(text) <= len(value) else value
+        return json.dumps(document, separators=(",", ":"), ensure_ascii=False).encode(errors="surrogatepass")
 
 
 def kind_of(key: bytes) -> str:
@@ -85,18 +112,24 @@ def name_of(key: bytes) -> str:
     return key.decode(errors="replace").removeprefix("/").partition("/")[2]
 
 
-def protection(values: Iterable[tuple[bytes, bytes]]) -> Protection:
-    """values: all objects, by their keys."""
+def protection(values: Iterable[tuple[bytes, bytes]], has_gaps: bool = False) -> Protection:
+    """Return what has to be changed. values: all objects by their keys, decrypted where that is possible.
+
+    has_gaps: changes are lost, so every volume is retained. A lost change may have set that policy, or have scaled up
+    the StatefulSet that would now delete its claims; and an operator may delete the claims of a lost custom resource.
+    """
+    nodes: set[str] = set()
     found, uids, hidden = Protection(), set[str](), set[tuple[str, str]]()
     dependents: dict[bytes, _Object] = {}
     for key, value in (each for each in values if kind_of(each[0]) not in ("", "events", "masterleases", "ranges")):
+        nodes.update(key.decode(errors="replace").split("/minions/")[1:])
         read = _read(value, kind_of(key) == "persistentvolumes")
         if read is None:
-            found.unread += 1
+            found.closed.append(key)
             hidden.add((posixpath.basename(kind_of(key))[:4], posixpath.basename(name_of(key))))
             continue
         uids.add(read.uid)
-        if read.owners or read.claim:
+        if read.owners or read.policy or read.node:
             dependents[key] = read
 
     def is_lost(reference: _Reference) -> bool:
@@ -110,15 +143,20 @@ def protection(values: Iterable[tuple[bytes, bytes]]) -> Protection:
             found.orphans[key] = lost
         if read.claim is not None and read.claim.uid not in uids:
             found.volumes[key] = read.claim
+        elif read.policy and has_gaps:
+            found.retained[key] = read.policy
+        is_mirror = any(each.kind == "Node" for each in read.owners)
+        if has_gaps and read.node and read.node not in nodes and lost == read.owners and not is_mirror:
+            found.stranded.append(key)
     return found
 
 
 def _read(value: bytes, is_volume: bool) -> _Object | None:
     with suppress(Malformed, ValueError, TypeError, KeyError, AttributeError, RecursionError):
-        if value.startswith(_PROTOBUF):
+        if value.startswith(PROTOBUF):
             return _of_protobuf(value, is_volume)
         if value.startswith(b"{"):
-            return _of_json(json.loads(value), is_volume)
+            return _of_json(document_of(value), is_volume)
     return None
 
 
@@ -137,28 +175,31 @@ def _of_protobuf(data: bytes, is_volume: bool) -> _Object:
         owners.append(
             _Reference(text(own, 4), text(own, 1), _named(text(metadata, 3), text(own, 3)), data[slice(*span)])
         )
-    spec = first(data, part(whole, 2)) if is_volume else {}
+    found, kind = _Object(text(metadata, 5), tuple(owners)), type_of(data)
+    if kind == "v1 Pod" and text(first(data, part(whole, 3)), 1) not in _ENDED:
+        return found._replace(node=text(first(data, part(whole, 2)), 10))
+    spec = first(data, part(whole, 2)) if is_volume or kind == "v1 PersistentVolume" else {}
     claim = first(data, part(spec, 4))
-    is_deleted = text(claim, 4) and text(spec, 5) != "Retain"
-    bound = (
-        _Reference(text(claim, 4), "PersistentVolumeClaim", _named(text(claim, 2), text(claim, 3)))
-        if is_deleted
-        else None
-    )
-    return _Object(text(metadata, 5), tuple(owners), bound)
+    return _with_policy(found, text(spec, 5), text(claim, 4), _named(text(claim, 2), text(claim, 3)))
+
+
+def _with_policy(volume: _Object, policy: str, uid: str, name: str) -> _Object:
+    """uid and name: of its claim."""
+    if policy not in ("Delete", "Recycle"):
+        return volume
+    return volume._replace(policy=policy, claim=_Reference(uid, "PersistentVolumeClaim", name) if uid else None)
 
 
 def _of_json(document: Mapping[str, Any], is_volume: bool) -> _Object:
-    metadata, spec = document["metadata"], document["spec"] if is_volume else {}
+    kind = f"{document.get('apiVersion')} {document.get('kind')}"
+    metadata, spec = document["metadata"], document["spec"] if is_volume or kind == "v1 PersistentVolume" else {}
     namespace, claim = str(metadata.get("namespace", "")), spec.get("claimRef") or {}
     owners = (
         _Reference(str(o["uid"]), str(o["kind"]), _named(namespace, str(o["name"])))
         for o in metadata.get("ownerReferences") or ()
     )
-    is_deleted = claim.get("uid") and spec.get("persistentVolumeReclaimPolicy", "Retain") != "Retain"
-    bound = (
-        _Reference(str(claim["uid"]), "PersistentVolumeClaim", _named(claim["namespace"], claim["name"]))
-        if is_deleted
-        else None
-    )
-    return _Object(str(metadata.get("uid")), tuple(owners), bound)
+    found = _Object(str(metadata.get("uid")), tuple(owners))
+    if kind == "v1 Pod" and document.get("status", {}).get("phase") not in _ENDED:
+        return found._replace(node=str(document["spec"].get("nodeName", "")))
+    name = _named(claim.get("namespace", ""), claim.get("name", ""))
+    return _with_policy(found, spec.get("persistentVolumeReclaimPolicy", ""), str(claim.get("uid") or ""), name)

@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import struct
 import zlib
-from dataclasses import dataclass, field
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Hopeless, Stream, Value
@@ -81,6 +82,13 @@ class Pages:
 
     roots: list[int] = field(default_factory=list)  # by the valid meta pages, the newest first
     nodes: dict[int, Leaf | Branch] = field(default_factory=dict)
+
+    def discard(self, values: Collection[Value | None]) -> None:
+        """Mark the entries with these values as damaged."""
+        for page, node in self.nodes.items():
+            if isinstance(node, Leaf) and (bad := [v for v in node.versions if v and v.value and v.value in values]):
+                versions = tuple(None if each in bad else each for each in node.versions)
+                self.nodes[page] = replace(node, versions=versions, lost=(*node.lost, *(each.key for each in bad)))
 
 
 def revision_of(place: bytes) -> int:

@@ -56,6 +56,8 @@ class State:
     changes: int = 0  # objects that the log has written or deleted
     left_out: int = 0  # requests that are not known to be committed, or are not understood
     has_end: bool = False  # the log goes on from the last change of the database, without a hole
+    # Values of the database that differ from their copy in the log, which has checksums.
+    altered: set[Value] = field(default_factory=set)
 
 
 def replayed(tree: Tree, log: Log) -> State:
@@ -79,15 +81,28 @@ def replayed(tree: Tree, log: Log) -> State:
             machine.apply(request)
     covered = next((revision for at, revision in anchors if at >= unbroken), END)
     has_end = bool(entries) and not is_cut and (covered < END or entries[-1][0] >= applied)
+    # A log that ends before the database does says nothing about the revisions after its last anchor.
+    reach = anchors[-1][1] if anchors and entries[-1][0] < applied else END
+    unlogged = Gaps([(0, covered), *[(reach + 1, END)] * (reach < tree.revision), *[(END, END)] * is_cut])
     return State(
         items=dict(machine.objects()),
         leases=machine.leases,
-        gaps=Gaps(each for each in gaps.ranges if each[0] <= covered or (is_cut and each[1] == END)),
+        gaps=Gaps(each for each in gaps.ranges if unlogged.meets(*each)),
         revision=tree.revision + machine.later,
         changes=machine.changes(),
         left_out=machine.unknown + sum(index > last and bool(any(_changes(request))) for index, request in log.entries),
         has_end=has_end,
+        altered=_altered([each for each in tree.versions if covered < each.revision <= reach], entries),
     )
+
+
+def _altered(versions: Sequence[Version], entries: Sequence[tuple[int, Request | None]]) -> set[Value]:
+    """Return the values that the log has only with other bytes. versions: those whose requests must be in the log."""
+    sums: dict[tuple[bytes, int], set[int]] = {}
+    for put in (each for __, request in entries for each in _changes(request) if isinstance(each, Put)):
+        sums.setdefault((put.key, put.value.size), set()).add(put.value.checksum)
+    pairs = ((each.value, sums.get((each.key, each.value.size))) for each in versions if each.value)
+    return {value for value, logged in pairs if logged and value.checksum not in logged}
 
 
 def _is_alone(tree: Tree) -> bool:

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import log as wal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import tree as trees
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import Keys
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.fresh import Fresh
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.objects import (
     Protection,
@@ -20,8 +21,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.object
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.pages import Pages, scan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.replay import Item, State, replayed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.sieve import Sieve
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Hopeless, Stream, Value
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.tree import END, Tree
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.tree import END, Gaps, Tree
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
 
 __all__ = ["Remains", "blank", "examine"]
@@ -30,6 +32,8 @@ _LISTED = 200
 _PASSING = ("", "events", "leases", "masterleases", "peerserverleases")  # kinds whose loss matters to nobody
 _EMPTY = (b"alarm", b"members", b"members_removed")  # the restore writes the members
 _KEPT = (b"auth", b"authRoles", b"authUsers", b"cluster")
+# Each attempt at an earlier version of a damaged value reads the files once more.
+_ATTEMPTS = 4
 _HOUR = 3600  # seconds of a lease whose own are lost
 
 
@@ -41,6 +45,7 @@ class Remains:
     tree: Tree
     state: State
     protection: Protection = field(default_factory=Protection)
+    keys: Keys = field(default_factory=Keys)
 
     def summary(self) -> Salvage:
         """For the operator."""
@@ -68,12 +73,21 @@ class Remains:
             has_log_end=state.has_end,
             left_out=state.left_out,
             lost=_some([*self.protection.lost, *_names(named - set(state.items))]),
-            older=_some(_names(named & set(state.items))),
+            older=_some(_names(key for key in named if key in state.items and not self._is_of_log(key))),
             doubtful=_some(_names(doubtful)),
             orphans=len(self.protection.orphans),
             volumes=_some(_names(self.protection.volumes)),
+            retained=len(self.protection.retained),
             unread=self.protection.unread,
+            closed=_some(sorted(map(name_of, self.protection.closed), key=_volumes_first)),
+            key_problems=tuple(sorted(self.keys.problems)) if self.protection.closed else (),
+            stranded=_some(_names(self.protection.stranded)),
         )
+
+    def _is_of_log(self, key: bytes) -> bool:
+        """Return whether the log has supplied the object, and nothing is lost after that."""
+        item = self.state.items[key]
+        return item.is_logged and not self.state.gaps.meets(item.revision + 1, END)
 
     def _is_newer(self, key: bytes, revision: int) -> bool:
         return key not in self.state.items or self.state.items[key].revision < revision
@@ -109,16 +123,26 @@ class Remains:
         ]
         tails = [coded(6, item.lease) if item.lease else b"" for _key, item, _value in ordered]
         sizes = [
-            (_place(first + n), len(heads[n]) + 6 + value.size + len(tails[n]))
-            for n, (_key, _item, value) in enumerate(ordered)
+            (_place(first + n), len(heads[n]) + 6 + self._room(key, value) + len(tails[n]))
+            for n, (key, _item, value) in enumerate(ordered)
         ]
         fresh = Fresh(sizes, self._buckets(first + len(ordered) - 1))
 
         def versions(stream: Stream) -> Iterator[bytes]:
             for head, (key, data), tail in zip(heads, self.values(stream), tails, strict=True):
-                yield head + coded(5, self.protection.applied(key, data)) + tail
+                yield head + coded(5, self._protected(key, data)) + tail
 
         self.files.read(lambda stream: take(fresh.size, fresh.data(versions(stream))))
+
+    def _room(self, key: bytes, value: Value) -> int:
+        """Return the most bytes of the written value. A label, padding and another spelling of JSON may add some."""
+        return 3 * value.size + 128 if self.protection.changes(key) else value.size
+
+    def _protected(self, key: bytes, data: bytes) -> bytes:
+        if not self.protection.changes(key):
+            return data
+        opened = self.keys.open(key, data)
+        return opened.seal(self.protection.applied(key, opened.plain))
 
     def _buckets(self, last: int) -> dict[bytes, dict[bytes, bytes]]:
         old, used = self.tree.buckets, {item.lease for item in self.state.items.values()} - {0}
@@ -143,20 +167,45 @@ class Remains:
         }
 
 
-def examine(files: Files) -> Remains:
-    """Reads the files once, and once more if they are damaged. Raises Hopeless."""
+def examine(files: Files, keys: Keys | None = None) -> Remains:
+    """Read the files twice, and again after data keys were fetched or garbage was found. Raises Hopeless."""
     read: list[tuple[Pages, wal.Log]] = []
     files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
     if not read:
         raise Hopeless("its files could not be read")
-    found = _best(files, *read.pop())
+    found = _without_garbage(files, *read.pop(), keys or Keys())
     if not found.state.items:
         raise Hopeless("no object is left in it")
     if found.state.revision >= 1 << 62:
         raise Hopeless("its revisions are higher than any of etcd")
-    if found.tree.gaps.ranges or found.state.gaps.ranges:
-        files.read(lambda stream: setattr(found, "protection", protection(found.values(stream))))
+    if not found.tree.gaps.ranges and not found.state.gaps.ranges:  # a missing owner was deleted on purpose then
+        found.protection = Protection(closed=found.protection.closed)
     return found
+
+
+def _without_garbage(files: Files, pages: Pages, log: wal.Log, keys: Keys) -> Remains:
+    """Treat a value that does not parse like a destroyed entry: the log or an earlier version takes its place."""
+    sieve, given_up, attempts = Sieve(keys), set[bytes](), Counter[bytes]()
+
+    def check(stream: Stream) -> None:
+        objects = sieve.sift(found.state.items, found.values(stream))
+        found.protection = protection(objects, has_gaps=bool(found.state.gaps.ranges))
+
+    while True:
+        found = _best(files, pages, log)
+        state, found.keys = found.state, keys
+        if state.altered:
+            pages.discard(state.altered)
+            continue
+        revisions = [state.items.pop(key).revision for key in given_up if key in state.items]
+        state.gaps = Gaps((*state.gaps.ranges, *((each, each) for each in revisions)))
+        found.tree.lost |= given_up
+        files.read(check)
+        if not keys.fetch() and not sieve.garbage:
+            return found
+        pages.discard({state.items[key].value for key in sieve.garbage})
+        attempts.update(sieve.garbage)
+        given_up |= {key for key in sieve.garbage if state.items[key].is_logged or attempts[key] >= _ATTEMPTS}
 
 
 def blank(above: int, take: Callable[[int, Iterator[bytes]], None]) -> None:
@@ -184,6 +233,10 @@ def _place(revision: int) -> bytes:
 
 def _names(keys: Iterable[bytes]) -> list[str]:
     return sorted(name_of(key) for key in keys if kind_of(key) not in _PASSING)
+
+
+def _volumes_first(name: str) -> tuple[bool, str]:
+    return not name.startswith("persistentvolumes/"), name
 
 
 def _some(names: list[str]) -> tuple[str, ...]:

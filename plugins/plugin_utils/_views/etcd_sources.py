@@ -49,6 +49,8 @@ class Source:
     is_archived: bool = False  # a snapshot in the backup of this run, which is copied to that node
     objects: int | None = None  # None: unknown
     salvage: Salvage | None = None  # of a file that was read
+    # Why a file without a checksum was not read. Nothing else would show that a part of it is missing.
+    unchecked: str = ""
 
     @property
     def is_salvaged(self) -> bool:
@@ -260,20 +262,25 @@ def _of(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
     revision = max(facts.status.revision if facts.status else 0, facts.db_revision)
     if not snapshot_only and state == "good":
         yield Source(node, "member", path, revision, facts.data_mtime, objects=facts.objects)
-    has_data = (facts.db_used > 0 and not is_blank(facts) and not facts.db_damaged) or (
-        node.name,
-        path,
-    ) in cluster.salvages
+    read = {file: each for (host, file), each in cluster.salvages.items() if host == node.name and not each.unexamined}
+    has_data = (facts.db_used > 0 and not is_blank(facts) and not facts.db_damaged) or path in read
     files = [Source(node, "snapshot", each.path, each.revision, each.mtime) for each in facts.snapshots]
     if not snapshot_only and state in ("unusable", "removed") and has_data and not _is_abandoned(node, state, cluster):
         files.insert(0, Source(node, "database", path, revision, facts.data_mtime))
     for each in files:
-        found = cluster.salvages.get((node.name, each.path))
+        found = read.get(each.path)
         if found is not None and found.is_usable:
             yield replace(each, revision=found.revision, objects=found.objects, salvage=found)
         # Of a new, empty cluster there are snapshots, too. Which one is meant, only its content or the operator can say.
         elif (found is None and not snapshot_only) or (facts.snapshot_named and each.kind == "snapshot"):
-            yield each
+            tried = None if _has_checksum(each) else cluster.salvages.get((node.name, each.path))
+            yield replace(each, unchecked=tried.unexamined if tried else "")
+
+
+def _has_checksum(source: Source) -> bool:
+    """Return whether the file ends with a SHA-256, which etcd's tool verifies when it restores the file."""
+    sizes = (each.size for each in facts_of(source.node, EtcdFacts).snapshots if each.path == source.path)
+    return source.is_archived or next(sizes, 0) % 512 == 32
 
 
 def to_examine(cluster: Cluster, findings: Collection[Finding]) -> list[tuple[str, str]]:
@@ -281,7 +288,7 @@ def to_examine(cluster: Cluster, findings: Collection[Finding]) -> list[tuple[st
     codes = {each.code for each in findings}
     has_member = "etcd.quorum_lost" not in codes or any(each.kind == "member" for each in sources(cluster)[:1])
     if has_member and not codes & {"etcd.cluster_empty", "etcd.data_not_kept"}:
-        return []
+        return _without_checksum(cluster) if "etcd.restore_asked" in codes else []
     hosts = [(node, node.etcd) for node in cluster.etcd_hosts if node.reachable and node.etcd is not None]
     own = (
         (node.name, f"{facts.data_dir}/member/snap/db")
@@ -291,4 +298,11 @@ def to_examine(cluster: Cluster, findings: Collection[Finding]) -> list[tuple[st
     others = sorted(
         ((node.name, each) for node, facts in hosts for each in facts.snapshots), key=lambda each: -each[1].mtime
     )
-    return [*own, *((host, each.path) for host, each in others[:_EXAMINED])]
+    newest = ((host, each.path) for host, each in others[:_EXAMINED])
+    return list(dict.fromkeys((*own, *newest, *_without_checksum(cluster))))
+
+
+def _without_checksum(cluster: Cluster) -> list[tuple[str, str]]:
+    """Return host and path of the snapshots that are cut off, or are copies of a database."""
+    found = (each for each in sources(cluster) if each.kind == "snapshot" and not _has_checksum(each))
+    return [(each.node.name, each.path) for each in found]

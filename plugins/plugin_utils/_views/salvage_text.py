@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import RETAINED, Salvage
 
 __all__ = ["losses", "saved"]
 
@@ -44,7 +44,26 @@ def losses(found: Salvage) -> Iterator[str]:
             yield f"{words}: {_some(names)}"
     if found.orphans:
         yield f"{found.orphans} objects no longer name their lost owner, so that they are not deleted"
-    if found.gaps and found.unread:
-        yield f"the owners of {found.unread} encrypted objects are unknown: Kubernetes deletes those whose owner is lost"
+    if found.retained:
+        yield (
+            f"{found.retained} volumes get the policy Retain as a precaution, and their earlier policy as the label"
+            f" {RETAINED}: set it back when you have checked their claims"
+        )
+    yield from _risks(found)
     if found.left_out:
         yield f"{found.left_out} requests in the log are left out, because they are not known to be committed, or not understood"
+
+
+def _risks(found: Salvage) -> Iterator[str]:
+    if found.unread:
+        why = "; ".join(found.key_problems) or "no key on the control plane nodes fits, or their form is unknown"
+        risk = " Kubernetes deletes those whose owner or claim is lost, a volume with its data, and" * bool(found.gaps)
+        yield (
+            f"{found.unread} objects could not be read ({why}), so{risk} a damaged one makes every list of its"
+            f" resource fail: {_some(found.closed)}"
+        )
+    if found.stranded:
+        yield (
+            "Kubernetes deletes these pods unless their lost Node object is back within a minute, and nothing replaces"
+            f" them: {_some(found.stranded)}"
+        )

@@ -24,6 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_so
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage import files_on, sender
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage_keys import keys_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
@@ -82,10 +83,13 @@ def _salvaged(work: StepBase, step: Step, place: str) -> _Made:
     """The files are only read. Refuses if less is left of them than the operator has agreed to."""
     origin, path = step.args["database"], f"{place}/salvaged.db"
     try:
-        remains = examine(files_on(work, step.host, origin))
+        remains = examine(files_on(work, step.host, origin), keys_of(work))
         found = remains.summary()
         if found.gaps > step.args["salvaged"]["gaps"]:
             raise Hopeless("more of it is destroyed than when it was inspected")
+        if found.is_unprotected and not step.args.get("unprotected"):
+            why = "; ".join(found.key_problems) or "a key or a Node object is missing now"
+            raise Hopeless(f"not all of its objects can be kept from deletion ({why})")
         remains.write(found.revision + step.args["bump"], sender(work, path))
     except Hopeless as error:
         raise StepRefused("changed", f"{origin} could not be salvaged, because {error}: run again") from None

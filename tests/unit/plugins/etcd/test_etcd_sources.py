@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -13,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_sna
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import condition
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources, to_examine
 
 TORN: dict[str, Any] = {
     **SILENT,
@@ -181,6 +182,39 @@ def test_the_consent_for_a_snapshot_does_not_cover_half_of_it(gaps: int, more: s
     assert ("etcd_quorum_restore" in [step.kind for step in steps]) == is_planned
     asked = [(no.consent, "7 objects are saved" in no.reason) for no in refusals if no.kind == "etcd_quorum_restore"]
     assert asked == [("etcd.snapshot_restore=m1:/x.db etcd.snapshot_damaged", True)] * (not is_planned)
+
+
+PARTIAL = Salvage(revision=4000, kinds={"pods": 7}, is_damaged=True, is_of_kubernetes=True, gaps=1)
+
+
+@pytest.mark.parametrize(
+    ("found", "size", "words"),
+    [
+        (replace(PARTIAL, unread=1, closed=("persistentvolumes/v",)), 4096, "persistentvolumes/v"),
+        (replace(PARTIAL, stranded=("pods/shop/web",)), 4096, "pods/shop/web"),
+        (Salvage(unexamined="timeout"), 4096, "no checksum and could not be read (timeout)"),
+        (Salvage(unexamined="timeout"), 4096 + 32, ""),
+        (replace(PARTIAL, unread=1, gaps=0), 4096, ""),
+    ],
+)
+def test_what_kubernetes_may_delete_needs_a_consent_of_its_own(found: Salvage, size: int, words: str) -> None:
+    def decided(*more: str) -> tuple[list[bool], list[tuple[str, bool]]]:
+        torn = facts(1, **TORN, snapshots=(Snapshot("/x.db", size, 100, 4000),))
+        seen = cluster(torn, allow=("etcd.snapshot_restore=m1:/x.db", "etcd.snapshot_damaged", *more))
+        _, steps, refusals = decide(replace(seen, salvages={("m1", "/x.db"): found}))
+        return (
+            [step.args["unprotected"] for step in steps if step.kind == "etcd_quorum_restore"],
+            [(no.consent.split()[-1], words in no.reason) for no in refusals if no.kind == "etcd_quorum_restore"],
+        )
+
+    assert decided() == (([], [("etcd.objects_unprotected", True)]) if words else ([False], []))
+    assert decided("etcd.objects_unprotected") == ([True], [])
+
+
+@pytest.mark.parametrize(("size", "read"), [(8192, [("m1", "/x.db")]), (8192 + 32, [])])
+def test_a_snapshot_without_a_checksum_is_read_before_it_replaces_a_living_cluster(size: int, read: Any) -> None:
+    seen = cluster(facts(1, snapshot_named=True, snapshots=(Snapshot("/x.db", size, 100, 4000),)))
+    assert to_examine(seen, [SimpleNamespace(code="etcd.restore_asked")]) == read
 
 
 def test_restore_etcd_without_a_snapshot_restores_a_lost_quorum_once() -> None:
