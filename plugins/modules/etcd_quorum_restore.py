@@ -21,8 +21,8 @@ description:
   - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if
     the peer certificate of any member is.
   - "Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the
-    committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes them. The
-    original files are only read."
+    committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also
+    encrypted ones. Where that is not possible, it needs C(etcd.objects_unprotected). The original files are only read."
   - If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the consent
     C(etcd.start_empty) lets the cluster begin anew.
   - The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for

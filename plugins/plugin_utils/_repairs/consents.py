@@ -59,7 +59,11 @@ CONSENTS: dict[str, str] = {
     ),
     "etcd.quorum_restore=HOST": (
         "continue with the etcd data of that host alone, or with what can be salvaged of it; changes that only other members had stored, "
-        "or that are destroyed, are lost"
+        "or that are destroyed, are lost. If any are destroyed, all volumes get the reclaim policy Retain"
+    ),
+    "etcd.objects_unprotected": (
+        "restore damaged or unchecked etcd data although Kubernetes may then delete workloads, and volumes with their "
+        "data, whose owner, claim or node is lost. If a key or the KMS plugin is missing, bring that back instead"
     ),
     "etcd.snapshot_restore=HOST:PATH": (
         "restore etcd from this snapshot on that host, and from no other, because no member has its data or the playbook "
