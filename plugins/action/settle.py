@@ -8,6 +8,7 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import boolean
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
@@ -85,7 +86,7 @@ class ActionModule(StepBase):
 
     def _wants(self, option: str, default: bool) -> bool:
         wanted = self._task.args.get(option, default)
-        return wanted if isinstance(wanted, bool) else str(wanted).lower() in ("true", "yes", "1")
+        return bool(boolean(str(wanted).lower()))
 
     def _result(self, answer: Answer, took: int) -> dict[str, Any]:
         waits = answer.values.get("waits", "")

@@ -11,8 +11,8 @@ version_added: 0.1.0
 description:
   - Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
     the same role.
-  - A file with settings that are specific to its host is not copied. One that was edited by hand is corrected by
-    M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
+  - A file is not copied if it has settings that are specific to its host, or names a file that this node lacks. One that was
+    edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
   - Stops the kubelet before the file is changed, and starts it again if it was running; otherwise, use
     M(kuberevive.cluster.kubelet_start).
 options:

@@ -14,6 +14,7 @@ description:
     turned on in the same file, if that has other settings or no other node has one.
   - A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent
     C(config.revert).
+  - Refused if the file names a program or a file that the other node has and this node lacks.
   - The old file is backed up on the node.
   - A configuration with credentials is never copied to other nodes; the step is refused.
 options:

@@ -17,8 +17,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import integer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import rejected_driver
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import values_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -69,7 +71,7 @@ def _runtime(node: Node, cluster: Cluster) -> Verdict:
     stray, config = facts_of(node, KubeletFacts).stray_container, facts_of(node, RuntimeFacts).config
     if not stray:
         return Ok()
-    is_new = config is not None and re.search(r"^version\s*=\s*3", config.content, re.MULTILINE)
+    is_new = config is not None and any((integer(x) or 0) >= 3 for x in values_of(config.content, "version")[:1])
     plugin = "'io.containerd.cri.v1.runtime'" if is_new else '"io.containerd.grpc.v1.cri"'
     return Found(
         "warning",

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import Probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import integer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.health_probes import (
     aimed_elsewhere,
     misdirected,
@@ -98,7 +99,7 @@ def probe_misdirected(node: Node, cluster: Cluster) -> Verdict:
             return CouldNotTell(f"another container of the pod may answer on port {unsure[0].port}")
         return Ok()
     insecure = flag_value(facts.flags, "insecure-port")
-    flag = (f"--insecure-port={insecure}: 1.20 and newer accept only 0",) if insecure not in ("", "0") else ()
+    flag = (f"--insecure-port={insecure}: 1.20 and newer accept only 0",) if insecure and integer(insecure) != 0 else ()
     return Found(
         "critical",
         f"the kubelet's probes of kube-apiserver use the wrong port or scheme (it serves https on port {facts.port})",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import (
@@ -17,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_problems import FILE_PROBLEMS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import STALE, heartbeats
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import values_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import (
     damaged_units,
@@ -120,17 +120,9 @@ def _usual_places(node: Node) -> bool:
     if runtime is None or not abilities(runtime.kind).tells_cni_paths or runtime.shim or runtime.config_secret:
         return False
     content = runtime.config.content if runtime.config is not None else ""
-    paths = re.findall(r"""^\s*(?:conf_dir|bin_dirs?)\s*=\s*(.*)$""", content, re.MULTILINE)
-    paths = [each for each in paths if re.search(r"[\w/]", each)]  # the defaults as containerd writes them: ''
-    imported = re.findall(r"""^imports\s*=\s*\[([^\]]*)""", content, re.MULTILINE)
-    files = {name for each in imported for name in re.findall(r"""["']([^"']+)""", each)}
-    return (
-        files <= {_DROP_INS}
-        and not runtime.imports_network
-        and all(
-            re.fullmatch(r"""\[?\s*["'](?:/etc/cni/net\.d|/opt/cni/bin)/?["']\s*\]?""", each.strip()) for each in paths
-        )
-    )
+    paths = {each.rstrip("/") for each in values_of(content, "conf_dir bin_dir bin_dirs")}
+    imports_others = runtime.imports_network or not set(values_of(content, "imports")) <= {_DROP_INS}
+    return not imports_others and paths <= {"/etc/cni/net.d", "/opt/cni/bin"}
 
 
 @once

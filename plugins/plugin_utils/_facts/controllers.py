@@ -268,7 +268,7 @@ def _controller(section: Section, name: str) -> Controller:
         unit=section.value(f"{name}.unit"),
         ending=ending_of(section, f"{name}.words", bool(section.value(f"{name}.unit"))),
         service=unit_of(section, name),
-        elects=section.value(f"{name}.elects").strip("\"'").lower() not in ("false", "f", "0"),
+        elects=section.value(f"{name}.elects") != "false",
     )
 
 

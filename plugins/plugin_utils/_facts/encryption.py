@@ -13,7 +13,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml
 
 __all__ = [
     "Candidate",
@@ -154,7 +154,7 @@ def parse(section: Section) -> EncryptionFacts | None:
 def read_document(text: str) -> Any:
     """The YAML as values. Raises ConfigRefused, with the line and without any of the text."""
     try:
-        return load_yaml(text)
+        return first_yaml(text)
     except yaml.MarkedYAMLError as error:
         line = error.problem_mark.line + 1 if error.problem_mark else 0
         raise ConfigRefused(f"line {line}: invalid YAML ({error.context or 'parsing'})") from None

@@ -45,6 +45,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
     pod_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import integer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, held_by, unit_of
 
 __all__ = ["EtcdFacts", "Member", "Status", "parse", "wal_of"]
@@ -267,7 +268,7 @@ def _with_values(facts: EtcdFacts, flags: dict[str, str]) -> EtcdFacts:
         cert_file=flags.get("cert-file", ""),
         key_file=flags.get("key-file", ""),
         ca_file=flags.get("trusted-ca-file", ""),
-        quota=((quota := flags.get("quota-backend-bytes", "")).isdigit() and int(quota)) or _QUOTA,
+        quota=max(0, integer(flags.get("quota-backend-bytes", "")) or 0) or _QUOTA,
     )
 
 

@@ -51,7 +51,9 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
 
 def flag_value(flags: Iterable[str], name: str) -> str:
     """One of flag_values; empty if it is not given."""
-    return flag_values(flags).get(name, "")
+    # Kubernetes reads --a_b as --a-b.
+    parts = (flag.partition("=") for flag in flags)
+    return flag_values(key.replace("_", "-") + equals + value for key, equals, value in parts).get(name, "")
 
 
 def initial_members(entries: Iterable[str]) -> list[tuple[str, str]]:

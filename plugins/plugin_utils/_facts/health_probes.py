@@ -13,7 +13,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
     component_of,
     pod_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import boolean
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml
 
 __all__ = ["HEALTH", "Probe", "anonymous_paths", "parse_probes", "ports_beside"]
 
@@ -105,15 +106,15 @@ def anonymous_paths(flag: str, configuration: str) -> tuple[str, ...] | None:
     anonymous: Any = None
     if configuration:
         try:
-            document = load_yaml(configuration)
+            document = first_yaml(configuration)
         except yaml.YAMLError as error:
             raise ValueError(" ".join(str(error).split())) from None
         if not isinstance(document, dict) or document.get("kind") != "AuthenticationConfiguration":
             raise ValueError("it is not an AuthenticationConfiguration")
         anonymous = document.get("anonymous")
     if isinstance(anonymous, dict):
-        if not anonymous.get("enabled") or flag.lower() == "false":  # with both, kube-apiserver does not start
+        if not anonymous.get("enabled") or boolean(flag) is False:  # with both, kube-apiserver does not start
             return ()
         conditions = anonymous.get("conditions")
         return tuple(str(each.get("path", "")) for each in conditions) if conditions else None
-    return () if flag.lower() == "false" else None
+    return () if boolean(flag) is False else None

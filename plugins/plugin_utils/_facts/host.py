@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder, holder_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, read_units
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit, properties, read_units
 
 __all__ = [
     "TEMPORARY",
@@ -121,7 +121,7 @@ class HostFacts:
     disks: tuple[Disk, ...] = ()
     large_files: tuple[LargeFile, ...] = ()  # only looked for if a disk is nearly full
     swaps: tuple[str, ...] = ()  # names in /proc/swaps
-    fstab_swaps: tuple[str, ...] = ()  # swap lines of /etc/fstab that are not commented out
+    fstab_swaps: tuple[str, ...] = ()  # swap lines of /etc/fstab that take effect at boot
     swap_units: tuple[str, ...] = ()
     units: tuple[Unit, ...] = ()  # kubelet, container runtime, time service
     kernel_errors: tuple[str, ...] = ()  # I/O and file system errors of this boot
@@ -165,8 +165,8 @@ def parse(section: Section) -> HostFacts:
         disks=_disks(section),
         large_files=tuple(LargeFile(name, size) for size, name in _counted(section.all("eater"))),
         swaps=tuple(s.name for s in swaps),
-        fstab_swaps=section.all("fstab_swap"),
-        swap_units=_swap_units(section.outputs.get("swap_units")),
+        fstab_swaps=_fstab_swaps(section),
+        swap_units=_swap_units(section),
         units=units,
         kernel_errors=_lines(section.outputs.get("kernel")),
         runtime_unit=section.value("runtime").replace("none", ""),
@@ -229,10 +229,31 @@ def _df(output: Output | None) -> list[tuple[str, int, int, str]]:
     return rows
 
 
-def _swap_units(output: Output | None) -> tuple[str, ...]:
-    # UNIT LOAD ACTIVE SUB DESCRIPTION; what is not loaded (masked, not found) cannot bring swap back.
+def _fstab_swaps(section: Section) -> tuple[str, ...]:
+    """Return the swap areas of fstab that no mask keeps from starting at boot."""
+    masks = section.all("swap_mask")
+    masked = {_unescaped(unit) for unit in masks}
+    return () if "swap.target" in masks else tuple(x for x in section.all("fstab_swap") if _device(x) not in masked)
+
+
+def _device(source: str) -> str:
+    """Return the path for the first field of fstab, after which systemd names the unit."""
+    tag = re.fullmatch(r'((?:PART)?(?:UUID|LABEL))="?(.*?)"?', source)
+    return f"/dev/disk/by-{tag[1].lower()}/{tag[2]}" if tag else source.replace(r"\040", " ")
+
+
+def _swap_units(section: Section) -> tuple[str, ...]:
+    """Return the loaded swap units, except those that are known not to start at boot."""
+    idle = {
+        unit["Id"]
+        for unit in properties(section.outputs.get("swap_starts"))
+        if set(f"{unit.get('WantedBy', '')} {unit.get('RequiredBy', '')}".split()) <= set(section.all("swap_mask"))
+    }
+    output = section.outputs.get("swap_units")
+    # UNIT LOAD ACTIVE SUB DESCRIPTION
     rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
-    return tuple(row[0] for row in rows if len(row) >= 4 and row[0].endswith(".swap") and row[1] == "loaded")
+    loaded = (row[0] for row in rows if len(row) >= 4 and row[0].endswith(".swap") and row[1] == "loaded")
+    return tuple(name for name in loaded if name not in idle)
 
 
 def _swap(line: str) -> Swap:
@@ -268,21 +289,24 @@ def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
     absent += [MissingMount(*_pair(line), "zfs", True, "its dataset") for line in section.all("dataset_missing")]
     absent += [MissingMount(*_pair(line), "", True, "its own superblock") for line in section.all("last_mounted")]
     output = section.outputs.get("swap_units")
-    for row in (line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())):
+    rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
+    masked = {_unescaped(row[0]) for row in rows if row[1:2] == ["masked"]}
+    for row in rows:
         # Loaded, and neither masked nor only named by another unit: somebody wants it mounted.
         if len(row) >= 4 and row[0].endswith(".mount") and row[1] == "loaded" and row[2] in ("failed", "inactive"):
             absent.append(MissingMount(_unescaped(row[0]), row[0], "", True, f"unit {row[0]} ({row[2]})"))
     data = {*_DATA, *section.value("disk_paths").split()} - TEMPORARY
     known: dict[str, MissingMount] = {}
     for each in absent:
-        if each.source == "/etc/fstab" or any(f"{path}/".startswith(f"{each.mount}/") for path in data):
+        is_wanted = each.source == "/etc/fstab" and each.mount not in masked
+        if is_wanted or any(f"{path}/".startswith(f"{each.mount}/") for path in data):
             known.setdefault(each.mount, each)
     return tuple(known.values())
 
 
 def _unescaped(unit: str) -> str:
-    """The place that a mount unit is named after."""
-    path = "/" + unit.removesuffix(".mount").replace("-", "/")
+    """Return the path that a mount or swap unit is named after."""
+    path = "/" + unit.rpartition(".")[0].replace("-", "/")
     return re.sub(r"\\x([0-9a-f]{2})", lambda found: chr(int(found[1], 16)), path)
 
 

@@ -34,9 +34,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pod_needs import parse as parse_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.static_pods import StaticPod, static_pods
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml
 
-__all__ = ["ADMIN_GROUPS", "AdminCredential", "Checkpoint", "KubeletFacts", "StaticPod", "parse"]
+__all__ = ["ADMIN_GROUPS", "AdminCredential", "Checkpoint", "KubeletFacts", "StaticPod", "parse", "settings_in"]
 
 ADMIN_GROUPS = frozenset(("system:masters", "kubeadm:cluster-admins"))
 _OWN_CA = re.compile(r"^CN=[^,]*-ca@\d+$")  # under which a kubelet signs its own
@@ -240,9 +240,10 @@ def _unusable(file: FileFact, login: Kubeconfig | None) -> str:
     return "" if login.user.has_certificate or login.user.other_way else "has no current user"
 
 
-def _mapping(text: str) -> dict[str, Any]:
+def settings_in(text: str) -> dict[str, Any]:
+    """Return the settings in a configuration of the kubelet; none if it cannot be parsed."""
     try:
-        data = load_yaml(text)
+        data = first_yaml(text)
     except (yaml.YAMLError, ValueError):
         return {}
     return data if isinstance(data, dict) else {}
@@ -304,7 +305,7 @@ def _authority(section: Section, authorities: Authorities) -> Cert | None:
 
 def _settings(section: Section, config: FileFact) -> dict[str, Any]:
     """Its configuration file, with what flags and drop-ins say in their places."""
-    settings = _mapping(config.content) if config.usable else {}
+    settings = settings_in(config.content) if config.usable else {}
     for line in section.all("setting"):
         key, __, value = line.partition("=")
         settings[key] = {"true": True, "false": False}.get(value, value)

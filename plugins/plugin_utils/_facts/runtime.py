@@ -119,7 +119,7 @@ def parse(section: Section) -> RuntimeFacts:
     there = section.value("socket_there") == "yes"
     shim = section.value("shim")
     cri_error = "" if _refused(refusals) else _not_loaded(refusals)
-    fault, problem = _fault_of(config) if config else ("", "")
+    fault, problem = _fault_of(config, section.value("active") == "active") if config else ("", "")
     if config and not fault and (problem := _refused(refusals)):
         fault = "cri_refused"
     return RuntimeFacts(
@@ -160,18 +160,20 @@ def problem_of(config: FileFact) -> str:
     return _fault_of(config)[1]
 
 
-def _fault_of(config: FileFact) -> tuple[_Fault, str]:
+def _fault_of(config: FileFact, is_active: bool = False) -> tuple[_Fault, str]:
     if config.state == "missing" or (config.state == "ok" and not config.content):
         return "", ""
     if config.state != "ok":
         return "lost", f"it is {_STATES.get(config.state, config.state)}"
     if not config.content.strip():
         return "lost", "it contains only whitespace"
+    # Some releases accept a byte order mark, and others do not start with it.
+    text = config.content.removeprefix("\ufeff") if is_active else config.content
     try:
-        if config.path.endswith(".json"):
-            json.loads(config.content)
+        if config.path.endswith(".json") or (text.lstrip().startswith("{") and not config.path.endswith(".toml")):
+            json.loads(text)
         elif sys.version_info >= (3, 11):  # an older controller cannot tell
-            disabled = tomllib.loads(config.content).get("disabled_plugins") or ()
+            disabled = tomllib.loads(text).get("disabled_plugins") or ()
             if any(str(name) in _CRI for name in disabled):
                 return "cri_off", "it turns off the CRI plugin (disabled_plugins)"
     except ValueError as error:

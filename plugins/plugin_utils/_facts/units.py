@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
 
-__all__ = ["HOLD", "Unit", "held_by", "read_units", "unit_of"]
+__all__ = ["HOLD", "Unit", "held_by", "properties", "read_units", "unit_of"]
 
 HOLD = "90-kuberevive-hold.conf"  # the drop-in by which a step keeps a unit from being started
 
@@ -46,25 +46,28 @@ class Unit:
         )
 
 
+def properties(output: Output | None) -> list[dict[str, str]]:
+    """Return the properties of each unit in the output of systemctl show."""
+    blocks = re.split(r"\n\s*\n", output.text if output and output.rc == 0 else "")
+    units = (dict(line.split("=", 1) for line in block.splitlines() if "=" in line) for block in blocks)
+    return [values for values in units if values.get("Id")]
+
+
 def read_units(output: Output | None) -> tuple[Unit, ...]:
-    """What systemctl show printed of one unit or of several."""
-    units = []
-    for block in re.split(r"\n\s*\n", output.text if output and output.rc == 0 else ""):
-        values = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
-        if values.get("Id"):
-            units.append(
-                Unit(
-                    name=values["Id"].removesuffix(".service"),
-                    load=values.get("LoadState", ""),
-                    active=values.get("ActiveState", ""),
-                    enabled=values.get("UnitFileState", ""),
-                    result=values.get("Result", ""),
-                    restarts=int(restarts) if (restarts := values.get("NRestarts", "")).isdigit() else 0,
-                    restart=values.get("Restart", ""),
-                    drop_ins=tuple(values.get("DropInPaths", "").split()),
-                )
-            )
-    return tuple(units)
+    """Return the units in the output of systemctl show."""
+    return tuple(
+        Unit(
+            name=values["Id"].removesuffix(".service"),
+            load=values.get("LoadState", ""),
+            active=values.get("ActiveState", ""),
+            enabled=values.get("UnitFileState", ""),
+            result=values.get("Result", ""),
+            restarts=int(restarts) if (restarts := values.get("NRestarts", "")).isdigit() else 0,
+            restart=values.get("Restart", ""),
+            drop_ins=tuple(values.get("DropInPaths", "").split()),
+        )
+        for values in properties(output)
+    )
 
 
 def held_by(unit: Unit | None) -> str:

@@ -32,6 +32,7 @@ kr_controller() {
     kr_ending "$1.words" "$1" "$5" "$3" ${4:+"$4"}
   fi
   kr_pick "$3" secure-port "$2"
+  kr_integer
   if kr_listens "$KR_PICK"; then kr_val "$1.listening" yes; else kr_val "$1.listening" no; fi
 }
 
@@ -56,10 +57,11 @@ kr_lost_election() {
 # kr_elects TEXT: its leader election setting, into KR_PICK: by its flag, else by the
 # file that a scheduler is configured with.
 kr_elects() {
-  kr_pick "$1" leader-elect
+  kr_switch "$1" leader-elect
   [ -z "$KR_PICK" ] || return 0
   kr_pick "$1" config
-  [ ! -f "$KR_PICK" ] || KR_PICK=$(kr_limit 2 sed -n 's/^ *leaderElect: *//p' "$KR_PICK" 2>/dev/null)
+  [ ! -f "$KR_PICK" ] || kr_lookup "$(kr_limit 2 awk "$KR_YAML" "$KR_PICK" 2>/dev/null)" leaderElection.leaderElect
+  kr_boolean
 }
 
 # kr_heartbeats: leases, nodes and requests, read with the first admin kubeconfig that this node's own apiserver

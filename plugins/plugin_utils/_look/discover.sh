@@ -64,8 +64,8 @@ kr_switch() {
   set -f
   for kr_w in $1; do
     case $kr_w in
-      "--$2" | "--$2="[1tT]*) KR_PICK=true ;;
-      "--$2="*) KR_PICK=false ;;
+      "--$2") KR_PICK=true ;;
+      "--$2="*) KR_PICK=${kr_w#*=}; kr_boolean ;;
     esac
   done
   set +f
@@ -110,6 +110,7 @@ KR_FLAGS='
       sub(/,$/, "", $i)
       if ($i !~ /[[{]/) sub(/[]}]+$/, "", $i)
       if ($i == "" || $i ~ /^[][{}:,-]+$/) continue
+      while ($i ~ /^--[A-Za-z0-9-]+_/) sub(/_/, "-", $i) # Kubernetes reads --a_b as --a-b
       if ($i ~ /^--?[A-Za-z]/) { said = said $i "\n"; open = $i !~ /=/ }
       else if (open) { said = said $i "\n"; open = 0 }
     }
@@ -256,15 +257,8 @@ kr_etcd_config() {
   kr_pick "$ETCD_TEXT" config-file
   ETCD_CONFIG=${ETCD_UNIT:+$KR_PICK}
   [ -f "$ETCD_CONFIG" ] || return 0
-  ETCD_TEXT=.$NL--config-file=$ETCD_CONFIG kr_side=
-  while IFS= read -r kr_l || [ -n "$kr_l" ]; do
-    case $kr_l in peer-transport-security:*) kr_side=peer- ;; [a-z]*) kr_side= ;; esac
-    kr_l=${kr_l%%" #"*}
-    kr_k=${kr_l%%:*} kr_k=${kr_k##*[ "$TAB"]} kr_v=${kr_l#*:}
-    while case $kr_v in [\ \"\']*) ;; *) false ;; esac; do kr_v=${kr_v#?}; done
-    kr_v=${kr_v%%[!A-Za-z0-9_.,:/=@[\]-]*}
-    case $kr_l in *'#'*"$kr_k":*) ;; *:*) [ -z "$kr_v" ] || ETCD_TEXT=$ETCD_TEXT$NL--$kr_side$kr_k=$kr_v ;; esac
-  done <"$ETCD_CONFIG"
+  ETCD_TEXT=.$NL--config-file=$ETCD_CONFIG$NL$(kr_yaml "$ETCD_CONFIG" |
+    sed -n 's/^client-transport-security\.//; s/^peer-transport-security\./peer-/; s/^[^=]*=./--&/p')
 }
 
 kr_discover() {

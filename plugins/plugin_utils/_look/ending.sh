@@ -43,7 +43,7 @@ kr_ending_container() {
     [ "$kr_end_link" -ef "$3" ] || continue
     kr_end_id=${kr_end_link##*-} kr_end_id=${kr_end_id%.log}
     if [ "$KR_RUNTIME" = containerd ]; then
-      kr_end_root=$(sed -n "/^ *\[/q; s/^ *root *= *[\"']\([^\"']*\).*/\1/p" /etc/containerd/config.toml 2>/dev/null)
+      kr_end_root=$(kr_lookup "$(kr_toml /etc/containerd/config.toml)" root; printf %s "$KR_PICK")
       kr_end_root=${kr_end_root:-/var/lib/containerd}/io.containerd.grpc.v1.cri
       kr_out "$1.status" cat "$kr_end_root/containers/$kr_end_id/status"
     elif [ "$KR_RUNTIME" = docker ] && kr_find_own dockerd; then # a question to a stopped Docker would start it

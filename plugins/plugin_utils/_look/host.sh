@@ -1,17 +1,12 @@
 # shellcheck shell=sh
 # Section host: disks, clock, swap, units, mounts. What only a nearly full disk needs is asked only there.
 
-# kr_last SCRIPT FILE: the last line that sed prints of it.
-kr_last() {
-  [ -f "$2" ] || return 0
-  kr_said=$(sed -n "$1" "$2" 2>/dev/null)
-  printf '%s\n' "${kr_said##*"$NL"}"
-}
-
 # kr_host_paths: into KR_PATHS where Kubernetes keeps its things.
 kr_host_paths() {
-  kr_docker_root=$(kr_last 's/.*"data-root" *: *"\([^"]*\)".*/\1/p' /etc/docker/daemon.json)
-  kr_containerd_root=$(kr_last "s/^root *= *[\"']\([^\"']*\)[\"'].*/\1/p" /etc/containerd/config.toml)
+  kr_lookup "$(kr_yaml /etc/docker/daemon.json)" data-root graph
+  kr_docker_root=$KR_PICK
+  kr_lookup "$(kr_toml /etc/containerd/config.toml)" root
+  kr_containerd_root=$KR_PICK
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   KR_PATHS=
   for kr_p in / /etc/kubernetes /var /var/log /var/log/pods /var/lib /var/tmp /tmp "$KUBELET_ROOT" \
@@ -40,7 +35,7 @@ kr_host_elsewhere() {
 
 # Passwords stand in the options of fstab: only device, place and type leave the node.
 # shellcheck disable=SC2016 # fields of awk
-KR_MOUNTS='
+KR_MOUNTS=$KR_FSTAB'
   FILENAME == "/proc/swaps" { if (FNR > 1) printf "val\tswap\t%s %s %s %s\n", $1, $2, $3, $4; next }
   FILENAME == "/proc/mounts" {
     there[$2] = 1
@@ -53,13 +48,16 @@ KR_MOUNTS='
     }
     next
   }
-  /^[ \t]*#/ || NF < 3 { next }
-  $3 == "swap" { printf "val\tfstab_swap\t%s\n", $1; next }
+  { sub(/\r$/, "") }
+  swaps_at_boot() { printf "val\tfstab_swap\t%s\n", $1 }
+  /^[ \t]*#/ || NF < 2 || $3 == "swap" { next }
   {
-    place = $2; if (length(place) > 1) sub(/\/$/, "", place)
-    if ($4 ~ /(^|,)ro(,|$)/) printf "val\tfstab_ro\t%s\n", place
-    if (place ~ /^\// && $4 !~ /(^|,)(noauto|x-systemd.automount)(,|$)/ && !(place in there))
-      printf "val\tfstab_missing\t%s %s %s %s\n", place, $1, $3, ($4 ~ /(^|,)nofail(,|$)/) ? "nofail" : "needed"
+    place = $2; gsub(/\/+/, "/", place); if (length(place) > 1) sub(/\/$/, "", place)
+    if (option("ro", "rw")) printf "val\tfstab_ro\t%s\n", place
+    if (place !~ /^\// || place in there) next
+    if (option("noauto", "auto") || $4 ~ /(^|,)(x-|comment=)systemd.automount(,|$)/) next
+    need = option("nofail", "fail") ? "nofail" : "needed"
+    printf "val\tfstab_missing\t%s %s %s %s\n", place, $1, (NF > 2 ? $3 : "auto"), need
   }'
 
 kr_host_mounts() {
@@ -109,7 +107,20 @@ kr_host_units() {
   kr_have systemctl || return 0
   kr_val plane_units "$KR_PLANE_UNITS"
   kr_text units "$KR_SYSTEMD" "$KR_SYSTEMD_RC"
-  kr_out swap_units kr_host_list
+  kr_listed=$(kr_host_list 2>&1 </dev/null)
+  kr_text swap_units "$kr_listed" "$?"
+  kr_host_swap_starts "$kr_listed"
+}
+
+# kr_host_swap_starts LIST: the masks that outlast a reboot, and what starts each swap unit of the list.
+kr_host_swap_starts() {
+  for kr_f in /etc/systemd/system/swap.target /etc/systemd/system/*.swap; do
+    [ ! -e "$kr_f" ] || [ -s "$kr_f" ] || kr_val swap_mask "${kr_f##*/}"
+  done
+  case $1 in *'.swap '*) ;; *) return 0 ;; esac
+  # shellcheck disable=SC2046 # names of units have no blanks
+  kr_out swap_starts kr_limit 3 systemctl show --no-pager -p Id -p WantedBy -p RequiredBy -- \
+    $(printf '%s\n' "$1" | awk '$1 ~ /\.swap$/ { print $1 }')
 }
 
 # All of swap, and of mounts what is not mounted: a node has hundreds that are.

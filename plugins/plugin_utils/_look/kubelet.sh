@@ -68,6 +68,7 @@ kr_kubelet_addresses() {
 # Where it serves, and which addresses a certificate of it may have in it.
 kr_kubelet_served_at() {
   kr_setting port port 10250
+  kr_integer
   kr_port=$KR_PICK
   kr_setting address address 0.0.0.0
   kr_at=$KR_PICK
@@ -144,6 +145,7 @@ kr_kubelet_state() {
   if kr_have systemctl; then kr_systemd_unit kubelet; kr_text unit "$KR_SAID" "$KR_SYSTEMD_RC"; fi
   read -r kr_up _ </proc/uptime && kr_val uptime "${kr_up%.*}"
   kr_setting healthzPort healthz-port 10248
+  kr_integer
   kr_port=$KR_PICK
   kr_setting healthzBindAddress healthz-bind-address 127.0.0.1
   kr_at=$KR_PICK

@@ -1,10 +1,11 @@
 # shellcheck shell=sh
 # How this node's own kube-apiserver is asked, for the sections that do (see api.sh).
 
-# kr_own_api: by its flags, into KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _TLS, _CONF_DIR and KR_URL. Starts no process.
+# kr_own_api: by its flags, into KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _TLS, _CONF_DIR and KR_URL.
 # shellcheck disable=SC2034 # for api.sh
 kr_own_api() {
   kr_pick "$APISERVER_TEXT" secure-port
+  kr_integer
   KR_ARG_PORT=${KR_PICK:-6443}
   kr_pick "$APISERVER_TEXT" bind-address
   case $KR_PICK in 0.0.0.0 | ::) kr_bind= ;; *) kr_bind=$KR_PICK ;; esac

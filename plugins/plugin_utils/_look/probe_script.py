@@ -12,6 +12,7 @@ __all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble"]
 
 _FIRST = (
     *("lib", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption", "own_api"),
+    "configs",
     *("connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs", "ending"),
 )
 

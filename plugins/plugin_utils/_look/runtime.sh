@@ -48,10 +48,9 @@ kr_runtime_imports() {
 
 # kr_live_restore: yes if Docker's containers outlive its own restart.
 kr_live_restore() {
-  case $NL$kr_text$NL in
-    *"$NL--live-restore$NL"* | *"$NL--live-restore=true$NL"*) echo yes ;;
-    *) grep -qsE '"live-restore"[[:space:]]*:[[:space:]]*true' "$kr_cfg" && echo yes ;;
-  esac
+  kr_switch "$kr_text" live-restore
+  [ -n "$KR_PICK" ] || kr_lookup "$(kr_yaml "$kr_cfg")" live-restore
+  [ "$KR_PICK" != true ] || echo yes
 }
 
 # If the daemon is asked, it also reports its containers; one call.
@@ -154,12 +153,12 @@ kr_runtime_crash() {
 # kr_runtime_root UNIT FLAGS CONFIGURATION: the directory of its data.
 kr_runtime_root() {
   if [ "$1" = docker ]; then
-    kr_data=$(sed -n -E 's/.*"(data-root|graph)"[[:space:]]*:[[:space:]]*"([^"]*)".*/\2/p' "$3" 2>/dev/null)
-    kr_pick "$2" graph "$kr_data"
+    kr_lookup "$(kr_yaml "$3")" data-root graph
+    kr_pick "$2" graph "$KR_PICK"
     kr_pick "$2" data-root "$KR_PICK"
   else
-    kr_data=$(sed -n -e '/^[[:space:]]*\[/q' -e "s/^[[:space:]]*root *= *[\"']\([^\"']*\).*/\1/p" "$3" 2>/dev/null)
-    kr_pick "$2" root "$kr_data"
+    kr_lookup "$(kr_toml "$3")" root
+    kr_pick "$2" root "$KR_PICK"
   fi
   kr_val "root_$1" "${KR_PICK:-/var/lib/$1}"
 }

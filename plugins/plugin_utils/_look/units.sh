@@ -18,6 +18,7 @@ kr_unit_files() {
   for kr_d in $KR_UNIT_DIRS; do
     [ -L "${kr_d%/systemd/system}" ] && continue
     for kr_f in "$kr_d/$1.service.d"/*.conf; do
+      [ ! -c "$kr_f" ] || echo "masked$kr_f" # a link to /dev/null hides the drop-ins of the same name
       [ ! -f "$kr_f" ] || [ ! -r "$kr_f" ] || echo "$kr_f"
     done
   done | awk -F/ '
@@ -26,7 +27,7 @@ kr_unit_files() {
       for (i = count++; i > 0 && name[i] "" > $NF ""; i--) name[i + 1] = name[i]
       name[i + 1] = $NF
     }
-    END { for (i = 1; i <= count; i++) print path[name[i]] }'
+    END { for (i = 1; i <= count; i++) if (path[name[i]] !~ /^masked/) print path[name[i]] }'
 }
 
 # kr_unit_starts: into KR_STARTS, FILE:ExecStart=… of the units that start any of the components. A node has hundreds of
@@ -112,7 +113,7 @@ KR_UNIT='
   { sub(/\r$/, "") }
   held != "" && /^[ \t]*[#;]/ { next }
   /\\$/ { held = held substr($0, 1, length($0) - 1) " "; next }
-  { line = held $0; held = "" }
+  { line = held $0; held = ""; sub(/^(\357\273\277)?[ \t]*/, "", line) }
   line ~ /^[ \t]*([#;].*)?$/ { next }
   line ~ /^\[/ { section = line; next }
   section !~ /^\[Service\]/ || line !~ /=/ { next }

@@ -9,8 +9,6 @@ from collections.abc import Mapping
 from contextlib import suppress
 from typing import Any
 
-import yaml
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
@@ -19,6 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
     image_of,
     pod_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import dump_yaml, load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
     EncryptionClient,
@@ -115,7 +114,7 @@ def _generated(work: StepBase, of: Mapping[str, Any], config: dict[str, Any]) ->
         "nodeRegistration": {"name": of["name"]},
     }
     args = {
-        "config": coded(yaml.safe_dump_all(for_yaml([config, node]))),
+        "config": coded(dump_yaml(*for_yaml([config, node]))),
         "etcd": "yes" if of["component"] == "etcd" else "",
     }
     answer = work.pipe("kubeadm_config_try.sh", args)
@@ -135,7 +134,7 @@ def _configuration(records: list[bytes]) -> dict[str, Any]:
     for record in records:
         if entry := _ENTRY.search(record):
             length = sum((byte & 0x7F) << 7 * at for at, byte in enumerate(entry[1]))
-            config: dict[str, Any] = yaml.safe_load(record[entry.end() :][:length])
+            config: dict[str, Any] = load_yaml(record[entry.end() :][:length])
             return config
     raise StepRefused(
         "no_source", "etcd has no readable kubeadm-config: create the manifest with kubeadm init phase control-plane"

@@ -11,14 +11,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-import yaml
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
     ManifestUnreadable,
     component_of,
     pod_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import integer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import dump_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 
 __all__ = ["COMPONENTS", "KubeadmConfigError", "Seen", "compare", "describe", "text_of"]
@@ -146,11 +146,11 @@ def text_of(config: Mapping[str, Any], seen: Seen) -> str:
         "kind": "InitConfiguration",
         "localAPIEndpoint": {
             "advertiseAddress": seen.flag("kube-apiserver", "advertise-address"),
-            "bindPort": int(seen.flag("kube-apiserver", "secure-port", "6443")),
+            "bindPort": integer(seen.flag("kube-apiserver", "secure-port", "6443")),
         },
         "nodeRegistration": {"name": seen.node},
     }
-    return yaml.safe_dump_all(for_yaml([dict(config), node]), sort_keys=False)
+    return dump_yaml(*for_yaml([dict(config), node]))
 
 
 def compare(

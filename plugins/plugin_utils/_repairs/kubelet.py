@@ -8,10 +8,9 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import Kubeconfig, read_kubeconfig
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts, settings_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import minor_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import loopback, own_url, same_host
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT, need_consent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -24,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_
     lost_settings,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import (
     name_to_sign,
@@ -155,7 +155,11 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         last = last_setting(content) if lost_settings(node, cluster) else ""
         own = kubelet.config
         rejected = f"{own.size} {own.mtime}" if own and not kubelet.config_kind_ok and not kubelet.healthy else ""
-        args = {"path": path, "content": content, "last": last, "rejected": rejected}
+        # A flag may override the peer's resolvConf, or the file may be missing there, too.
+        needs, resolver = facts_of(peer, KubeletFacts).needs, _settings(cluster, peer.name).get("resolvConf")
+        is_unused = bool(needs.resolver) and (needs.resolver != resolver or needs.resolver_state != "ok")
+        named = [each for each in named_in(content) if not (is_unused and each == resolver)]
+        args = {"path": path, "content": content, "last": last, "rejected": rejected, "peer": peer.name, "named": named}
         return Planned(
             f"restore {path} from {peer.name}", args, need_consent(cluster, own, content, f"that of {peer.name}")
         )
@@ -166,8 +170,7 @@ def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 @once
 def _settings(cluster: Cluster, peer: str) -> dict[str, Any]:
     config = facts_of(cluster.node(peer), KubeletFacts).config
-    settings: dict[str, Any] = load_yaml(config.content) if config else {}
-    return settings
+    return settings_in(config.content) if config else {}
 
 
 def _addresses(peer: Node, node: Node) -> dict[str, str]:

@@ -6,9 +6,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Checkpoint, KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import (
+    Checkpoint,
+    KubeletFacts,
+    settings_in,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import OUTDATED
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet import plan_config
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -66,7 +69,7 @@ def _policy(kind: str, node: Node, cluster: Cluster) -> str | None:
         coming = plan_config(node, cluster, ())
     except Refuse:
         return None
-    return str(load_yaml(str(coming.args["content"])).get(f"{kind}ManagerPolicy") or "none")
+    return str(settings_in(str(coming.args["content"])).get(f"{kind}ManagerPolicy") or "none")
 
 
 def effect_checkpoint(node: Node, args: Mapping[str, Any]) -> Node:

@@ -135,7 +135,7 @@ register(
         together("kubelet_config"),
         effect_config,
         answers=(Case("kubelet.config_missing", when=critical),),
-        scripts="kubelet_lib.sh kubelet_config.sh",
+        scripts="named.sh kubelet_lib.sh kubelet_config.sh",
         touches=LAYERS,
         moves=_CONFIG,
         then="kubelet_start",
@@ -145,7 +145,8 @@ register(
 Copies a missing, empty, damaged or cut off configuration file from a node with the same kubelet version, preferably one with
 the same role.
 
-A file with settings that are specific to its host is not copied. One that was edited by hand is corrected by
+A file is not copied if it has settings that are specific to its host, or names a file that this node lacks.
+One that was edited by hand is corrected by
 M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
 
 Stops the kubelet before the file is changed,

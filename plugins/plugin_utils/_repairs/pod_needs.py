@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts, settings_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtimes import abilities
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
@@ -261,16 +260,12 @@ def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
         raise Refuse(
             f"/etc/resolv.conf has no name server that can replace {needs.resolver}: create that file, or start the service that does"
         )
-    if config is None or not kubelet.config_kind_ok or not _is_set(config.content, needs.resolver):
+    if config is None or not kubelet.config_kind_ok or settings_in(config.content).get("resolvConf") != needs.resolver:
         raise Refuse(f"{needs.resolver} is not set in the kubelet's configuration file, but by a flag: change it there")
     plan_own_start(node, cluster, ())
     args = {"path": config.path, "key": "resolvConf", "value": needs.resolver_instead, "healthz": kubelet.healthz_at}
     args["unheld"] = unheld(node, cluster)
     return Planned(f"set resolvConf to {needs.resolver_instead} in {config.path}", args)
-
-
-def _is_set(config: str, path: str) -> bool:
-    return re.search(rf"""^resolvConf: *["']?{re.escape(path)}["']? *$""", config, re.MULTILINE) is not None
 
 
 def _effect_resolver(node: Node, args: Mapping[str, Any]) -> Node:

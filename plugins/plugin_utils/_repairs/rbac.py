@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
-import re
 from ipaddress import ip_network
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import settings_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import Meaning
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import (
     asking_args,
@@ -144,7 +144,8 @@ def _stays_broken(finding: Finding, node: Node, cluster: Cluster) -> bool:
 def _has_own_dns(cluster: Cluster) -> bool:
     """Whether the address at which kubeadm puts CoreDNS, the tenth of the services, is not that which kubelets give to pods."""
     texts = (n.kubelet.config.content for n in cluster.nodes if n.kubelet is not None and n.kubelet.config is not None)
-    used = {found[1] for text in texts if (found := re.search(r"^clusterDNS:\s*[-\[]\s*[\"']?([\w.:]+)", text, re.M))}
+    servers = (settings_in(text).get("clusterDNS") for text in set(texts))
+    used = {str(each[0]) for each in servers if isinstance(each, list) and each}
     flags = (flag_values(n.apiserver.flags) for n in cluster.masters if n.apiserver is not None)
     ranges = {each.get("service-cluster-ip-range", "").partition(",")[0] for each in flags} - {""}
     return bool(used and ranges) and used.isdisjoint(str(ip_network(each, strict=False)[10]) for each in ranges)

@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
     register,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_systems import FSCK, stopped_by_corruption
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import values_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_needs import image_donors
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime import (
@@ -40,16 +41,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cl
 __all__ = ["RUNTIME_CONFIG", "RUNTIME_START", "plan_database"]
 
 _DATABASE = "runtime.database_corrupted"  # a consent
-_OTHER_RUNTIME = re.compile(r"""^\s*(?:default_runtime_name|BinaryName)\s*=\s*["']([^"']+)["']""", re.MULTILINE)
-# Where the images and containers are, and the addresses of Docker. In TOML or JSON, also if it does not parse.
-_PLACE = re.compile(
-    r"""(?:^|[{,])\s*"?(root|snapshotter|data-root|graph|storage-driver|bip)"?\s*[=:]\s*["']([^"']+)["']""",
-    re.MULTILINE,
-)
+_RUNTIMES = "default_runtime_name default_runtime default-runtime BinaryName"
+# Where the images and containers are, and the addresses of Docker.
+_PLACES = ("root", "snapshotter", "data-root", "graph", "storage-driver", "bip")
 _DEFAULTS = {"/var/lib/containerd", "/var/lib/docker", "overlayfs", "overlay2"}
-_DISCARDS = re.compile(
-    r"^\s*discard_unpacked_layers\s*=\s*true", re.MULTILINE
-)  # then it cannot export what it has pulled
 _CRI_ITEM = r"""["'](io\.containerd\.grpc\.v1\.)?cri["']\s*,?"""
 
 
@@ -68,12 +63,11 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
     name, config = _agreed(node, path, donors)
     if places := sorted(_places(mine.config) - _places(config)):
         raise Refuse(f"{path} has {', '.join(places)}, unlike that of {name}: correct it manually")
-    named = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(config.content)}
-    special = sorted(named - {"runc", "crun", "io.containerd.runc.v2"})
-    own = {each.rpartition("/")[2] for each in _OTHER_RUNTIME.findall(mine.config.content if mine.config else "")}
-    if lost := sorted(own - named - {"runc", "crun", "io.containerd.runc.v2"}):
+    theirs, own = _special_runtimes(config), _special_runtimes(mine.config)
+    if lost := sorted(own - theirs):
         raise Refuse(f"{path} uses {', '.join(lost)}, which {name} does not have: correct it manually")
-    if mine.answers and special:
+    # A node that works without these runtimes, or has another role, probably never had them.
+    if (special := sorted(theirs - own)) and (mine.answers or cluster.node(name).is_master != node.is_master):
         raise Refuse(
             f"{path} of {name} uses {', '.join(special)}, which this node may not have: copy it manually if it has"
         )
@@ -104,8 +98,18 @@ def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileF
 
 
 def _places(config: FileFact | None) -> set[str]:
-    found = _PLACE.findall(config.content if config is not None else "")
-    return {f"{key} {value}" for key, value in found if value not in _DEFAULTS}
+    text = config.content if config is not None else ""
+    return {f"{key} {value}" for key in _PLACES for value in values_of(text, key) if value not in _DEFAULTS}
+
+
+def _special_runtimes(config: FileFact | None) -> set[str]:
+    names = {each.rpartition("/")[2] for each in values_of(config.content if config else "", _RUNTIMES)}
+    return names - {"runc", "crun", "io.containerd.runc.v2"}
+
+
+def _discards_layers(config: FileFact | None) -> bool:
+    """Return whether containerd cannot export the images that it has pulled."""
+    return config is not None and "true" in values_of(config.content, "discard_unpacked_layers")
 
 
 def _with_cri(content: str) -> str:
@@ -137,7 +141,6 @@ RUNTIME_CONFIG = register(
         _plan_config,
         _effect_config,
         answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
-        scripts="runtime_lib.sh runtime_config.sh",
         undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
         doc="""Restore the configuration of the container runtime from another node.
 
@@ -146,6 +149,8 @@ Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI
 file, if that has other settings or no other node has one.
 
 A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
+
+Refused if the file names a program or a file that the other node has and this node lacks.
 
 The old file is backed up on the node.
 
@@ -162,9 +167,9 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         raise ValueError(f"no database of {node.name} is corrupted")
     peers = image_donors(node, cluster)
     configs = (facts_of(n, RuntimeFacts).config for n in map(cluster.node, peers) if n.is_master == node.is_master)
-    supplied = any(config is None or not _DISCARDS.search(config.content) for config in configs)
+    supplied = any(not _discards_layers(config) for config in configs)
     # A containerd that answers can export its own images: their packed layers are in another directory.
-    keeps = found.has_lost_layers and not _DISCARDS.search(facts.config.content if facts.config else "")
+    keeps = found.has_lost_layers and not _discards_layers(facts.config)
     loses_images = not keeps and (facts.kind == "containerd" or "image" in found.part)
     if loses_images and not supplied and _DATABASE not in cluster.allow:
         role = "control plane node" if node.is_master else "worker"

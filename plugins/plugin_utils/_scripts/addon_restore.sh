@@ -45,7 +45,9 @@ kr_addon_ready() {
 # kr_addon_of_installer NAME: an installer such as Kubespray makes the add-on itself, with other names and settings.
 kr_addon_of_installer() {
   case $1 in coredns) kr_part=dns ;; *) kr_part=proxy ;; esac
-  ! printf '%s\n' "$KR_STORED" | sed -n "/^$kr_part:/,/^[a-z]/p" | grep -q '^ *disabled: *true' || return 0
+  kr_lookup "$(printf '%s\n' "$KR_STORED" | awk "$KR_YAML")" "$kr_part.disabled"
+  kr_boolean
+  [ "$KR_PICK" != true ] || return 0
   [ "$1" = coredns ] && kr_with 8 GET /api/v1/namespaces/kube-system/services/coredns && [ "$KR_CODE" = 200 ]
 }
 

@@ -14,7 +14,9 @@ if [ "$kr_w" != "$KR_ARG_NAME" ] || ! grep -qsxF "$KR_ARG_NAME" /etc/hostname; t
   kr_journal "host name $KR_ARG_NAME, was $kr_w"
   kr_did "changed the host name from $kr_w to $KR_ARG_NAME"
 fi
-if [ -d "${KR_CLOUD%/*}" ] && ! grep -qsE '^preserve_hostname:[ ]*true' "${KR_CLOUD%/*}"/*.cfg; then
+kr_lookup "$(awk "$KR_YAML" "${KR_CLOUD%/*}"/*.cfg 2>/dev/null)" preserve_hostname
+kr_boolean
+if [ -d "${KR_CLOUD%/*}" ] && [ "$KR_PICK" != true ]; then
   echo 'preserve_hostname: true' | kr_put "$KR_CLOUD" 644 root:root || exit 4
   kr_did "configured cloud-init to keep the host name ($KR_CLOUD)"
 fi

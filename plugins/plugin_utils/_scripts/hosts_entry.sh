@@ -19,7 +19,8 @@ if [ -z "$kr_at" ]; then
     kr_put "$KR_HOSTS" "${kr_meta% *}" "${kr_meta#* }" || exit 4
   kr_did "added $KR_ARG_NAME with $KR_ARG_ADDRESS to $KR_HOSTS"
 fi
-if cat /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg 2>/dev/null |
-  grep -qiE '^[ \t]*manage_etc_hosts:[ \t]*(true|localhost|template)'; then
+kr_lookup "$(cat /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg 2>/dev/null | awk "$KR_YAML")" manage_etc_hosts
+case $KR_PICK in localhost | template) KR_PICK=true ;; *) kr_boolean ;; esac
+if [ "$KR_PICK" = true ]; then
   kr_note "cloud-init writes $KR_HOSTS again at every boot (manage_etc_hosts): add the line to its template, too"
 fi

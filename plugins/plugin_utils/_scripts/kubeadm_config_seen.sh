@@ -6,7 +6,8 @@ kr_have kubeadm || kr_refuse no_kubeadm "there is no kubeadm on this node to gen
 kr_version=$(kr_limit 20 kubeadm config print init-defaults 2>/dev/null | sed -n 's/^apiVersion: *//p' | head -n 1)
 kr_value version "$kr_version"
 kr_value server "${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)}"
-kr_value domain "$(sed -n 's/^clusterDomain: *//p' "$KR_ARG_KUBELET_CONFIG" 2>/dev/null | tr -d '"')"
+kr_lookup "$(kr_yaml "$KR_ARG_KUBELET_CONFIG")" clusterDomain
+kr_value domain "$KR_PICK"
 for kr_c in kube-apiserver kube-controller-manager kube-scheduler etcd; do
   [ ! -s "$KR_ARG_MANIFESTS/$kr_c.yaml" ] || kr_value "$kr_c" "$(base64 <"$KR_ARG_MANIFESTS/$kr_c.yaml" | tr -d '\n')"
 done

@@ -8,7 +8,8 @@
 kr_config_whole() {
   [ -s "$KR_ARG_PATH" ] && [ "$(tr -dc '\000' <"$KR_ARG_PATH" | wc -c)" -eq 0 ] &&
     [ "$(stat -L -c '%s %Y' "$KR_ARG_PATH")" != "${KR_ARG_REJECTED:-}" ] &&
-    grep -q '^kind: *"\{0,1\}KubeletConfiguration' "$KR_ARG_PATH" && grep -q "^${KR_ARG_LAST:-kind}:" "$KR_ARG_PATH"
+    kr_yaml "$KR_ARG_PATH" | grep -qx kind=KubeletConfiguration &&
+    { [ -z "${KR_ARG_LAST:-}" ] || grep -q "^$KR_ARG_LAST:" "$KR_ARG_PATH"; }
 }
 
 if kr_config_whole 2>/dev/null; then

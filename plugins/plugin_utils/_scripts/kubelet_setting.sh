@@ -3,16 +3,22 @@
 # run cut short leaves it down (and found). KR_ARG_HEALTHZ: it is started here; without it, a later step does.
 # Writes only: the kubelet's own configuration.
 # Requires: healthz key path value
-if grep -q "^$KR_ARG_KEY: *$KR_ARG_VALUE *\$" "$KR_ARG_PATH"; then
+kr_lookup "$(kr_yaml "$KR_ARG_PATH")" "$KR_ARG_KEY"
+case $KR_ARG_VALUE in true | false) kr_boolean ;; esac
+if [ "$KR_PICK" = "$KR_ARG_VALUE" ]; then
   kr_note "$KR_ARG_KEY is already $KR_ARG_VALUE in $KR_ARG_PATH"
 else
+  kr_new=$(awk -v key="$KR_ARG_KEY" -v value="$KR_ARG_VALUE" '
+    function sets(name) { return $0 ~ "^(\357\273\277)?[\"\047]?" name "[\"\047]?[ \t]*:" }
+    /^[^ \t#]/ { is_old = sets(key) }
+    !is_old || /^[ \t]*#/ { print }
+    sets("kind") { print key ": " value }' "$KR_ARG_PATH")
+  kr_lookup "$(printf '%s\n' "$kr_new" | awk "$KR_YAML")" "$KR_ARG_KEY"
+  [ "$KR_PICK" = "$KR_ARG_VALUE" ] ||
+    kr_refuse not_understood "$KR_ARG_PATH is not YAML as kubeadm writes it: set $KR_ARG_KEY to $KR_ARG_VALUE manually"
   kr_backup "$KR_ARG_PATH"
   kr_mode=$(stat -L -c %a "$KR_ARG_PATH")
-  awk -v key="$KR_ARG_KEY:" -v value="$KR_ARG_VALUE" '
-    index($0, key) == 1 { next }
-    { print }
-    /^kind:/ { print key, value }' "$KR_ARG_PATH" |
-    kr_put_stopped "$KR_ARG_PATH" "$kr_mode" || exit 4
+  printf '%s\n' "$kr_new" | kr_put_stopped "$KR_ARG_PATH" "$kr_mode" || exit 4
   kr_did "set $KR_ARG_KEY to $KR_ARG_VALUE in $KR_ARG_PATH"
 fi
 [ -z "$KR_ARG_HEALTHZ" ] || kr_new_kubelet "" "$KR_ARG_HEALTHZ"

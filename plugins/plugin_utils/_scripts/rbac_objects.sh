@@ -42,7 +42,7 @@ kr_cluster_info() {
 # have got its own address.
 kr_kubelet_map() {
   kr_state=$(sed -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e '/^address:/d' -e '/^providerID:/d' "$KR_ARG_KUBELET_CONFIG" \
-    2>/dev/null | awk '{ printf "%s\\n", $0 }')
+    2>/dev/null | awk '{ gsub(/\r/, ""); gsub(/\t/, " "); printf "%s\\n", $0 }')
   case $kr_state in
     *"kind: KubeletConfiguration"*) ;;
     *) kr_refuse no_config \

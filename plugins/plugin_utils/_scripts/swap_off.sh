@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Switches off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them) and keeps it off: fstab, systemd units.
 # Writes only: /etc/fstab.
-# Optional: names
+# Optional: names units
 kr_ignore_changes # it decides by the present content of its files
 
 KR_LF='
@@ -35,21 +35,23 @@ kr_swap_now() {
 }
 
 kr_swap_fstab() {
-  awk '!/^[ \t]*#/ && $3 == "swap" { found = 1 } END { exit !found }' /etc/fstab 2>/dev/null || return 0
+  awk "$KR_FSTAB"' swaps_at_boot() { found = 1 } END { exit !found }' /etc/fstab 2>/dev/null || return 0
   kr_backup /etc/fstab
-  kr_new=$(awk -v run="$KR_RUN" '
-    !/^[ \t]*#/ && $3 == "swap" { print "# kuberevive " run ": kubelet does not run with swap"; print "#" $0; next }
+  kr_new=$(awk -v run="$KR_RUN" "$KR_FSTAB"'
+    swaps_at_boot() { print "# kuberevive " run ": kubelet does not run with swap"; print "#" $0; next }
     { print }' /etc/fstab)
   printf '%s\n' "$kr_new" | kr_put /etc/fstab "$(stat -L -c %a /etc/fstab)" "$(stat -L -c %U:%G /etc/fstab)" || exit $?
   kr_did "commented out the swap lines in /etc/fstab"
 }
 
-# Units that fstab made are gone after the reload; what is left (GPT, zram, hand-made) is masked.
+# Units that fstab made are gone after the reload; what is left (GPT, zram, hand-made) is masked if it starts at boot
+# (KR_ARG_UNITS).
 kr_swap_units() {
   kr_have systemctl || return 0
   kr_limit 30 systemctl daemon-reload
   kr_limit 5 systemctl list-units --type=swap --all --no-legend --plain --no-pager 2>/dev/null |
     awk '$2 == "loaded" { print $1 }' | while read -r kr_unit; do
+    case $KR_LF$KR_ARG_UNITS$KR_LF in *"$KR_LF$kr_unit$KR_LF"*) ;; *) continue ;; esac
     kr_limit 30 systemctl stop "$kr_unit" 2>/dev/null
     kr_limit 10 systemctl mask "$kr_unit" >/dev/null 2>&1 || kr_fail "could not mask $kr_unit"
     kr_journal "mask $kr_unit"

@@ -11,7 +11,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files impor
 
 __all__ = ["SHARED", "assignments", "joined", "runtime_files", "unguarded"]
 
-SHARED = ("lib.sh", "waiting.sh", "process.sh", "kubeconfig.sh", "unit_log.sh")  # every script gets them
+# Every script gets these files.
+SHARED = ("lib.sh", "waiting.sh", "process.sh", "kubeconfig.sh", "configs.sh", "unit_log.sh")
 
 
 def assignments(args: Mapping[str, Any]) -> list[str]:

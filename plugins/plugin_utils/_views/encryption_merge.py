@@ -13,9 +13,8 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 
-import yaml
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import Candidate, KeyRecords
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import dump_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import (
     Record,
     fits_by_padding,
@@ -121,7 +120,7 @@ def transition_config(
             secret = base64.b64encode(keys[each.provider, each.fingerprint]).decode()
             rule["providers"].insert(behind, {each.provider: {"keys": [{"name": each.key_name, "secret": secret}]}})
             behind += 1
-    return MARK + b"\n" + yaml.safe_dump(document, sort_keys=False).encode()
+    return MARK + b"\n" + dump_yaml(document).encode()
 
 
 def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
@@ -137,7 +136,7 @@ def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
                     continue
             kept.append({kind: content})
         rule["providers"] = kept
-    return yaml.safe_dump(document, sort_keys=False).encode()
+    return dump_yaml(document).encode()
 
 
 def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) -> bytes:

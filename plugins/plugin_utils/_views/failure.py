@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import boolean
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import changes_of, files_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import (
     COMPONENTS,
@@ -114,7 +115,7 @@ def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile
         return Failure(component, why, places=(place,), subject=subject, cause=cause, is_own=True)
     shared = [place for place in places_in(manifest) if place.key == "hostNetwork"]
     has_container = any(run.began and not run.ended for run in seen.ending.runs[:1]) and not seen.runs
-    if (shared[-1].value == "false" if shared else has_container) and places_in(manifest):
+    if (boolean(shared[-1].value) is False if shared else has_container) and places_in(manifest):
         places = tuple(shared[-1:]) or (Place(manifest.path, 0, "hostNetwork"),)
         cause = f"{_where(places[0], files)} is not true, so it has a network of its own"
         return Failure(component, cause, places=places, subject=f"{seen.name} is cut off", cause=cause, is_own=True)

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import boolean
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_lines import Place, places_in
 
 __all__ = ["named_places"]
@@ -81,7 +82,7 @@ def _is_quoted(word: str, message: str) -> bool:
 
 def _is_named(part: str, message: str) -> bool:
     """Short values and ordinary words are in many messages, so they only count in quotes."""
-    if part.lower() in ("", "true", "false", "0", "1"):
+    if not part or boolean(part.lower()) is not None:
         return False
     if len(part) < 4 or re.fullmatch(r"[A-Z]?[a-z-]+", part):
         return _is_quoted(part, message)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import Probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import integer
 
 __all__ = ["aimed_elsewhere", "misdirected", "unauthorized"]
 
@@ -37,7 +38,7 @@ def aimed_elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
         and (
             p.port != facts.port or _closed_there(facts, p) or (p.handler == "httpGet" and p.scheme.upper() != "HTTPS")
         )
-        and not (facts.listening and str(p.port) == insecure)  # 1.19 and older: it is there and answers
+        and not (facts.listening and p.port == integer(insecure))  # 1.19 and older: it is there and answers
         and not _outlived(facts)
     )
 

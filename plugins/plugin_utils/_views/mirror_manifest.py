@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
-import yaml
-
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mirror_pods import MirrorPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import dump_yaml, load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.config_diff import parsed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.setting_lines import Line, said_in
 
@@ -53,7 +51,7 @@ def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
     for line in said_in(text, "manifest"):
         written.setdefault(tuple(filter(None, line.path)), set()).add(line.value)
     whole = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": stored["spec"]}
-    return yaml.safe_dump(_like(whole, parsed(text), (), written), sort_keys=False, width=1_000_000)
+    return dump_yaml(_like(whole, parsed(text), (), written))
 
 
 def _like(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> Any:
@@ -91,6 +89,6 @@ def with_command(text: str, command: tuple[str, ...]) -> str:
         return ""
     numbers = {line.number for line in flags}
     rows = [row for number, row in enumerate(text.split("\n"), 1) if number not in numbers]
-    words = yaml.safe_dump(list(command[1:]), width=1_000_000).splitlines()
+    words = dump_yaml(list(command[1:])).splitlines()
     rows[flags[0].number - 1 : flags[0].number - 1] = [flags[0].lead + word.removeprefix("- ") for word in words]
     return "\n".join(rows)

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import (
     Defaults,
@@ -22,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_def
     of_kubeadm,
     pairs_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import boolean
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 __all__ = ["ADMINS", "doubt", "expected", "undecided"]
@@ -58,11 +60,10 @@ def doubt(minor: int, facts: RbacFacts, cluster: Cluster) -> str:
         return "kube-apiserver has not told its version"
     if is_too_new(minor):
         return "the defaults of this exact version are unknown"
-    flags = {f.removeprefix("--") for m in cluster.masters if m.apiserver is not None for f in m.apiserver.flags}
-    gates = (
-        f.startswith("emulated-version=") or (f.startswith("feature-gates=") and "false" in f.lower()) for f in flags
-    )
-    return "feature gates are set" if any(gates) else ""
+    flags = [m.apiserver.flags for m in cluster.masters if m.apiserver is not None]
+    gates = (gate for each in flags for gate in flag_value(each, "feature-gates").split(","))
+    is_one_off = any(boolean(gate.partition("=")[2].strip()) is False for gate in gates)
+    return "feature gates are set" if is_one_off or any(flag_value(each, "emulated-version") for each in flags) else ""
 
 
 def expected(minor: int, facts: RbacFacts, cluster: Cluster) -> Defaults:

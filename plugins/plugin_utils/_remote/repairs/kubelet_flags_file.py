@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.shared_keys import fetched
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_flags_file import adapted
@@ -26,6 +27,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
             raise StepRefused("no_source", f"{path} of {peer} cannot be used, because {no.reason}") from None
     if len(texts) > 1:
         raise StepRefused("no_source", f"{path} differs between {', '.join(peers)}: copy the right one manually")
+    content = texts.pop()
+    need_named(work, path, content, peers[0])
     yield work.outcome(
-        work.pipe("kubelet_lib.sh kubelet_flags_file.sh", {"path": path, "content": texts.pop()}), step.title
+        work.pipe("kubelet_lib.sh kubelet_flags_file.sh", {"path": path, "content": content}), step.title
     )

@@ -15,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
     pod_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.manifests import for_this_node
@@ -31,6 +32,8 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """etcd comes last: what it refuses must not keep the others from being restored."""
     for each in sorted(step.args["manifests"], key=lambda m: m["component"] == "etcd"):
         content, source = (_of_peers(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
+        if each["peer"]:
+            need_named(work, each["path"], content, each["peer"])
         args = {
             "size": each["size"],
             "path": each["path"],

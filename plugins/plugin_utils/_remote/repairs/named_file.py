@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
@@ -15,6 +16,8 @@ __all__ = ["apply"]
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """All sources are known before the first is copied. The kubelet would wait for minutes before it tried again."""
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
+    for source in sources:
+        need_named_by(work, source, step.args["paths"], source.path in step.args["secret"])
     for source in sources:
         how = {name: source.path in step.args[name] for name in ("secret", "cut")}
         yield copied(work, source, source.path, step.title, **how)

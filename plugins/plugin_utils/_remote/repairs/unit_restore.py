@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named, need_named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied, read, written
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.node_rebuild import PUT
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
@@ -18,6 +19,10 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """They are encrypted on the way, because a drop-in may have the password of a proxy."""
     texts = {path: own for path in step.args.get("local", ()) if (own := _adapted(work, path, step.args["swaps"]))}
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"] if path not in texts]
+    for source in sources:
+        need_named_by(work, source, step.args["paths"], secret=True)
+    for path, (peer, text) in texts.items():
+        need_named(work, path, text, peer, step.args["paths"])
     if step.args.get("held"):  # with its settings, it would start on a directory that may be empty
         yield work.outcome(work.pipe(PUT, {"do": "hold", "held": step.args["held"]}), step.title)
     if step.args["useless"]:  # first: with whole files, the next run would not know that it runs without its flags

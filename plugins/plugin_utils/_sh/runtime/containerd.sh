@@ -3,9 +3,9 @@
 # Optional: socket
 
 # ctr does not read the configuration of the CRI plugin.
-CONTAINERD_SNAPSHOTTER=$(sed -n "s/^[[:space:]]*snapshotter *= *[\"']\([a-z][a-z-]*\).*/\1/p" \
-  /etc/containerd/config.toml 2>/dev/null | head -n 1)
-export CONTAINERD_SNAPSHOTTER="${CONTAINERD_SNAPSHOTTER:-overlayfs}"
+kr_lookup "$(kr_toml /etc/containerd/config.toml)" plugins.io.containerd.cri.v1.images.snapshotter \
+  plugins.io.containerd.grpc.v1.cri.containerd.snapshotter plugins.cri.containerd.snapshotter
+export CONTAINERD_SNAPSHOTTER="${KR_PICK:-overlayfs}"
 KR_IN_KUBE_SYSTEM='labels."io.kubernetes.pod.namespace"=="kube-system"'
 
 # kr_ctr SECONDS ARGUMENT…: in the namespace of Kubernetes.

@@ -158,6 +158,14 @@ def test_a_lost_configuration_comes_from_peers_that_agree() -> None:
     assert found(registry.KINDS["runtime_config"].after(nodes[0], steps[0].args), *nodes[1:]) == []
 
 
+def test_the_runtime_of_a_gpu_worker_is_not_given_to_a_control_plane_node() -> None:
+    other = replace(FINE, config=replace(CONFIG, content='default_runtime_name = "nvidia"\n'), config_sha256="other")
+    nodes = (node(replace(lost(), answers=False, active="failed"), "m1", "masters"), node(other, "w2"))
+    steps, refusals = plan(Cluster(nodes, NOW), tuple(found(*nodes)))
+    assert "runtime_config" not in [step.kind for step in steps]
+    assert "uses nvidia" in refusals[0].reason
+
+
 def test_a_configuration_for_other_hardware_is_not_copied_to_a_node_that_works() -> None:
     special = 'default_runtime_name = "nvidia"\nBinaryName = "/usr/bin/nvidia-container-runtime"\n'
     other = replace(FINE, config=replace(CONFIG, content=special), config_sha256="other")

@@ -1,0 +1,37 @@
+"""Keeps a file of another node off a node that lacks what the file names."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import Source, completed, read
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in
+
+__all__ = ["missing_on", "need_named", "need_named_by"]
+
+
+def missing_on(work: StepBase, names: list[str], host: str = "") -> list[str]:
+    """Return the paths and programs that the host lacks. Raise AnsibleError if it does not answer."""
+    if not names:
+        return []
+    answer = work.pipe("named.sh", {"named": names}, 60, at=host)
+    completed(work, answer)
+    return [name for name in names if f", {name}, " in f", {answer.values.get('missing', '')}, "]
+
+
+def need_named(work: StepBase, path: str, text: str, peer: str, coming: Collection[str] = ()) -> None:
+    """Refuse if the text names something that the peer has and this node lacks.
+
+    coming: the files that the same step writes.
+    """
+    missing = missing_on(work, [name for name in named_in(text) if name not in coming])
+    if needed := sorted(set(missing) - set(missing_on(work, missing, peer))):
+        completed(work, work.pipe("named.sh", {"named": needed, "path": path, "peer": peer}, 60))
+
+
+def need_named_by(work: StepBase, source: Source, coming: Collection[str], secret: bool) -> None:
+    """Do the same for a file that is copied as it is. A file from the backup is the node's own."""
+    if source.host != BACKUP:
+        need_named(work, source.path, read(work, source.path, source.host, secret), source.host, coming)
