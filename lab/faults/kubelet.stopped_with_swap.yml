@@ -1,6 +1,6 @@
 says: |
-  The node may swap: its kubelet has failSwapOn: False, as Kubespray writes it. Somebody has stopped the kubelet. Swap is
-  not the cause.
+  The node may swap: its kubelet has failSwapOn: False, as Kubespray writes it. Somebody has stopped the kubelet.
+  Swap is not the cause.
 nodes: [w1]
 steps:
   - sh: |

@@ -18,7 +18,7 @@ kr_containerd_listens() {
   kr_pick "$kr_t" address
   [ "$KR_PICK" != "$KR_SOCKET" ] || return 0
   kr_pick "$kr_t" config /etc/containerd/config.toml
-  grep -qsF "\"$KR_SOCKET\"" "$KR_PICK"
+  grep -qsF -e "\"$KR_SOCKET\"" -e "'$KR_SOCKET'" "$KR_PICK"
 }
 
 # kr_shim_unit: into KR_SHIM the unit of cri-dockerd, which its packages name differently; "?" if
@@ -132,7 +132,7 @@ kr_systemd_unit() {
 kr_crio_listens() {
   kr_pick "$(kr_unit crio)" listen
   [ "$KR_PICK" != "$KR_SOCKET" ] || return 0
-  grep -qsF "\"$KR_SOCKET\"" /etc/crio/crio.conf /etc/crio/crio.conf.d/*
+  grep -qsF -e "\"$KR_SOCKET\"" -e "'$KR_SOCKET'" /etc/crio/crio.conf /etc/crio/crio.conf.d/*
 }
 
 # kr_own_pid /proc/PID: a process of the node itself, not one of a container (a vcluster is k3s, too).

@@ -70,7 +70,7 @@ def _programs(text: str) -> Iterator[str]:
 
 
 def _volumes(text: str) -> Iterator[str]:
-    """Yield the host paths without which the kubelet does not start the pod. Raise ManifestUnreadable for other files."""
+    """Yield the host paths that the pod needs to start. Raise ManifestUnreadable for other files."""
     pod = pod_of(text)
     of_flags = paths_of(pod)
     for volume in pod["spec"].get("volumes") or ():
