@@ -11,3 +11,4 @@ bugfixes:
   - etcd - a salvage replaces a value that does not parse with its copy in the log, or lists it as a loss.
   - etcd - a salvage reports the losses behind the end of a write-ahead log that is cut off.
   - etcd - a snapshot without a checksum is examined for damage before it replaces the data of a running cluster.
+  - etcd - the zeros in the bitmap of Service addresses no longer make a whole database or snapshot look damaged.

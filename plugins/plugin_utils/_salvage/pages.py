@@ -41,6 +41,8 @@ _SIZES = (4096, 8192, 16384, 32768, 65536)
 _LARGEST = 1 << 26  # bytes of a node: a few values of the largest size that etcd takes
 _SMALL = 1 << 18  # bytes of a node of the other buckets
 _SECTOR = 512
+# These values are mostly zeros, and kube-apiserver rebuilds them from the Services.
+_BITMAPS = (b"/ranges/serviceips", b"/ranges/secondaryserviceips", b"/ranges/servicenodeports")
 
 
 class Version(NamedTuple):
@@ -210,7 +212,8 @@ def _version(data: bytes, start: int, middle: int, end: int, base: int) -> Versi
             return None
         if place[17:]:
             return Version(place, key, None)
-        if number(message, 3) != revision_of(place) or _has_hole(data, begin, stop, base):
+        is_bitmap = key.endswith(_BITMAPS)
+        if number(message, 3) != revision_of(place) or (not is_bitmap and _has_hole(data, begin, stop, base)):
             return None
         value = Value(base + begin, stop - begin, zlib.crc32(memoryview(data)[begin:stop]))
         return Version(place, key, value, number(message, 4), number(message, 6))

@@ -110,3 +110,9 @@ def test_garbage_from_the_first_block_on_is_not_taken_for_a_missing_key():
     assert 20 < -data.index(value[:32]) % 4096 <= 32
     found = examine(files_of(data), Keys({("aesgcm", ""): bytes(32)})).summary()
     assert (found.objects, len(found.lost), found.unread) == (1, 1, 0)
+
+
+def test_the_bitmap_of_service_addresses_may_have_pages_of_zeros():
+    bitmap = b"k8s\0" + coded(2, coded(1, b"") + coded(2, b"10.96.0.0/12") + coded(3, b"\1" + bytes(90_000) + b"\1"))
+    found = examine(files_of(database((b"/registry/ranges/serviceips", bitmap), (POD, as_json("pod"))))).summary()
+    assert (found.is_damaged, found.objects) == (False, 2)
