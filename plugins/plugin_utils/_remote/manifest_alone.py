@@ -134,7 +134,7 @@ def _configuration(records: list[bytes]) -> dict[str, Any]:
     for record in records:
         if entry := _ENTRY.search(record):
             length = sum((byte & 0x7F) << 7 * at for at, byte in enumerate(entry[1]))
-            config: dict[str, Any] = load_yaml(record[entry.end() :][:length])
+            config: dict[str, Any] = load_yaml(record[entry.end() :][:length].decode(errors="replace"))
             return config
     raise StepRefused(
         "no_source", "etcd has no readable kubeadm-config: create the manifest with kubeadm init phase control-plane"
