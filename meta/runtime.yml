@@ -29,6 +29,7 @@ plugin_routing:
     container_remove: {redirect: kuberevive.cluster.step}
     controller_backoff_reset: {redirect: kuberevive.cluster.step}
     controller_restart: {redirect: kuberevive.cluster.step}
+    directory_restore: {redirect: kuberevive.cluster.step}
     disk_space: {redirect: kuberevive.cluster.step}
     encryption_config_sync: {redirect: kuberevive.cluster.step}
     encryption_rewrite: {redirect: kuberevive.cluster.step}

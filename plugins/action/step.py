@@ -6,13 +6,14 @@ from __future__ import annotations
 import importlib
 from collections.abc import Iterator
 from contextlib import suppress
+from datetime import datetime
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _remote
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.unplanned import repair, settings_of_task
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
@@ -62,6 +63,7 @@ class ActionModule(StepBase):
 
     def apply(self, step: Step) -> Iterator[Part]:
         """What cannot be undone may leave no trace in the node's journal, from which runs.yml and rollback.yml must list it."""
+        self._check_relied_on(step)
         is_due = registry.KINDS[self.KIND].undo.when == "never"
         for part in self._parts(step):
             if is_due and part.changed:
@@ -69,6 +71,17 @@ class ActionModule(StepBase):
                 with suppress(AnsibleError):  # what was changed must be reported in any case
                     self.pipe("journal.sh", {}, 20)
             yield part
+
+    def _check_relied_on(self, step: Step) -> None:
+        """Refuse unless the earlier steps have succeeded without which a component could not start again."""
+        if not (kinds := step.args.get("relies_on")):
+            return
+        since = datetime.fromisoformat(step.seen_at) if step.seen_at else None
+        # A step that has failed may have stopped the kubelet already.
+        states = ("done", "failed") if step.kind == "kubelet_start" else ("done",)
+        done = {each.kind for each in self.store.steps(since=since) if each.host == step.host and each.state in states}
+        if first := ", ".join(kind for kind in kinds if kind not in done):
+            raise StepRefused("no_restart", f"it may restart what could not start again: run {first} first")
 
     def _parts(self, step: Step) -> Iterator[Part]:
         """Pipe the kind's scripts, with the step's args; of several parts _remote/repairs/<kind>.py knows the order."""

@@ -179,6 +179,8 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
         first.setdefault((each.code, "any", ""), each.id)
         if each.host in masters:
             first.setdefault((each.code, "master", ""), each.id)
+        if each.code == "host.directory_lost":  # it explains all that a reset of its node would
+            first.setdefault(("kubelet.node_reset", "same", each.host), each.id)
     return first
 
 

@@ -11,10 +11,16 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine 
     check,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_directory import (
+    ca_key_holders,
+    has_lost_directory,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
+    briefly,
     is_half_rebuilt,
     lost_etcd_setup,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.start_needs import is_running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 __all__: list[str] = []
@@ -46,3 +52,28 @@ def _host_reset(node: Node, cluster: Cluster) -> Verdict:
     return Found(
         "critical", f"{node.name} was reset or installed again", ("it has no settings, certificate or data of etcd",)
     )
+
+
+@check(
+    "host.directory_lost",
+    on="masters",
+    layer="kubelet",
+    needs=("kubelet", "pki", "apiserver"),
+    explained_by=("host.mount_missing",),
+)
+def _directory_lost(node: Node, cluster: Cluster) -> Verdict:
+    """/etc/kubernetes of a control plane node was deleted, with its manifests, keys and kubeconfigs.
+
+    Repair: `directory_restore`, with consent. The keys then come from another node or a backup, or with `pki.new_keys`.
+    """
+    if not has_lost_directory(node):
+        return Ok()
+    holders, stored = ca_key_holders(cluster), node.history.stored if node.history is not None else None
+    where = "no node that could be read" if holders is None else briefly(holders) or "no node"
+    # Without a manifest, mirror pods are only read from that directory.
+    data = "; the data of etcd is still in /var/lib/etcd" if stored is not None and stored.pods else ""
+    summary = f"{node.layout.conf_dir} is gone{data}; the key of the CA is on {where}"
+    evidence = ["its manifests, certificates and kubeconfigs are missing"]
+    if is_running(node, "kubelet"):
+        evidence.append("do not restart the kubelet or the machine: the kubelet still runs, and could not start again")
+    return Found("critical", summary, tuple(evidence))

@@ -20,6 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look im
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_directory import has_lost_directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.peers import (
     candidates,
     peer_of,
@@ -127,7 +128,7 @@ def _complete(store: RunStore, ask: _Ask, cluster: Cluster, problems: frozenset[
             peers[component] = peer
     own = replace(own, peers=peers)
     master = node if node.is_master else next((m for m in cluster.masters if m.reachable and not m.distribution), None)
-    if master is not None and wants_stored(own):
+    if master is not None and (wants_stored(own) or has_lost_directory(node)):
         stored = _stored(store, ask, cluster, master.name)
         own = replace(own, stored=stored if master is node else replace(stored, pods={}))
     with store.locked(f"look-{host}"):

@@ -45,9 +45,6 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
             consent = f" (consent: {refusal.consent})" if refusal.consent else ""
             return {"failed": True, "changed": False, "msg": f"refused: {refusal.reason}{consent}", **found}
         if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
-            if first := _needed_first(step, cluster.node(host), judgement):
-                why = f"it may restart the kubelet, which could not start again: run {', '.join(first)} first"
-                return {"failed": True, "changed": False, "msg": f"refused: {why}", **found}
             try:
                 return {**_apply(work, step, cluster.node(host), judgement, task_vars), **found}
             finally:
@@ -62,15 +59,6 @@ def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any
     return {**settings_of(work._templar, task_vars), **options}
 
 
-def _needed_first(step: Step, node: Node, judgement: Judgement) -> list[str]:
-    """Earlier steps that the plan relies on: they repair the files of a kubelet that still runs."""
-    if KINDS[step.kind].then or node.kubelet is None or not node.kubelet.running:
-        return []
-    critical = {f.repair for f in judgement.critical if f.host == step.host}
-    earlier = judgement.steps[: judgement.steps.index(step)]
-    return [each.kind for each in earlier if each.host == step.host and each.kind in critical and KINDS[each.kind].then]
-
-
 def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
     """The step, and the start of what it has stopped, also after a failure. What was down before is not started."""
     result, then = work.do(step, task_vars), KINDS[step.kind].then
@@ -78,11 +66,9 @@ def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_va
     start = next((each for each in here if each.kind == then), None)
     if start is None or "refused" in result or node.kubelet is None or not node.kubelet.running:
         return result
-    if first := [each.kind for each in here if KINDS[each.kind].then == then]:
-        return {
-            **result,
-            "warnings": [f"the kubelet of {step.host} stays stopped: run {', '.join(first)}, then {then}"],
-        }
+    if step.args.get("keeps_kubelet"):
+        rest = ", ".join(each.kind for each in here if KINDS[each.kind].then == then)
+        return {**result, "warnings": [f"the kubelet of {step.host} was not restarted: run {rest}, too"]}
     work.KIND, work.LIMIT = then, KINDS[then].limit
     with work.store.locked(f"alone-{then}"):
         started = work.do(start, task_vars)

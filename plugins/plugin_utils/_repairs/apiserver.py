@@ -10,7 +10,6 @@ from urllib.parse import urlsplit
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Served
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_start import unheld
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import (
@@ -24,13 +23,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.regist
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import unit_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import is_rejected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import last_keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_exit import needed_to_start
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.kubelet_flags_file import has_damaged_flags
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import is_renamed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving import is_serving
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import expected
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.shared_keys import has_not_loaded, with_loaded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.start_needs import lacks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__ = [
     "asking_args",
@@ -161,20 +158,9 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
 
 def urging_args(node: Node, cluster: Cluster) -> dict[str, str]:
     """For kr_urge_kubelet: the kubelet may be restarted if it runs and can start again. It then starts etcd, too."""
-    is_running = node.kubelet is not None and node.kubelet.running
-    return {"may_reset": "yes" if is_running and not (unheld(node, cluster) or _restart_needs(node, cluster)) else ""}
-
-
-def _restart_needs(node: Node, cluster: Cluster) -> list[str]:
-    """The repairs without which a running kubelet would not start again as the same node. Some only matter at its start."""
-    kubelet = facts_of(node, KubeletFacts)
-    at_start = {
-        "swap_off": node.host is not None and node.host.active_swaps and kubelet.fail_swap_on,
-        "host_name": is_renamed(kubelet),
-        "kubelet_flags_file": has_damaged_flags(node, cluster),
-        "its drop-in 10-kubeadm.conf": kubelet.standalone,
-    }
-    return [*needed_to_start(node, cluster), *(name for name, is_needed in at_start.items() if is_needed)]
+    is_running = node.kubelet is not None and node.kubelet.running and not node.kubelet.standalone
+    may_reset = is_running and not unheld(node, cluster) and not lacks(node, cluster, "kubelet")
+    return {"may_reset": "yes" if may_reset else ""}
 
 
 def _started(node: Node, component: str) -> int:
@@ -238,8 +224,6 @@ def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
     if node.kubelet is not None and not node.kubelet.running:
         raise Refuse("the kubelet is not running; its start resets CrashLoopBackOff anyway")
-    if node.kubelet is not None and (first := _restart_needs(node, cluster)):
-        raise Refuse(f"the kubelet could not start again before {' and '.join(first)} is applied", later=True)
     return Planned(
         "restart the kubelet to reset CrashLoopBackOff",
         {

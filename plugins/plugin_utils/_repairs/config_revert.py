@@ -42,6 +42,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_add
     moves_to,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_names import may_be_taken, reported_names
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.start_needs import is_running
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import upgraded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, once
 
@@ -167,8 +168,18 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if CONSENT not in cluster.allow:
         diff = tuple(line for each in components for line in _diff(cluster, node, each))
         raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff)
-    args = {"components": [_args(node, cluster, each) for each in due], "unheld": waits_for}
+    parts = [{**_args(node, cluster, each), "suspected": _suspected(node, cluster, each, findings)} for each in due]
+    args = {"components": parts, "unheld": waits_for}
     return Planned(_title(cluster, node, due), args, CONSENT, phase)
+
+
+def _suspected(node: Node, cluster: Cluster, component: str, findings: tuple[Finding, ...]) -> dict[str, str]:
+    """Return code and cause of the findings by which the change is judged; none if the component's start proves it."""
+    # A member without a quorum keeps its finding until the other members are repaired, too.
+    if not is_running(node, component) or (component == "etcd" and not (node.etcd and node.etcd.linearizable)):
+        return {}
+    own = (each for each in findings if component in _components(each, cluster))
+    return {each.code: each.cause for each in own if each.code != "node.canary_failed"}  # no inspection runs a canary
 
 
 def _title(cluster: Cluster, node: Node, components: list[str]) -> str:
@@ -282,6 +293,7 @@ edit. It corrects the syntax or a spelling, mounts a file, takes back the flag o
 to a configuration that is known to work.
 
 The files are backed up. If the component does not come up and stay up, they are restored.
+So they are if the component was running before, and the findings stay for a minute.
 
 What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken back if a
 configuration that is known to work says so.

@@ -55,21 +55,28 @@ def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
     if why:
         raise Refuse(why)
     path = kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf
-    for peer in _peers(node, _with_kubeconfig(cluster)):
-        donor = _kubeconfig_of(cluster, peer.name)
-        server = _server(node, peer, donor.server if donor else "", cluster)
-        if server and donor and donor.authority:
+    for source, server, authority in _cluster_entries(node, cluster):
+        if server and authority:
             args = {
                 "path": path,
                 "server": server,
-                "ca_data": donor.authority,
+                "ca_data": authority,
                 "ca_file": kubelet.ca.path if kubelet.ca else "",
                 "node_name": name,
                 "pem": kubelet.current_pem,
                 "may_replace": CONSENT in cluster.allow,
             }
-            return Planned(f"recreate {path} with the server and CA of {peer.name} and this node's certificate", args)
+            return Planned(f"recreate {path} with the server and CA of {source} and this node's certificate", args)
     raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
+
+
+def _cluster_entries(node: Node, cluster: Cluster) -> Iterator[tuple[str, str, str]]:
+    """Yield source, server and CA of each peer's kubeconfig. The only node of a cluster has them in its own files."""
+    for peer in _peers(node, _with_kubeconfig(cluster)):
+        if donor := _kubeconfig_of(cluster, peer.name):
+            yield peer.name, _server(node, peer, donor.server, cluster), donor.authority
+    if len(cluster.nodes) == 1 and node.pki is not None:
+        yield from ((each.name, each.server, each.authority) for each in node.pki.certs if each.kind == "kubeconfig")
 
 
 def _peers(node: Node, donors: tuple[Node, ...]) -> Iterator[Node]:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.distributions import foreign
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.prerequisites import skipped
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.prerequisites import sifted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_split import wrong_cluster
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
@@ -47,8 +47,8 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
     )
     more, refused = _decide_all(cluster, _by_step(following))
     steps = sorted(steps + more, key=_rank)
-    left_out = skipped(cluster, findings, steps, refusals + refused)
-    return tuple(step for step in steps if step.id not in left_out), (*refusals, *refused, *left_out.values())
+    kept, skipped = sifted(cluster, findings, steps, refusals + refused)
+    return tuple(kept), (*refusals, *refused, *skipped)
 
 
 def rounds(steps: Iterable[Step]) -> list[list[str]]:

@@ -29,6 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_need
     missing_images,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import damaged_images
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.start_needs import lacks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import not_started
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.unfinished import OF_IMAGES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, facts_of
@@ -217,7 +218,9 @@ def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         names = briefly([f"{each.file.path} ({each.flag})" for each in secret])
         raise Refuse(f"{names} may contain a secret, which may be meant for another node only", COPY_SECRET)
     paths = list(dict.fromkeys(each.file.path for each in lost))
-    restart = bool(kubelet.needs.errors) and kubelet.healthy
+    # If the kubelet lacks more, the later step that repairs that restarts it.
+    can_start = all("named_file" in each.repairs for each in lacks(node, cluster, "kubelet"))
+    restart = bool(kubelet.needs.errors) and kubelet.healthy and can_start
     if restart:
         plan_own_start(node, cluster, ())
     args = {"paths": paths, "peers": donors(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
@@ -234,7 +237,7 @@ register(
     StepKind(
         "named_file",
         "kubelet",
-        60,
+        4,
         _plan_files,
         _effect_files,
         answers=("kubelet.named_file_missing",),

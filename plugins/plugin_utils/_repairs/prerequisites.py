@@ -1,36 +1,47 @@
-"""Which planned steps are skipped, because they could only fail after a long wait. Pure."""
+"""Which planned steps are skipped, because they could only fail after a long wait, or leave a node worse. Pure."""
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.restarts import secured
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.starting import exits, is_restarted_in_vain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Refusal, Step
 
-__all__ = ["skipped"]
+__all__ = ["sifted"]
 
 
-def skipped(
+def sifted(
     cluster: Cluster, findings: Collection[Finding], steps: Collection[Step], refusals: Collection[Refusal]
-) -> dict[str, Refusal]:
-    """By the id of each such step, the refusal that says why. steps: in the order of the run."""
+) -> tuple[list[Step], list[Refusal]]:
+    """Return the steps that can be applied, and a refusal for each of the others. steps: in the order of the run."""
     known = {finding.id: finding for finding in findings}
     refused = {(each.kind, each.host): each for each in refusals}
     # Where something has changed or will change first, a component may behave differently at its next start.
     changing = {host for __, host in (*cluster.predicted, *cluster.attempts)}
     planned: set[tuple[str, str]] = set()
-    found = {}
+    before: dict[str, list[Step]] = defaultdict(list)
+    after: dict[str, list[Step]] = defaultdict(list)
     for step in steps:
+        after[step.host].append(step)
+    kept, skipped = [], []
+    for step in steps:
+        after[step.host].pop(0)
         no = _without_prerequisite(step, cluster, known, planned, refused)
         if no is None and step.host not in changing:
             no = _in_vain(step, cluster)
-        if no is None:
+        decided = no or secured(step, cluster, before[step.host], after[step.host])
+        if isinstance(decided, Step):
             planned.add((step.kind, step.host))
             changing.add(step.host)
+            before[step.host].append(decided)
+            kept.append(decided)
         else:
-            found[step.id] = refused[step.kind, step.host] = no
-    return found
+            refused[step.kind, step.host] = decided
+            skipped.append(decided)
+    return kept, skipped
 
 
 def _without_prerequisite(

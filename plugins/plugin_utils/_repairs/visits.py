@@ -26,6 +26,7 @@ _CODES_OF = {
 _AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 _ALL_AFTER = {
     "etcd_quorum_restore": ("controllers",),
+    "directory_restore": registry.PHASES[1:],
     "keys_restore": _AFTER_KEYS,
     "keys_new": _AFTER_KEYS,
     "ca_renew": _AFTER_KEYS,

@@ -46,6 +46,7 @@ _ADVICE = {
     "host.unreachable": Advice("check from its console that it runs and accepts SSH", "systemctl status sshd"),
     "host.distribution": Advice("use the tools of its own distribution", "systemctl list-units --state=failed"),
     "host.named_twice": Advice("keep only one name of this machine in the inventory", "cat /etc/machine-id"),
+    "host.directory_lost": Advice("put the directory back from a backup", "ls -lR /etc/kubernetes"),
     "host.clock_wrong": Advice("set the clock, and start its time service", "timedatectl"),
     "host.readonly_root": Advice("check the disk, and reboot with fsck", _KERNEL),
     "host.filesystem_corrupted": Advice("run fsck from a rescue system", _KERNEL),
@@ -60,6 +61,9 @@ _ADVICE = {
     "runtime.image_": Advice("pull or import the image that is named above", "crictl images"),
     "pki.": Advice(
         "restore the file that is named above from a backup, or get a new one from its issuer", _CERTIFICATES
+    ),
+    "pki.kubeconfig_is_directory": Advice(
+        "let the pod mount admin.conf, and remove the directory", "grep -rn super-admin.conf /etc/kubernetes/manifests"
     ),
     "kubelet.": Advice(_LOG),
     "kubelet.node_reset": Advice(

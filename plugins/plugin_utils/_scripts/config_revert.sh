@@ -26,7 +26,9 @@ kr_each_file() {
 
 kr_remember() {
   [ "$(kr_sha256 2>/dev/null <"$1")" = "$2" ] || kr_refuse changed "$1 was changed after it was inspected: run again"
-  KR_OWN=$KR_OWN$(kr_content "$1")$NL KR_RIGHTS=$KR_RIGHTS$(stat -L -c '%a %u:%g' "$1")$NL
+  kr_model=$1
+  [ -e "$1" ] || kr_model=$(kr_kept "$1") # this run has removed the file, and takes that back
+  KR_OWN=$KR_OWN$(kr_content "$1")$NL KR_RIGHTS=$KR_RIGHTS$(stat -L -c '%a %u:%g' "$kr_model")$NL
 }
 
 kr_back_up_one() { kr_backup "$1"; }
@@ -37,7 +39,10 @@ kr_give_content() {
   if [ "$2" = none ]; then rm -f "$1" && kr_wrote "$1"; return; fi
   kr_rights=$(kr_nth "$KR_RIGHTS" "$kr_number") kr_how=kr_put
   [ -n "$KR_ARG_UNIT" ] || kr_how=kr_put_manifest
-  printf %s "${2#=}" | base64 -d | "$kr_how" "$1" "${kr_rights% *}" "${kr_rights#* }"
+  printf %s "${2#=}" | base64 -d | "$kr_how" "$1" "${kr_rights% *}" "${kr_rights#* }" || return
+  # A file that is as it was gets its time back, or the next run would take it for a recent edit.
+  kr_model=$(kr_kept "$(readlink -f "$1")" || kr_kept "$1") || return 0
+  [ "$(kr_content "$kr_model")" != "$2" ] || touch -r "$kr_model" "$1"
 }
 
 kr_systemctl() { kr_limit 60 systemctl "$@" >/dev/null 2>&1; }

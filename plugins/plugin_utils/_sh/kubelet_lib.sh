@@ -1,8 +1,11 @@
 # shellcheck shell=sh
 # What several repairs of the kubelet share. The text itself comes in on stdin, so every command here gets another one.
+# Optional: keeps_kubelet
 
 # kr_stop_kubelet: before its files change, so that a run cut short leaves it down (and found), not running on old ones.
+# With KR_ARG_KEEPS_KUBELET it could not start again yet, and the step that repairs the last of its files stops it.
 kr_stop_kubelet() {
+  [ -z "${KR_ARG_KEEPS_KUBELET:-}" ] || return 0
   kr_limit 60 systemctl stop kubelet.service </dev/null >/dev/null 2>&1 ||
     kr_fail "kubelet.service could not be stopped"
 }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import os
 import shlex
 
 import pytest
@@ -81,3 +82,12 @@ def test_refusals_change_nothing(machine, code, args):
     assert run(machine, "good\n", **args).refused[0] == code
     assert state(machine) == ("bad\n", 0o640)
     assert not (machine.root / "calls").exists()
+
+
+@pytest.mark.parametrize("way", ["good\n", None])
+def test_a_change_is_taken_back_with_the_mode_and_the_time_of_the_file(machine, way):
+    machine.program("systemctl", "echo active")
+    os.utime(machine.root / "config", (1000, 1000))
+    assert run(machine, way, process="echo 7").done
+    assert run(machine, "bad\n", process="echo 7", sums=hashlib.sha256(way.encode()).hexdigest() if way else "").done
+    assert (*state(machine), int((machine.root / "config").stat().st_mtime)) == ("bad\n", 0o640, 1000)

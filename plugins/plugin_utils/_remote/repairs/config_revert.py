@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import base64
 import hashlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read_bytes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.trial import has_helped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import NotApplicable, applied
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -18,21 +19,51 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 _SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
+# By path; None: there is no such file.
+_Texts = Mapping[str, str | None]
 
 
 def apply(work: StepBase, step: Step) -> Iterator[Part]:
     """One component after the other."""
     for each in step.args["components"]:
         texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
-        ways = _possible(each["ways"], texts)
-        args = {**each["node"], "paths": list(texts), "sums": list(each["sums"].values()), "ways": len(ways)}
-        for number, (way, new) in enumerate(ways, 1):
-            args[f"title_{number}"], args[f"port_{number}"] = way["title"], way["port"]
-            args[f"contents_{number}"] = [_encoded(text) for text in new.values()]
-            args[f"wal_{number}"] = _wal(each, new)
-        answer = work.pipe(_SCRIPTS, args)
-        taken = ways[int(answer.values["way"]) - 1][0]["diff"] if "way" in answer.values else ()
-        yield replace(work.outcome(answer, step.title), diff=tuple(taken))
+        yield _tried(work, step.title, each, texts)
+
+
+def _tried(work: StepBase, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
+    """Apply the first way that helps. If the component worked before, its start proves nothing: the findings decide."""
+    ways, lines = _possible(of["ways"], texts), list[str]()
+    while True:
+        answer = work.pipe(_SCRIPTS, _args(of, texts, ways))
+        part = replace(work.outcome(answer, title), lines=(*lines, *answer.lines))
+        if "way" not in answer.values:
+            return part
+        (way, new), *ways = ways[int(answer.values["way"]) - 1 :]
+        part = replace(part, diff=tuple(way["diff"]))
+        if not of["suspected"] or has_helped(work, of["suspected"]):
+            return part
+        why = f"that did not help against {' and '.join(of['suspected'])}"
+        back = work.pipe(_SCRIPTS, _args(of, new, [({"title": "take the change back", "port": ""}, texts)]))
+        if "way" not in back.values:
+            return replace(part, failed=f"{title}: {why}, and could not be taken back: {back.why}")
+        lines.append(f"{way['title']}: taken back")
+        if not ways:
+            return Part(False, tuple(lines), part.backup, f"{title}: {why}, so the files are as they were")
+
+
+def _args(of: Mapping[str, Any], texts: _Texts, ways: Sequence[tuple[Mapping[str, Any], _Texts]]) -> dict[str, Any]:
+    """Return the arguments with which the script tries these ways on files that have these texts now."""
+    sums = ["" if text is None else hashlib.sha256(_bytes(text)).hexdigest() for text in texts.values()]
+    args = {**of["node"], "paths": list(texts), "sums": sums, "ways": len(ways)}
+    for number, (way, new) in enumerate(ways, 1):
+        args[f"title_{number}"], args[f"port_{number}"] = way["title"], way["port"]
+        args[f"contents_{number}"] = [_encoded(text) for text in new.values()]
+        args[f"wal_{number}"] = _wal(of, new)
+    return args
+
+
+def _bytes(text: str) -> bytes:
+    return text.encode(errors="surrogateescape")
 
 
 def _as_inspected(work: StepBase, path: str, checksum: str) -> str:
@@ -60,7 +91,7 @@ def _possible(ways: list[dict[str, Any]], texts: dict[str, str]) -> list[tuple[d
 
 
 def _encoded(text: str | None) -> str:
-    return "none" if text is None else f"={base64.b64encode(text.encode(errors='surrogateescape')).decode()}"
+    return "none" if text is None else f"={base64.b64encode(_bytes(text)).decode()}"
 
 
 def _wal(of: Mapping[str, Any], texts: Mapping[str, str | None]) -> str:

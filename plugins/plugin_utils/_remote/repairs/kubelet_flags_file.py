@@ -30,5 +30,9 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     content = texts.pop()
     need_named(work, path, content, peers[0])
     yield work.outcome(
-        work.pipe("kubelet_lib.sh kubelet_flags_file.sh", {"path": path, "content": content}), step.title
+        work.pipe(
+            "kubelet_lib.sh kubelet_flags_file.sh",
+            {"path": path, "keeps_kubelet": step.args.get("keeps_kubelet"), "content": content},
+        ),
+        step.title,
     )

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from builders import work
 from builders.captured import captured, changed
 from builders.controller_nodes import (
     API,
@@ -25,7 +26,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki impo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Planned, Refuse, load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.restarts import secured
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import backoff
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Refusal, Step
 
 
 @pytest.mark.parametrize(
@@ -103,7 +106,7 @@ def test_no_backoff_is_ended_by_stopping_a_kubelet_for_good(can_start: bool) -> 
     load()
     kubelet = replace(parsed_kubelet(running=True), config_kind_ok=can_start)
     given = cluster(m1={"apiserver": held_back(), "kubelet": kubelet})
-    assert isinstance(tried(KINDS["kubelet_backoff_reset"].plan, given.node("m1"), given), Planned) is can_start
+    assert isinstance(secured(work.planned("kubelet_backoff_reset", {}), given, (), ()), Step) is can_start
     assert bool(restart_args(given.node("m1"), given, ("kube-apiserver",))["may_reset"]) is can_start
 
 
@@ -112,7 +115,7 @@ def test_no_backoff_is_ended_by_a_kubelet_that_would_be_another_node(change: dic
     load()
     healthy = captured("current", "healthy")
     given = changed(healthy, "m1", "kubelet", **change)
-    assert isinstance(tried(KINDS["kubelet_backoff_reset"].plan, given.node("m1"), given), Refuse)
+    assert isinstance(secured(work.planned("kubelet_backoff_reset", {}), given, (), ()), Refusal)
     assert [restart_args(c.node("m1"), c, ("kube-apiserver",))["may_reset"] for c in (healthy, given)] == ["yes", ""]
 
 

@@ -13,9 +13,11 @@ from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import ConfigFile, History, Peer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import problem_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import config_revert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 TABLE = '[plugins."io.containerd.cri.v1.images".registry]\n  password = "%s"\n'
 FIRST, SECOND = TABLE % "hunter2", TABLE % "hunter3"
@@ -65,6 +67,30 @@ def test_the_real_file_keeps_its_setting_and_its_secret():
     assert written(step, real) == whole() + FIRST
     with pytest.raises(StepRefused, match="was changed after it was inspected"):
         written(step, real + "# more\n")
+
+
+@pytest.mark.parametrize(("looks", "stays"), [("x--", True), ("xxx--", False), ("-x-x", False), ("xx--", True)])
+def test_a_change_on_a_suspicion_stays_only_if_its_finding_goes(monkeypatch, looks, stays):
+    """looks: x for each inspection that has the finding. The time is over after the third."""
+    files = [whole() + FIRST + SECOND]
+    (step,) = judgement(files[0], "config.revert").steps
+    assert step.args["components"][0]["suspected"] == {}, "its start proves the repair of a runtime that was down"
+    step.args["components"][0]["suspected"] = {"node.not_ready": ""}
+    del step.args["components"][0]["ways"][1:]
+    found = iter([Finding("node.not_ready", "w1", "critical", "")] * (each == "x") for each in looks)
+    monkeypatch.setattr(trial, "_findings", lambda work: next(found))
+    monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt() and attempt() and attempt())
+
+    def node(script, args, host):
+        if script == "file_copy":
+            return f"@value piece {base64.b64encode(files[-1].encode()).decode()}\n@done\n"
+        assert args["sums"] == [hashlib.sha256(files[-1].encode()).hexdigest()]
+        files.append(base64.b64decode(args["contents_1"][0][1:]).decode())
+        return "@value way 1\n@changed\n@done\n"
+
+    (part,) = config_revert.apply(Work(node, "w1"), step)
+    assert (part.changed, "did not help" in part.failed) == (stays, not stays)
+    assert files[-1] == (whole() + FIRST if stays else files[0])
 
 
 def test_a_file_that_was_cut_off_is_restored_unasked():

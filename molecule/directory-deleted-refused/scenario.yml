@@ -1,0 +1,14 @@
+like: directory-deleted
+says: /etc/kubernetes of the only master was deleted. Without a backup or a consent, nothing is changed, and the kubelet keeps running.
+allow: []
+steps: {}
+also: []
+changes: []
+refuses:
+  host.directory_lost: should come from a backup
+  kubelet.kubeconfig_missing: keeps running
+shows: ["/etc/kubernetes is gone", "still in /var/lib/etcd", "the key of the CA is on no node", "pki.new_keys"]
+ends: refused
+prove:
+  - {at: m1, sh: "[ $(pidof kubelet) = $(cat /run/kubelet-before) ]"}
+everyday: false # only in make test-all: nothing is repaired
