@@ -39,7 +39,7 @@ _TABLE_OF_PLUGIN = re.compile(r"^\s*\[proxy_plugins\.[^\[]*", re.MULTILINE)
 def values_of(text: str, keys: str) -> list[str]:
     """Return the values of these keys at any depth of TOML, JSON, YAML, a unit or flags, even in a damaged file."""
     names = "|".join(keys.split())
-    setting = rf"""(?:(?<![\w/-])|(?<=--))(?:{names})["']?[ \t]*[=:][ \t]*(\[[^\]]*|{_WORD})"""
+    setting = rf"""(?:(?<![\w/-])|(?<=--))(?:{names})["']?[^\S\n]*[=:](?:\s*(?=")|[^\S\n]*)(\[[^\]]*|{_WORD})"""
     values = re.findall(setting, _COMMENT.sub("", text), re.IGNORECASE)
     words = (word for value in values for word in (value[1:].split(",") if value.startswith("[") else [value]))
     return [bare for word in words if (bare := word.strip().strip("\"'"))]

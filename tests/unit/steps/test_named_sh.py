@@ -41,6 +41,7 @@ spec:
             ["/f", "/k"],
         ),
         ("user:\n  client-key: /hook.key\n  client-key-data: /abc\n  token: /secret", ["/hook.key"]),
+        ('root =\xa0"/a"\n"data-root":\n  "/b"', ["/a", "/b"]),
         (POD, ["/run/kms.sock"]),
     ],
 )
