@@ -8,8 +8,10 @@ from builders.small_steps import Machine
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import repairs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.config_revert import _possible
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import hunks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in
 
 POD = """kind: Pod
@@ -81,6 +83,15 @@ def test_a_copy_is_refused_if_only_the_peer_has_the_program(shell, tmp_path, kin
     else:
         assert list(parts)
         assert written
+
+
+def test_a_correction_that_names_a_missing_program_is_not_tried():
+    texts = {"/c": 'BinaryName = "a\n'}
+    ways = [{"hunks": {"/c": hunks(texts["/c"], f'BinaryName = "{x}"\n')}, "removes": []} for x in ("gpu", "runc")]
+    work = Work(lambda *_: "@value missing gpu\n@done\n")
+    assert [way for way, _ in _possible(work, ways, texts)] == ways[1:]
+    with pytest.raises(StepRefused, match="names gpu"):
+        _possible(work, ways[:1], texts)
 
 
 @pytest.mark.needs("root")

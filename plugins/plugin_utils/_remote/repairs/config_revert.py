@@ -9,11 +9,13 @@ from dataclasses import replace
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import missing_on
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read_bytes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.trial import has_helped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import NotApplicable, applied
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
@@ -32,7 +34,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 
 def _tried(work: StepBase, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
     """Apply the first way that helps. If the component worked before, its start proves nothing: the findings decide."""
-    ways, lines = _possible(of["ways"], texts), list[str]()
+    ways, lines = _possible(work, of["ways"], texts), list[str]()
     while True:
         answer = work.pipe(_SCRIPTS, _args(of, texts, ways))
         part = replace(work.outcome(answer, title), lines=(*lines, *answer.lines))
@@ -75,18 +77,25 @@ def _as_inspected(work: StepBase, path: str, checksum: str) -> str:
     return data.decode(errors="surrogateescape")
 
 
-def _possible(ways: list[dict[str, Any]], texts: dict[str, str]) -> list[tuple[dict[str, Any], dict[str, str | None]]]:
+def _possible(
+    work: StepBase, ways: list[dict[str, Any]], texts: dict[str, str]
+) -> list[tuple[dict[str, Any], dict[str, str | None]]]:
     """Each way with the texts of all files; None: it removes the file. Refuses if none is left."""
-    found, why = [], ""
+    found, code, why = [], "secret", ""
     for way in ways:
         try:
             new = {path: applied(texts[path], hunks) for path, hunks in way["hunks"].items()}
         except NotApplicable as error:
             why = why or str(error)
+            continue
+        # A way may take its lines from another node.
+        added = {name for path, text in new.items() for name in named_in(text) if name not in texts[path]}
+        if missing := missing_on(work, sorted(added)):
+            code, why = "named_missing", f"the correction names {', '.join(missing)}, which this node does not have"
         else:
             found.append((way, {**texts, **new, **dict.fromkeys(way["removes"])}))
     if not found:
-        raise StepRefused("secret", f"{' and '.join(texts)}: {why}: change it manually")
+        raise StepRefused(code, f"{' and '.join(texts)}: {why}: change it manually")
     return found
 
 
