@@ -6,6 +6,9 @@ breaks:
   - {fault: host.reinstalled}
   - {fault: host.package_defaults}
   - {fault: host.noexec}
+finds:
+  kubelet.node_reset: [m1]
+  runtime.config_empty: [m1]
 shows: ["restored [^ ]*kuberevive-[0-9a-f]{12}-"]
 prove:
   - {at: m1, sh: "sha256sum -c /root/settings.sha256"}
