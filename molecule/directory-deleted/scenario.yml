@@ -16,5 +16,7 @@ also: [keys_new, ca_update, certs_renew, kubeconfig_refresh, kubelet_kubeconfig,
        kubelet_backoff_reset, controller_backoff_reset, controller_restart, component_restart, etcd_restart, pod_tokens,
        auth_config_reset, addon_follow] # --check cannot know what the manifests name
 changes: ["ConfigMap/*/kube-root-ca.crt"]
+prove:
+  - {at: m1, sh: "[ $(stat -c %a /etc/kubernetes/scheduler.conf) = 600 ]"} # the kubelet has made it first, empty and open
 undo: false # new keys are never undone
 everyday: false # only in make test-all: unit tests plan it

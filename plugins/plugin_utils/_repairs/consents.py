@@ -126,8 +126,8 @@ CONSENTS: dict[str, str] = {
         "other nodes of the same role"
     ),
     "kubelet.manifest_generated": (
-        "restore a lost manifest of the only control plane node from a backup, or let kubeadm generate it. What was changed since the "
-        "backup, or by hand, is not in it"
+        "restore a lost manifest from a backup or from its mirror pod, or let kubeadm generate it. What was changed "
+        "since the backup, or by hand, may not be in it"
     ),
     "kubelet.manifest_shadowed": (
         "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take effect for the first time"

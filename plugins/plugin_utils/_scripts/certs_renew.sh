@@ -161,7 +161,12 @@ kr_ask_for() {
   kr_value "request.$KR_NAME" "$(openssl req -in "$KR_WORK/new.csr" -outform DER | base64 | tr -d '\n')"
 }
 
-kr_mode() { stat -L -c %a "$1" 2>/dev/null | grep . || echo "$2"; }
+# kr_mode PATH DEFAULT: the kubelet makes an empty file with mode 644 where one that a pod mounts is missing.
+kr_mode() {
+  kr_has=$(stat -L -c %a "$1" 2>/dev/null) || kr_has=$2
+  [ -s "$1" ] || [ "$kr_has" != 644 ] || kr_has=$2
+  echo "$kr_has"
+}
 kr_owner() { stat -L -c %u:%g "$1" 2>/dev/null | grep . || echo 0:0; }
 
 kr_fresh_kubeconfig() {
