@@ -200,7 +200,8 @@ def _running(section: Section) -> KubeletFacts:
     unit = _unit(section)
     addresses = [parts for line in section.all("address") if len(parts := line.split()) > 1]
     needs = parse_needs(section)
-    of_etcd = {each.address for each in needs.listens_at if each.component == "etcd"}  # no member has a virtual IP
+    # Neither an etcd member nor a kubelet has a virtual IP.
+    bound = {each.address for each in needs.listens_at if each.component != "kube-apiserver"}
     return KubeletFacts(
         running=bool(section.value("pid")),
         healthz=section.value("healthz").strip(),
@@ -211,7 +212,7 @@ def _running(section: Section) -> KubeletFacts:
         healthz_at=section.value("healthz_at", "127.0.0.1:10248"),
         serving_at=section.value("serving_at", "127.0.0.1:10250"),
         addresses=tuple((parts[0], parts[1]) for parts in addresses),
-        floating=tuple(parts[1] for parts in addresses if "floating" in parts[2:] and parts[1] not in of_etcd),
+        floating=tuple(parts[1] for parts in addresses if "floating" in parts[2:] and parts[1] not in bound),
         addresses_cut=bool(section.value("addresses_cut")),
         hostname=section.value("hostname").strip().lower(),
         unreached=unreached(section),

@@ -43,7 +43,8 @@ kr_kubelet_settings() {
 # kr_kubelet_addresses: of this node, interface and address. Those of Services are no node's: kube-proxy and the like
 # put each of them, hundreds, on an interface of their own. A truncated list, or ip not finishing in
 # time, is reported. After one that looks like a virtual IP (keepalived, kube-vip), which may move to another node:
-# "floating" (secondary, deprecated, or of one address beside a network).
+# "floating". That is one that is secondary, deprecated or on an interface of VRRP, and a static /32 beside the own
+# address of its interface, or on lo while another interface has an address of the node.
 kr_kubelet_addresses() {
   kr_have ip || return 0
   { kr_limit 2 ip -o addr show 2>/dev/null || echo cut; } | awk -v most=400 '
@@ -52,9 +53,11 @@ kr_kubelet_addresses() {
     n == most { cut = 1; next }
     {
       on[++n] = $2; at[n] = $4; sub(/\/.*/, "", at[n])
-      if (/ scope global.* (secondary|deprecated) /) moves[n] = 1
-      else if ($3 == "inet" && $4 ~ /\/32$/) alone[n] = 1
-      else if ($3 == "inet") beside[$2] = 1
+      if (/ scope global.* (secondary|deprecated) / || $2 ~ /^vrrp/) { moves[n] = 1; next }
+      if ($3 != "inet") next
+      if ($4 !~ /\/32$/ || / dynamic /) beside[$2] = 1
+      else { alone[n] = 1; if (singles[$2]++) moves[n] = 1 }
+      if ($2 !~ /^(lo$|cni|cbr|docker|flannel|cali|tunl|vxlan|cilium)/) beside["lo"] = 1
     }
     END {
       for (i = 1; i <= n; i++) {

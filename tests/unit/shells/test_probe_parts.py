@@ -38,6 +38,9 @@ def test_addresses_of_services_are_not_the_nodes_and_a_cut_list_says_so(
 
 
 FLOATING = (
+    (line("lo", "10.0.0.102/32"), True),  # kube-vip with BGP
+    (line("vrrp.51", "10.0.0.103/24"), True),  # keepalived with use_vmac
+    (line("tunl0", "10.244.0.1/32"), False),  # Calico
     (line("eth0", "10.0.0.100/32"), True),  # kube-vip, keepalived
     (line("eth0", "10.0.0.101/24", "secondary "), True),  # keepalived with the network's own mask
     (line("eth0", "fd00::100/128", "deprecated nodad "), True),  # keepalived
@@ -370,3 +373,18 @@ def test_a_last_line_without_its_end_is_told_so(shell: list[str], tmp_path: Path
     path.write_text(f"kind: KubeletConfiguration\nrotateCertificates: true{end}")
     reported = probe_section(shell, f"kr_guarded {path} config; kr_stats")
     assert reported.file(str(path)).content == path.read_text()
+
+
+@pytest.mark.parametrize(
+    ("shown", "floating"),
+    [
+        ([("eth0", "10.0.0.5/32"), ("eth0", "10.0.0.100/32")], [False, True]),
+        ([("eth0", "10.0.0.100/32"), ("eth0", "10.0.0.5/32", "dynamic ")], [True, False]),
+        ([("lo", "10.0.0.100/32"), ("eth0", "10.0.0.5/32")], [True, False]),
+        ([("lo", "10.0.0.5/32"), ("lo", "10.0.0.100/32"), ("cni0", "10.244.0.1/24")], [False, True, False]),
+    ],
+)
+def test_a_node_without_a_network_keeps_one_address_as_its_own(shell, tmp_path, shown, floating):
+    (tmp_path / "shown").write_text("".join(f"{line(*each)}\n" for each in shown))
+    reported = probe_section(shell, "kr_kubelet_addresses", tool(tmp_path / "bin", "ip", f"cat {tmp_path}/shown"))
+    assert [each.endswith(" floating") for each in reported.all("address")] == floating
