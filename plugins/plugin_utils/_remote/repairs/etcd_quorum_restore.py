@@ -42,7 +42,7 @@ _RESTORE = (
 )
 RESTART_CLIENTS = (
     "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
-    "Ready: kubectl -n kube-system rollout restart daemonset,deployment (and in the namespace of the network plugin, if it has its own)"
+    "Ready: kubectl -n kube-system rollout restart daemonset/kube-proxy deployment/coredns (then the network plugin)"
 )
 _LIMIT = 1800  # seconds: the data is copied
 

@@ -147,7 +147,7 @@ def test_who_may_wait_for_lost_changes_is_named_where_the_revision_was_not_raise
     answer = Answer(0, "@value bumped yes\n@done" if bumped else "@done", "")
     monkeypatch.setattr(work, "pipe", lambda *args, **more: answer)
     lines = [line for part in apply(work, restore(has_quorum=False)) for line in part.lines]
-    assert any("rollout restart daemonset,deployment" in line for line in lines) is not bumped
+    assert any("rollout restart daemonset/kube-proxy" in line for line in lines) is not bumped
 
 
 def test_the_source_is_visited_first_even_if_its_own_member_is_lost() -> None:
