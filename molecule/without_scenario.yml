@@ -81,7 +81,6 @@
     - host.ipv6_forward_off
 - reason: They appear between the steps of a run, so the scenarios of a rebuild, a move and new keys pass through them.
   codes:
-    - addon.change_unfinished
     - etcd.address_outdated
     - host.rebuild_unfinished
     - kubelet.address_outdated

@@ -21,6 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import RENEW_WITHIN
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW, TO_OLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import MAX_SKEW
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_choice import REPLACE_PODS
 from scenarios.story import all_stories
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -117,7 +118,7 @@ def test_a_repair_that_the_catalogue_names_answers_that_finding() -> None:
 def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_asked_for() -> None:
     asked = {case.consent for kind in registry.KINDS.values() for case in kind.cases} - {""}
     asked |= {name for path in (PLUGINS / "plugin_utils").rglob("*.py") for name in _looked_up(path)}
-    asked |= {TO_NEW, TO_OLD}  # constants that other files ask for
+    asked |= {REPLACE_PODS, TO_NEW, TO_OLD}  # constants that other files ask for
     assert asked ^ set(CONSENTS) == set()
 
 
