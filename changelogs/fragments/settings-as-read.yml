@@ -1,3 +1,4 @@
+---
 bugfixes:
   - >-
     settings - booleans and numbers are read in every spelling that YAML and Go flags allow. Swap stays on a node with
