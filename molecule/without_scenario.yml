@@ -15,6 +15,7 @@
     - etcd.start_overdue
     - etcd.start_unsafe
     - kubelet.bootstrap_kubeconfig_missing
+    - kubelet.endpoint_unreachable
     - node.canary_failed
     - pki.tokens_rejected
     - runtime.down

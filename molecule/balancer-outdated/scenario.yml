@@ -10,11 +10,11 @@ breaks:
 settle: 70
 allow: [config.revert]
 finds:
-  kubelet.endpoint_unreachable: [w1]
+  node.not_ready: [w1]
   pki.kubeconfig_is_directory: [m1]
 evidence:
   pki.kubeconfig_is_directory: admin.conf instead
-follows: ["node.*", "addon.*"]
+follows: ["addon.*"]
 steps:
   config_revert: [w1]
 fails:

@@ -147,7 +147,7 @@ def _open_keys(section: Section, certs: list[Cert]) -> tuple[OpenKey, ...]:
     return tuple(
         OpenKey(path, mode, owner, group, tuple(" ".join(each.split()) for each in readers.split(",") if each.strip()))
         for path, mode, owner, group, readers in (row for row in rows if len(row) == 5)
-        if path not in bare
+        if path not in bare and section.file(path).state != "not_a_file"
     )
 
 
