@@ -54,7 +54,7 @@ narrow() { # what is wider than 120 columns, with its file and line
 }
 
 of_nodes=("$plugin_utils"/{_look,_sh,_sh/runtime,_scripts}/*.sh)
-sections=(../_sh/{process,kubeconfig,configs,unit_log,api,reclaimable,list,rows,etcd_files}.sh) of_steps=()
+sections=(../_sh/{redact,process,kubeconfig,configs,unit_log,api,reclaimable,list,rows,etcd_files}.sh) of_steps=()
 for script in "$plugin_utils"/{_sh,_sh/runtime,_scripts}/*.sh; do
   [[ " ${sections[*]} " == *" ../${script#"$plugin_utils"/} "* ]] || of_steps+=("$script")
 done

@@ -48,7 +48,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
 
 def second_look(home: Path) -> str:
     """The functions that only the second look has, to put before a script. It finds our backups below home/vault."""
-    names = ("redact", "changes", "stored")
+    names = ("changes", "stored")
     text = "".join(f"{read_script(Path(_look.__file__).parent / f'{name}.sh')}\n" for name in names)
     return confined(text, home)
 

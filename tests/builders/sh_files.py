@@ -12,7 +12,7 @@ __all__ = ["OF_PROBE", "OF_RUNTIMES", "OF_STEPS", "PROBE", "sh_file", "sh_text"]
 
 PROBE = Path(probe_script.__file__).parent
 _SHARED = sorted((PROBE.parent / "_sh").glob("*.sh"))
-_BOTH = {"process", "kubeconfig", "configs", "unit_log", "api", "reclaimable", "list", "rows", "etcd_files"}
+_BOTH = {"redact", "process", "kubeconfig", "configs", "unit_log", "api", "reclaimable", "list", "rows", "etcd_files"}
 OF_PROBE = [*sorted(PROBE.glob("*.sh")), *(path for path in _SHARED if path.stem in _BOTH)]
 OF_STEPS = [*sorted((PROBE.parent / "_scripts").glob("*.sh")), *(path for path in _SHARED if path.stem not in _BOTH)]
 OF_RUNTIMES = sorted((PROBE.parent / "_sh" / "runtime").glob("*.sh"))
@@ -20,5 +20,9 @@ OF_RUNTIMES = sorted((PROBE.parent / "_sh" / "runtime").glob("*.sh"))
 
 def sh_text(name: str, runtime: str = "") -> str:
     """Its text; lib.sh with the files that repairs get along with it, for that container runtime."""
-    names = (name, "waiting.sh", "configs.sh", "unit_log.sh", *runtime_files(runtime)) if name == "lib.sh" else (name,)
+    names = (
+        (name, "waiting.sh", "redact.sh", "configs.sh", "unit_log.sh", *runtime_files(runtime))
+        if name == "lib.sh"
+        else (name,)
+    )
     return "\n".join(sh_file(each).read_text(encoding="utf-8") for each in names)

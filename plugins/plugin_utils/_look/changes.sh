@@ -16,7 +16,7 @@ kr_config_text() {
   case $1 in
     manifest | yaml) kr_guarded "$2" component-lines ;;
     kubelet) kr_guarded "$2" config-lines ;;
-    *) kr_stat "$2"; kr_body "$2" kr_redact "$1" "$2" ;;
+    *) kr_guarded "$2" "$1" ;;
   esac
 }
 

@@ -45,7 +45,7 @@ kr_run_before() {
   kr_before=${KR_LOG%/*}/$((kr_n - 1)).log
   kr_stat "$kr_before" data
   set -- "$1" "${kr_link:-$kr_before}".*
-  [ "$KR_STATE" != ok ] || [ -e "$2" ] || kr_out "$1.before" kr_lost_election "$kr_before"
+  [ "$KR_STATE" != ok ] || [ -e "$2" ] || kr_out "$1.before" kr_redacted kr_lost_election "$kr_before"
 }
 
 kr_lost_election() {

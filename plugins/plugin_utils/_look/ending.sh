@@ -45,9 +45,9 @@ kr_ending_container() {
     if [ "$KR_RUNTIME" = containerd ]; then
       kr_end_root=$(kr_lookup "$(kr_toml /etc/containerd/config.toml)" root; printf %s "$KR_PICK")
       kr_end_root=${kr_end_root:-/var/lib/containerd}/io.containerd.grpc.v1.cri
-      kr_out "$1.status" cat "$kr_end_root/containers/$kr_end_id/status"
+      kr_out "$1.status" kr_redacted cat "$kr_end_root/containers/$kr_end_id/status"
     elif [ "$KR_RUNTIME" = docker ] && kr_find_own dockerd; then # a question to a stopped Docker would start it
-      kr_out "$1.status" kr_limit 3 docker inspect --format '{{json .State}}' "$kr_end_id"
+      kr_out "$1.status" kr_redacted kr_limit 3 docker inspect --format '{{json .State}}' "$kr_end_id"
     fi
   done
 }
@@ -66,7 +66,7 @@ kr_ending_container() {
 # stays:            time="2026-12-18T09:00:00Z" level=info msg="starting cri plugin" config="{auth: hunter2}"
 # stays:            Usage:\n  kubelet [flags]\nFlags:\n      --token string (default "hunter2")
 kr_last_words() {
-  awk '
+  awk "$KR_RULES"'
     {
       text = $0
       if (!sub(/^[0-9-]+T[^ ]+ (std(out|err) [FP]|[^ ]+ [^ :]+:) ?/, "", text) && sub(/^[{]"log":"/, "", text)) {
@@ -82,9 +82,9 @@ kr_last_words() {
     text ~ /level=(info|debug|trace) |^[{]\\?"level\\?":\\?"(info|debug)/ { next }
     {
       if (text ~ /=<$/) goes_on = 3 # a message of several lines
-      said[++n % 40] = substr($0, 1, 1200)
+      said[++n % 40] = substr($0, 1, 4000)
     }
-    END { for (i = n > 40 ? n - 39 : 1; i <= n; i++) print said[i % 40] }'
+    END { for (i = n > 40 ? n - 39 : 1; i <= n; i++) print substr(safe_line(said[i % 40]), 1, 1200) }'
 }
 
 # kr_ending_paths FILE…: of the paths in its words, its flags and these files, those that exist on the node: when each

@@ -195,8 +195,8 @@ kr_etcd_lock_holder() {
 
 # The last lines, and of a panic the line that names it (its stacks would push it out).
 kr_etcd_tail() {
-  kr_limit 3 tail -n 400 "$1" | grep -E "$KR_ETCD_FATAL" | tail -n 30 | cut -c1-700
-  kr_limit 3 tail -n 30 "$1" | cut -c1-700
+  kr_limit 3 tail -n 400 "$1" | grep -E "$KR_ETCD_FATAL" | tail -n 30 | kr_redact 700
+  kr_limit 3 tail -n 30 "$1" | kr_redact 700
 }
 # Docker puts each line into a string of JSON.
 KR_ETCD_FATAL='panic: |"level\\?":\\?"(fatal|panic|error)|^([{]"log":")?[^{]*(\[signal SIG|go\.etcd\.io/bbolt\.)'

@@ -45,6 +45,14 @@ kr_out() {
   printf '\n%s rc %s\n' "$KR_EDGE" "$?"
 }
 
+# kr_redacted COMMAND…: print its output without secrets, and return its exit status.
+kr_redacted() {
+  { kr_raw=$("$@" 2>&1); } 2>/dev/null # bash complains of NUL bytes
+  set -- $?
+  [ -z "$kr_raw" ] || printf '%s\n' "$kr_raw" | kr_redact
+  return "$1"
+}
+
 # kr_text NAME TEXT [RC]: the same of an output that is known already.
 kr_text() { printf '%s out %s\n%s\n%s rc %s\n' "$KR_EDGE" "$1" "$2" "$KR_EDGE" "${3:-0}"; }
 
@@ -195,7 +203,7 @@ kr_log_tail() {
     [ -n "$KR_LOG" ] || return 0
     kr_val "$1.log" "$KR_LOG"
     kr_stat "$KR_LOG" data
-    kr_out "$1.tail" tail -n 40 "$KR_LOG"
+    kr_out "$1.tail" kr_redacted tail -n 40 "$KR_LOG"
     [ ! -e "$KR_LOG" ] || break
   done
 }

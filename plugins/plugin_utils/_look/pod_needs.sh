@@ -255,10 +255,10 @@ kr_pod_errors() {
   kr_refused="\"?(Could not|Can't) process manifest file.*/$kr_plane\.[a-z]+\""
   grep -E -e "^E[0-9]{4} [^]]*\] (.* pod=\"kube-system/$kr_static\"|$kr_older|$kr_volume|$kr_refused)" \
     -e "^[IW][0-9]{4} [^]]*\] \"(Pod admission denied|Failed to admit pod).* pod=\"kube-system/$kr_static\"" |
-    grep -vE "[Hh]ook|command '|invalid pod: &" | cut -c1-1200 | awk '
+    grep -vE "[Hh]ook|command '|invalid pod: &" | cut -c1-1200 | awk "$KR_RULES"'
       # Of what it repeats, only the last: the first error must not be pushed out.
       { text = $0; sub(/^[^]]*\] /, "", text); gsub(/[0-9]/, "", text); line[NR] = $0; last[key[NR] = text] = NR }
-      END { for (i = 1; i <= NR; i++) if (last[key[i]] == i) print line[i] }' | tail -n 24
+      END { for (i = 1; i <= NR; i++) if (last[key[i]] == i) print safe_line(line[i]) }' | tail -n 24
 }
 
 # kr_needs_reasons: of a healthy kubelet, why a component of which it has the manifest does not run; else its pods.

@@ -68,12 +68,12 @@ kr_still_unreadable() {
 # stays:            Operation for "{volumeName:kubernetes.io/csi/1 podName:1 }" failed. Error: mount -o hunter2
 # stays:            "Probe failed" output="Error syncing pod hunter2" pod="a/b"
 kr_start_errors() {
-  awk '
+  awk "$KR_RULES"'
     function cut(text, from) { return match(tolower(text), from) ? substr(text, 1, RSTART - 1) : text }
     function note(pod, step, text) {
       gsub(/\\[nt]/, " ", text); gsub(/\\/, "", text); sub(/.*rpc error: code = [A-Za-z]+ desc = /, "", text)
-      gsub(/:\/\/[^\/ ]*@/, "://", text); gsub(/[?][^ "]*=[^ "]*/, "", text)
-      text = cut(text, "stdindata|(passw|secret|token|credential|key)[a-z_-]*(=|\": *\")")
+      if (!(text in safe)) safe[text] = safe_line(cut(text, "stdindata")) # the kubelet repeats its errors
+      text = safe[text]
       if (length(text) > 700) text = substr(text, 1, 250) " ... " substr(text, length(text) - 440)
       if (!(pod in steps) || steps[pod] != step) { count[pod] = 0; first[pod] = $1 }
       # The errors of Docker do not name the image; the back-offs between them do.

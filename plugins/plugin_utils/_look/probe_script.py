@@ -11,9 +11,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files impor
 __all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble"]
 
 _FIRST = (
-    *("lib", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption", "own_api"),
-    "configs",
-    *("connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs", "ending"),
+    *("lib", "redact", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption"),
+    *("own_api", "configs", "connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs"),
+    "ending",
 )
 
 # Seconds a section may take before it becomes "could not tell" as a whole; of full disks host looks through every file.
@@ -33,7 +33,7 @@ SECOND: dict[str, int] = {"changes": 25, "stored": 30}
 DISCOVERY = 15
 
 # Sections that are longer than one file.
-_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content"), "changes": ("redact",)}
+_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
 
 
 def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None, factor: int = 1) -> str:

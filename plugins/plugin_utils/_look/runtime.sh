@@ -4,14 +4,15 @@
 # kr_runtime_file PATH: the configuration's record; one with credentials of a registry or a proxy stays on the node.
 # guard:            kr_runtime_file FILE
 # leaves the node:  sandbox_image = "registry.k8s.io/pause:3.9"
-# leaves the node:  # password = "none"
+# leaves the node:  # Without a password: see https://example.org/docs/Hosts.md
+# stays:            # password = "hunter2"
 # stays:            password = "hunter2"
 # stays:            {"auths": {"r.example.org": {"auth": "aHVudGVyMg=="}}}
 # stays:            endpoint = ["https://me:hunter2@mirror.example.org"]
 kr_runtime_file() {
-  kr_secret="^[^#]*(auth|passw|token|secret|credential)[a-z_]*[\"']?[[:space:]]*[=:][[:space:]]*"
-  kr_secret="$kr_secret(\[[[:space:]]*\$|\[?[[:space:]]*[\"'][^\"'])|://[^/@ \"']+@"
-  if grep -qiE "$kr_secret" "$1" 2>/dev/null; then
+  if [ -f "$1" ] && [ -r "$1" ] && ! awk -v of_runtime=1 "$KR_BY_LINE"'
+    /[\002-\010]/ || /^[ \t]*#/ && !/= *\[?["\047]/ { next } # garbage, and comments other than settings
+    has_secret($0) || safe_urls($0) != $0 { exit 1 }' "$1"; then
     kr_val config_secret yes
     kr_stat "$1"
   else
@@ -177,7 +178,7 @@ kr_runtime_root() {
 # stays:            panic: x\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.(*Bucket).Get({hunter2})
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
 kr_crash_words() {
-  awk -v state="${kr_state_of:-}" '
+  awk -v state="${kr_state_of:-}" "$KR_RULES"'
     /^(panic|fatal error): |level=fatal.*failed to recover state|^containerd: .*(database|bolt)/ ||
       /^http: panic serving / || (state != "active" && /key modified\) deleting object .*retrying/) ||
       /^(failed to start daemon|Error starting daemon|unable to configure|failed to open database|invalid database)/ {
@@ -193,7 +194,7 @@ kr_crash_words() {
     at == "" && /\/bbolt|\/boltdb\// { at = $0 }
     at != "" && by == "" && /\/containerd\// && !/\/bbolt|\/boltdb\// { by = " from " $0 }
     at != "" && /libnetwork|\/volume\/|\/buildkit\/|\/builder-next/ { by = " from " $0; goroutines++ }
-    END { if (said != "") print said; if (said != "" && at != "") print "in " at by }'
+    END { if (said != "") print safe_line(said); if (said != "" && at != "") print "in " at by }'
 }
 
 # kr_runtime_refusals: containerd goes on without its CRI plugin if that does not accept the configuration; only its
@@ -214,7 +215,7 @@ kr_runtime_words() {
 # guard:            kr_refusals <FILE
 # leaves the node:  level=warning msg="failed to load plugin" error="invalid config" id=io.containerd.cri.v1.images
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
-kr_refusals() { grep -E 'failed to load plugin.*[."]cri' | cut -c1-500 | head -n 2; }
+kr_refusals() { grep -E 'failed to load plugin.*[."]cri' | head -n 2 | kr_redact 500; }
 
 # What stands between kubelet and Docker if kubelet has no dockershim any more.
 kr_runtime_shim() {
@@ -227,7 +228,7 @@ kr_runtime_shim() {
   kr_out shim_unit kr_limit 3 systemctl show --no-pager -p Id -p LoadState -p ActiveState -p UnitFileState -p Result \
     -p NRestarts -p Restart "$KR_SHIM.service"
   [ -n "$kr_shim_runs" ] ||
-    kr_out shim_log kr_limit 3 journalctl -u "$KR_SHIM.service" -n 15 --no-pager -o cat
+    kr_out shim_log kr_redacted kr_limit 3 journalctl -u "$KR_SHIM.service" -n 15 --no-pager -o cat
 }
 
 kr_section_runtime() {

@@ -1,75 +1,94 @@
 # shellcheck shell=sh
-# What leaves the node of manifests and of the kubelet's configuration: their shape, and nothing that may be a secret.
+# Finds the settings, variables and commands in configuration files, and passes them through the rules of redact.sh. A
+# file need not parse, and a broken file stays broken.
 
-# mode=component: as is, without values of environments, of headers and of flags that are called secrets, and
-# without credentials in URLs. mode=config: the same of a kubelet's configuration.
-# mode=plain: a file that holds no secret, as it is.
-# mode=foreign: of any other pod the keys, and of their values only those of the plain words below. A form that
-# breaks the document stays broken.
-# mode=component-lines, config-lines: for a person to read. Each line keeps its number (one that is left out is "#"),
-# and a mistyped line is shown, too.
-#
-# guard:            kr_guarded FILE component; kr_stats
-# leaves the node:  - --name=m1.example.org
-# leaves the node:  - --initial-cluster-token=etcd-cluster
-# leaves the node:  - --auth-token-ttl=300
-# leaves the node:  - name: HTTPS_PROXY\n  value: http://proxy.example.org:3128
-# stays:            - --root-password=hunter2
-# stays:            - --user\n- root:hunter2
-# stays:            - --webhook=https://me:hunter2@hook.example.org
-# stays:            - export TOKEN=hunter2; exec etcd
-# stays:            - name: ROOT\n  value: hunter2
-# stays:            my/token: hunter2
-# stays:            x: y # the password is hunter2
-#
-# guard:            kr_guarded FILE config; kr_stats
-# leaves the node:  staticPodPath: /etc/kubernetes/manifests
-# stays:            staticPodURL: https://me:hunter2@pods.example.org
-# stays:            staticPodURLHeader:\n  Authorization:\n  - Bearer hunter2
-#
-# guard:            kr_guarded FILE component-lines; kr_stats
-# leaves the node:  command:\n\t- --name=m1.example.org
-# leaves the node:  command:\n  --name=m1.example.org
-# leaves the node:  command: [etcd\nimage: registry.k8s.io/etcd
-# stays:            command:\n\t- --root-password=hunter2
-# stays:            command:\n  --root-password=hunter2
-# stays:            env:\n- name: ROOT\n  vaule: hunter2
-# stays:            env:\n- name: ROOT\n  value:hunter2
-# stays:            env:\n- ROOT=hunter2
-# stays:            env\n- name: ROOT\n  vaule: hunter2
-# stays:            env:\n- name: ROOT\n  value: |\n\tx: hunter2
-# stays:            hunter2,admin,1000
-#
-# guard:            kr_guarded FILE config-lines; kr_stats
-# leaves the node:  failSwapOn: false
-# leaves the node:  cgroupDriver systemd
-# stays:            staticPodURLHeader {X: [hunter2]}
-# stays:            staticPodURLHeader\n  X-Key:\n  - hunter2
-# stays:            staticPodUrlHeaders:\n  X-Key:\n  - hunter2
-# stays:            token: hunter2
-#
-# guard:            kr_guarded FILE foreign; kr_stats
-# leaves the node:  image: registry.k8s.io/pause:3.9
-# leaves the node:  - hostPath:\n    path: /etc/kubernetes/pki
-# stays:            command: [sh, -c, hunter2]
-# stays:            - --name=hunter2
-# stays:            annotations:\n  name: hunter2
-# shellcheck disable=SC2016 # fields of awk
-KR_GUARD='
-  BEGIN {
-    n = split("apiVersion kind name namespace image hostNetwork path mountPath subPath type readOnly component tier",
-      list, " ")
-    for (i = 1; i <= n; i++) plain[list[i]] = 1
-    n = split("http_proxy https_proxy no_proxy all_proxy godebug gogc gomaxprocs gomemlimit tz etcd_unsupported_arch",
-      list, " ")
-    for (i = 1; i <= n; i++) harmless[list[i]] = 1
-    harmless["etcd_quota_backend_bytes"] = 1
-    double = "([^\"\\\\]|\\\\.)*"; single = "([^\047]|\047\047)*"
+# Units, environment files, TOML and JSON, line by line.
+KR_BY_LINE=$KR_RULES'
+  BEGIN { in_file = 1 }
+  function count(text, what) { return gsub(what, "", text) }
+  # Return whether a line of TOML or JSON has a secret outside of its URLs.
+  function has_secret(text) {
+    if (text ~ /^[ \t]*\[+[A-Za-z][^=]*$/) {
+      sub(/\].*/, "", text); sub(/.*[.[]/, "", text); in_secrets = is_secret(text); hiding = 0
+      return 0
+    }
+    if (match(text, /^[ \t]*"?[A-Za-z_-]+"?[ \t]+[^=: \t]/))
+      text = substr(text, 1, RLENGTH - 1) "=" substr(text, RLENGTH)
+    gsub(/"""|\047\047\047/, "x", text); text = safe_urls(text)
+    return in_secrets && text ~ /[^ \t\r]/ || safe_text(text) != text || is_due
   }
+  function without_values(text,   out, word) {
+    for (out = ""; text != ""; text = substr(text, length(word) + 1)) {
+      word = substr(text, 1, 3)
+      if (word ~ /"""|\047\047\047/) { out = out word; in_long = !in_long; continue }
+      if (in_long) {
+        word = match(text, /"""|\047\047\047/) ? substr(text, 1, RSTART - 1) : text
+        out = out "blanked"
+        continue
+      }
+      match(text, /^([][{}=:, \t.]+|#.*|"([^"\\]|\\.)*"?|\047[^\047]*\047?|[^][{}=:, \t"\047]+)/)
+      word = substr(text, 1, RLENGTH)
+      if (word ~ /^([][{}=:, \t.]+|true|false)$/) out = out word
+      else if (substr(text, RLENGTH + 1) ~ /^[ \t]*[=:]/ && out ~ /(^|[{,])[ \t]*$/) out = out word
+      else if (word ~ /^#/) out = out "# blanked"
+      else if (word ~ /^(".*"|\047.*\047|[0-9.]+)$/) out = out "\"blanked\""
+      else out = out (word ~ /^["\047]/ ? "\"" : "") "blanked"
+    }
+    return out
+  }
+  function without_comment(text,   before) {
+    for (before = ""; match(text, /[ \t]#/); text = substr(text, RSTART + 2)) {
+      before = before substr(text, 1, RSTART + 1)
+      if (count(before, "\"") % 2 == 0 && count(before, "\047") % 2 == 0) return before " blanked"
+    }
+    return before text
+  }
+  function of_runtime_file(text) {
+    if (!in_long && !has_secret(text) && !hiding) return safe_urls(without_comment(text))
+    text = without_values(text)
+    level = (hiding ? level : 0) + count(text, "[[{]") - count(text, "[]}]") - (!hiding && text ~ /^[{]/)
+    hiding = level > 0 || text ~ /[=:][ \t]*$/
+    return text
+  }
+  function of_unit(text,   end, name, rest, new) {
+    end = sub(/\\$/, "", text) ? "\\" : ""
+    if (!continued) { is_strict = at_program = in_environment = hiding = quotes = 0; last_flag = "" }
+    quotes += count(text, text ~ /"/ ? "\"" : "\047")
+    rest = text = without_comment(text)
+    if (sub(/ # blanked$/, "", text)) { end = " # blanked"; rest = text }
+    if (hiding) new = "#"
+    else if (continued) new = safe_words(text, in_environment && text !~ /^[ \t]*-/)
+    else if (!match(text, /^[ \t]*(export +)?[A-Za-z_][A-Za-z0-9_]*[ \t]*[=: ][ \t]*/))
+      new = text ~ /^[ \t]*(-|\[|[A-Za-z]+\])/ ? safe_words(text) : "blanked"
+    else {
+      new = name = substr(text, 1, RLENGTH); rest = substr(text, RLENGTH + 1); gsub(/export |[ \t=:]/, "", name)
+      is_strict = at_program = tolower(name) ~ /^ex|start(pre|post)/
+      in_environment = tolower(name) ~ /^en/ && name !~ /File/
+      if (mode == "env" || name ~ /^[A-Z0-9_]+$|_/) { is_strict = at_program = 0; new = new safe_variable(name, rest) }
+      else if (is_strict || in_environment) new = new safe_words(safe_urls(rest, rest ~ /issuer/), in_environment)
+      else new = new (name ~ /^StandardInput./ ? hidden(rest) : safe_setting(name, rest))
+    }
+    hiding = hiding || new ~ /blanked["\047]?$/ || new != text && quotes % 2
+    continued = end == "\\" || hiding && quotes % 2
+    return hiding ? new : new end
+  }'
+
+# The modes:
+#   component, config   the manifest of a control plane component, the configuration of a kubelet
+#   foreign             any other pod: its keys, and only the values of names, images and paths
+#   plain               a file that holds no secret
+#   component-lines, config-lines, kubeconfig, unit, env, toml, json
+#                       for a person to read: each line keeps its number ("#" if left out), and mistyped lines are shown
+# shellcheck disable=SC2016 # fields of awk
+KR_GUARD=$KR_BY_LINE'
   function begin() {
-    name = path == "" ? FILENAME : path; foreign = mode == "foreign"
-    out = collected = key = env = ""; size = torn = cut = opened = named = said = 0; hidden = env_at = -1
-    by_line = sub(/-lines$/, "", mode)
+    name = path == "" ? FILENAME : path; foreign = mode ~ /foreign|kubeconfig/; of_runtime = mode ~ /toml|json/
+    out = collected = key = env = zone = last_flag = ""; skipped = command_at = -1; by_line = mode ~ /-lines|kubeconfig/
+    size = torn = cut = opened = said = is_strict = is_sidecar = hiding = continued = in_long = in_secrets = 0
+    plain = "image|hostNetwork|path|mountPath|subPath|type|readOnly|component|tier"
+    if (mode == "kubeconfig") plain = "cluster|user|current-context|server|tls-server-name|proxy-url|tokenFile|" \
+      "certificate-authority|client-certificate|client-key|insecure-skip-tls-verify"
+    plain = "^(apiVersion|kind|name|namespace|" plain ")$"
   }
   # If awk saw fewer bytes than the file has, it contains NULs.
   function finish() {
@@ -80,58 +99,57 @@ KR_GUARD='
     printf "%s body %s %s\n%s\n%s\n", edge, (cut ? "-" : size), name, out, edge
   }
   function say(text) { out = out text "\n"; said++ }
-  function secret(text) { return tolower(text) ~ /pass|secret|token|credential|authorization|cookie|api-?_?key|--user/ }
-  # Credentials in a URL.
-  function clean(text) { gsub(/:\/\/[^\/ "\047]*@/, "://blanked@", text); return text }
-  # What is left out as a whole.
-  function shut(key) {
-    if (by_line && mode == "config" && tolower(key) ~ /header/) return 1
-    return mode == "config" && key == "staticPodURLHeader" || foreign && key ~ /^(annotations|data|stringData)$/
-  }
-  # A word of a command.
-  function word(text,   flag, before) {
-    before = named; named = 0
-    if (text ~ /^--?[A-Za-z]/) {
-      flag = text; sub(/=.*/, "", flag)
-      if (tolower(flag) ~ /((pass|secret|token|credential|api-?key)[a-z]*|^--?user)$/ &&
-        flag !~ /initial-cluster-token$/) {
-        if (text !~ /=/) { named = 1; return text }
-        if (text ~ /=(true|false)$/) return text
-        return flag "=" "blanked"
-      }
-      return text ~ /^--?[A-Za-z0-9-]+=/ || text !~ /[ =]/ ? clean(text) : secret(text) ? "blanked" : clean(text)
+  # Note a key at that column or depth. A zone is all that is below an environment or a secret. The command of the
+  # first container is that of the component; probes, hooks and other containers run unknown programs.
+  function enter(key, at) {
+    if (zone == "") {
+      zone_at = at
+      if (key == "env") zone = key
+      if (is_secret(key) && key !~ /^(authorization|client-key)$/) zone = "secret"
+      if (foreign && key ~ /^(annotations|data|stringData)$/) zone = "secret"
     }
-    if (before || secret(text) && text ~ /[=: ]/) return "blanked"
-    return clean(text)
+    if (key ~ /ontainers$/) { is_sidecar = key != "containers"; command_at = -1 }
+    is_hook = last_key == "exec"; last_key = key; at_program = key == "command"
+    is_strict = key ~ /^(command|args)$/ && (is_sidecar || is_hook)
+    if (key ~ /^(command|args)$/ && !is_hook) command_at = at
   }
   # The value of a key, or (without a key) an item of a list; without its quotes.
   function scalar(key, text) {
     if (text == "" || text == "null" || text == "~") return text
-    if (foreign) return (key in plain) && text ~ /^[A-Za-z0-9._\/:@-]*$/ && text !~ /:\/\/|=/ ? text : "blanked"
-    if (mode == "config" && !by_line) return clean(text)
-    if (env_at >= 0 && key != "name") key = "value"
-    if (key == "") return word(text)
-    if (key == "value") return (tolower(env) in harmless) && text !~ /@/ ? text : "blanked"
+    if (zone == "secret") return foreign ? "blanked" : hidden(text)
+    if (foreign) {
+      if (key !~ plain || text !~ /^[][A-Za-z0-9._\/:@-]* *$/ || length(text) > 250) return "blanked"
+      return text ~ /:\/\// || key ~ /server|url/ ? safe_urls(text) : text
+    }
     if (key == "name") env = text
-    if (secret(key) || key ~ /last-applied/) return text ~ /^(true|false|[0-9]+)$/ ? text : "blanked"
-    return clean(text)
+    else if (key == "value" && mode !~ /^config/ || zone == "env" && key != "fieldPath")
+      return safe_variable(env, text)
+    if (key == "path" && text ~ /[?]/) return safe_path(text, 1)
+    if (key != "") return key ~ /^(command|args)$/ ? safe_words(text) : safe_setting(key, text)
+    text = safe_word(text)
+    if (last_key == "command" && !is_strict && !is_hook) is_sidecar = 0
+    return text
   }
   # scalar() of a text as is, with its quotes; what comes behind it as a comment is kept if it says nothing.
   function value(key, text,   quote, inner, rest, new) {
     quote = substr(text, 1, 1)
     if (quote == "\"" || quote == "\047") {
       inner = substr(text, 2)
-      match(inner, quote == "\"" ? double : single)
+      match(inner, quote == "\"" ? IN_DOUBLE : "([^\047]|\047\047)*")
       rest = substr(inner, RLENGTH + 2); inner = substr(inner, 1, RLENGTH)
     } else {
       quote = ""; inner = text; rest = ""
       if (match(inner, /[ \t]+#/)) { rest = substr(inner, RSTART); inner = substr(inner, 1, RSTART - 1) }
     }
-    if (rest != "" && (foreign || said_too_much(rest))) rest = ""
+    if (rest != "" && said_too_much(rest)) rest = ""
     new = scalar(key, inner)
-    return new == inner ? quote inner quote rest : (quote == "" ? new : "\"" new "\"") rest
+    if (new != inner) rest = ""
+    return quote new quote rest
   }
-  function said_too_much(comment) { return secret(comment) || tolower(comment) ~ /value|key|:\/\/[^\/ ]*@/ }
+  function said_too_much(comment) {
+    return foreign || zone != "" || is_strict || tolower(comment) ~ /pass|secret|token|cred|value|key/ ||
+      safe_text(comment) != comment
+  }
   # Braces and brackets that are still open, over lines.
   function weigh(text,   i, c) {
     for (i = 1; i <= length(text); i++) {
@@ -143,8 +161,8 @@ KR_GUARD='
     }
   }
   # The same of what appears in braces and brackets behind that key.
-  function flow(text, key,   i, c, quote, part, out, depth, at, hide) {
-    depth = 0; part = quote = out = ""; at = ""; hide = 0
+  function flow(text,   i, c, quote, part, out, depth, at) {
+    depth = 1000 # deeper than any column
     for (i = 1; i <= length(text); i++) {
       c = substr(text, i, 1)
       if (quote != "") {
@@ -155,38 +173,48 @@ KR_GUARD='
       else if (c == "\"" || c == "\047") { part = part c; quote = c }
       else if (c == ":" && at == "" && kinds[depth] == "{" &&
         (part ~ /^[ \t\n]*["\047]/ || substr(text, i + 1, 1) ~ /[ \t\n]/)) {
-        out = out part c; at = part; gsub(/^[ \t\n"\047]+|[ \t\n"\047]+$/, "", at); part = ""
+        out = out part c; at = part; gsub(/^[ \t\n"\047]+|[ \t\n"\047]+$/, "", at); part = ""; enter(at, depth)
       }
       else if (c == "{" || c == "[") {
         out = out part c; depth++; kinds[depth] = c
-        if (shut(depth == 1 ? key : at) && !hide) hide = depth
         if (c == "{") env = ""
         at = part = ""
       }
       else if (c == "," || c == "}" || c == "]") {
-        out = out piece(part, at, hide) c; at = part = ""
-        if (c != ",") { if (hide == depth) hide = 0; depth--; kinds[depth + 1] = "" }
+        out = out piece(part, at) c; at = part = ""
+        if (depth <= zone_at) zone = ""
+        if (c != "," && --depth < command_at) is_sidecar = 1
       }
       else part = part c
     }
-    return out part
+    out = out (said_too_much(part) ? "" : part); gsub(/\n/, " ", out)
+    return out
   }
-  function piece(part, key, hide,   before, text) {
+  function piece(part, key,   before, text) {
     if (part ~ /^[ \t\n]*$/) return part
     match(part, /^[ \t\n]*/); before = substr(part, 1, RLENGTH); text = substr(part, RLENGTH + 1)
-    return before (hide ? "\"blanked\"" : value(key, text))
+    match(text, /[ \t\n]*$/); part = substr(text, RSTART)
+    return before value(key, substr(text, 1, RSTART - 1)) part
   }
   # Of a line that is neither a key nor an item: a flag that has lost its dash, or a key without its colon or blank.
-  function mistyped(text) {
-    if (env_at >= 0) return "blanked"
-    if (text ~ /^--[a-z][a-z0-9-]*=/) return word(text)
-    if (!match(text, /^([a-z][A-Za-z]*[:=]|[a-z]+[A-Z][A-Za-z]* )/)) return "blanked"
-    return said_too_much(text) || tolower(text) ~ /header|@/ ? substr(text, 1, RLENGTH) "blanked" : text
+  function mistyped(text,   key) {
+    if (zone != "") return "blanked"
+    if (text ~ /^--[a-z][a-z0-9-]*=/) return scalar("", text)
+    if (!match(text, /^([a-z][A-Za-z-]*[:=]|[a-z]+[A-Z][A-Za-z]* )/)) { enter(text, spaces); return "blanked" }
+    key = substr(text, 1, RLENGTH - 1); enter(key, spaces)
+    return substr(text, 1, length(key) + 1) (text ~ /@/ ? "blanked" : scalar(key, substr(text, length(key) + 2)))
   }
-  function flowed(text, key) { text = flow(text, key); gsub(/\n/, " ", text); return text }
   FNR == 1 { if (name != "") finish(); begin() }
   cut { next }
   { size += length($0) + 1; if (size > 262144) { cut = 1; next } }
+  mode ~ /^(unit|env|toml|json)$/ {
+    sub(/\r$/, ""); gsub(/[^\t -~]/, "?")
+    if (/^[ \t]*$/) say("")
+    else if (/^[ \t]*[#;]/) say("#")
+    else if (/^[A-Za-z0-9+\/,]*[0-9][A-Za-z0-9+\/,]*=*$/) say("blanked") # a line of a key, or of a list of tokens
+    else say(of_runtime ? of_runtime_file($0) : of_unit($0))
+    next
+  }
   { if (gsub(/[^\002-\377]/, "")) torn = 1; sub(/\r$/, "") }
   mode == "plain" { say($0); next }
   # A bracket that is never closed must not hide the rest of the file.
@@ -197,22 +225,22 @@ KR_GUARD='
   collected != "" {
     collected = collected "\n" $0; weigh($0)
     if (level > 0) next
-    say(lead flowed(collected, at_key)); collected = ""; next
+    say(lead flow(collected)); collected = ""; next
   }
   {
     match($0, /^ */); spaces = RLENGTH; rest = substr($0, spaces + 1)
     if (by_line && match($0, /^ *\t[ \t]*/)) {
-      if (hidden >= 0) next
+      if (skipped >= 0) next
       spaces = RLENGTH; rest = substr($0, spaces + 1)
     }
-    else if (rest ~ /^[^#]/ && (spaces < env_at || spaces == env_at && rest !~ /^-/)) env_at = -1
+    else if (rest ~ /^[^#]/ && (spaces < zone_at || spaces == zone_at && rest !~ /^-/)) zone = ""
     if (rest == "") { say(""); next }
-    if (hidden >= 0) {
-      if (spaces > hidden) { opened = 0; next }
+    if (skipped >= 0) {
+      if (spaces > skipped) { opened = 0; next }
       if (opened && !(by_line && sub(/blanked\n*$/, "\"&", out))) torn = 1
-      hidden = -1; opened = 0
+      skipped = -1; opened = 0
     }
-    if (rest ~ /^#/) { if (!foreign && !said_too_much(rest)) say($0); next }
+    if (rest ~ /^#/) { if (!said_too_much(rest)) say($0); next }
     if (rest ~ /^(---|\.\.\.)/) { say($0); next }
     lead = substr($0, 1, spaces)
     item = 0
@@ -225,28 +253,28 @@ KR_GUARD='
       key = substr(rest, 1, RLENGTH); lead = lead key; rest = substr(rest, RLENGTH + 1)
       gsub(/["\047]|[ \t]*:[ \t]*$/, "", key)
       column = spaces; if (item) { match(lead, /^[ -]*/); column = RLENGTH }
-      if (by_line && key == "env" && rest ~ /^(#|$)/) env_at = column
-      if (shut(key) && rest !~ /^[{[]/) { say(lead " blanked"); hidden = column; opened = 0; next }
+      if (item && spaces < command_at) is_sidecar = 1
+      # With a colon and a blank in it, an argument or a mistyped line looks like a key.
+      if (key ~ /[ =]/ && (key ~ /[{[]/ || scalar("", key) != key)) {
+        say(substr(lead, 1, column) "blanked: blanked"); next
+      }
+      enter(key, column)
     }
-    else if (by_line && !item && rest !~ /^[{[]/) {
-      say(lead mistyped(rest))
-      if (shut(rest)) { hidden = spaces; opened = 0 }
-      if (rest ~ /^env[ \t]*$/) env_at = spaces
-      next
-    }
-    else if (!item && rest !~ /^[{[]/) { say((rest ~ /^\t/ ? "\t" : lead) "blanked"); next }
+    else if (by_line && !item && rest !~ /^[{[]/) { say(lead mistyped(rest)); next }
+    else if (!item && rest !~ /^[{[]/) { enter(rest, spaces); say((rest ~ /^\t/ ? "\t" : lead) "blanked"); next }
     else column = spaces
     if (rest == "") { say(lead); next }
-    if (rest ~ /^#/) { if (foreign || said_too_much(rest)) rest = ""; say(lead rest); next }
-    if (rest ~ /^[|>]/) { say(lead "blanked"); hidden = column; opened = 0; next }
+    if (rest ~ /^#/) { if (said_too_much(rest)) rest = ""; say(lead rest); next }
+    if (rest ~ /^[|>]/) { say(lead "blanked"); skipped = column; opened = 0; next }
     if (rest ~ /^[{[]/) {
       level = 0; inquote = ""; weigh(rest)
-      if (level > 0) { collected = rest; at_key = key; next }
-      say(lead flowed(rest, key)); next
+      if (level > 0) { collected = rest; next }
+      say(lead flow(rest)); next
     }
     if (rest ~ /^"([^"\\]|\\.)*$/ || rest ~ /^\047([^\047]|\047\047)*$/) {
-      say(lead "blanked"); hidden = column; opened = 1; next
+      say(lead "blanked"); skipped = column; opened = 1; next
     }
+    if (rest ~ /^[*&!]/ && (zone != "" || is_strict) && rest !~ /^(&[a-z]+( |$)|!!)/) rest = "blanked"
     if (rest ~ /^\*/) { say(lead rest); next }
     if (match(rest, /^[&!][^ ]*[ \t]*/)) { lead = lead substr(rest, 1, RLENGTH); rest = substr(rest, RLENGTH + 1) }
     say(lead value(key, rest))

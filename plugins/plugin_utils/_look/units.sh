@@ -163,10 +163,10 @@ kr_unit_sources() {
 # stays:            --webhook=https://me:hunter2@hook.example.org
 kr_unit_flags() {
   kr_unit_files "$1" | while read -r kr_f; do kr_val unit_file "$kr_f"; done
-  printf '%s\n' "$2" | awk '
+  printf '%s\n' "$2" | awk -v in_file=1 "$KR_RULES"'
     function tell() {
       sub(/^--?/, "--", flag)
-      if (flag ~ /^--[^=]*(pass|secret|token)[a-z]*=/ || flag ~ /:\/\/[^\/]*@/) sub(/=.*/, "", flag)
+      if (safe_word(flag) != flag) sub(/=.*/, "", flag)
       if (flag != "") print "val\tflag\t" flag
       flag = ""
     }

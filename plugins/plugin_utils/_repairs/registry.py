@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import BLANKED
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
@@ -44,6 +45,11 @@ class Planned:
     args: dict[str, Any] = field(default_factory=dict)
     consent: str = ""  # the name in kuberevive_allow that the plan depended on, if it was not its findings'
     phase: str = ""  # a later one than that of its kind, for a repair that serves several layers
+
+    def __post_init__(self) -> None:
+        """Refuse a step that would write the redactor's placeholder to a node."""
+        if any(BLANKED in str(self.args.get(name)) for name in ("content", "server")):
+            raise Refuse(f"a value that may be a secret was not read, so do this manually: {self.title}")
 
 
 class Refuse(Exception):

@@ -94,7 +94,7 @@ kr_work_try() {
     "$KR_TRIAL" "$@" >"$KR_TRIAL/log" 2>&1 </dev/null 5<&- 8>&- 9>&- &
   KR_LIMITER=$!
   kr_wait_on kr_work_loaded "$KR_BYTES" 180 "the start of etcd with the snapshot" kr_trial_settled
-  kr_trial_answers || kr_fail "etcd does not start with the snapshot: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
+  kr_trial_answers || kr_fail "etcd does not start with the snapshot: $(tail -n 1 "$KR_TRIAL/log" | kr_redact 300)"
   kr_value endpoint "$kr_url"
 }
 

@@ -30,7 +30,7 @@ kr_said() {
   if [ "$2" != - ]; then kr_unit_log "$2" 10; return; fi
   kr_pod_log "$1"
   kr_l=$KR_LOG
-  [ -z "$kr_l" ] || tail -n 10 "$kr_l"
+  [ -z "$kr_l" ] || tail -n 10 "$kr_l" | kr_redact
 }
 
 # kr_accepted NAME UNIT: it has run for 8 s, and has logged no rejection since.

@@ -106,7 +106,7 @@ kr_trial_whole() {
 kr_trial_prove() {
   kr_wait_on kr_trial_loaded "$KR_BYTES" 180 "the start of etcd with the copy of its data" kr_reads_or_ended
   kr_reads ||
-    kr_fail "etcd does not start as a cluster of one member: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
+    kr_fail "etcd does not start as a cluster of one member: $(tail -n 1 "$KR_TRIAL/log" | kr_redact 300)"
   kr_revision=$(kr_number revision) kr_keys=$(kr_number count) # which is left out if it is 0
   [ "$kr_revision" -ge "$KR_ARG_REVISION" ] && [ "${kr_keys:-0}" -gt 0 ] ||
     kr_fail "the copy has ${kr_keys:-0} keys at revision $kr_revision, but the member was at revision $KR_ARG_REVISION"
@@ -157,7 +157,7 @@ kr_bump() {
   else
     KR_BUMPED='' kr_revision=$kr_proven_at
     rm -rf "$KR_TRIAL/new"
-    kr_note "the revision could not be raised: $(tail -n 1 "$KR_TRIAL/log" | cut -c1-300)"
+    kr_note "the revision could not be raised: $(tail -n 1 "$KR_TRIAL/log" | kr_redact 300)"
   fi
 }
 

@@ -3,37 +3,18 @@
 # last KR_ARG_BYTES are sent, packed. KR_ARG_UNITS: of kubelet, runtime and control plane.
 # Requires: bytes units
 
-# Nothing that looks like a secret leaves the node: keys, tokens, passwords, credentials in URLs.
-KR_BLANK='
-  /-----BEGIN [A-Z ]*PRIVATE KEY-----$/,/-----END [A-Z ]*PRIVATE KEY-----/d
-  s/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*/blanked/g
-  s/eyJ[A-Za-z0-9_=-]{8,}\.[A-Za-z0-9_.=-]+/blanked/g
-  s/([Bb]earer|[Bb]asic) +[A-Za-z0-9._~+\/=-]{8,}/\1 blanked/g
-  s/(^|[^a-z0-9.])[a-z0-9]{6}\.[a-z0-9]{16}([^a-z0-9]|$)/\1blanked\2/g
-  s/EnvVar\{/\n&/g
-  s/(\nEnvVar\{Name:[^,]*,Value:)[^\n]+,ValueFrom:/\1blanked,ValueFrom:/g
-  s/\n//g
-  s/(Command|Args):\[[^]]*\]/\1:[blanked]/g
-  s/([Pp][Aa][Ss][Ss][A-Za-z_-]*)(["\\]* *[=:]+ *["\\]*)[^ "\\,;&]+/\1\2blanked/g
-  s/([Ss][Ee][Cc][Rr][Ee][Tt][A-Za-z_-]*)(["\\]* *[=:]+ *["\\]*)[^ "\\,;&]+/\1\2blanked/g
-  s/([Tt][Oo][Kk][Ee][Nn][A-Za-z_-]*)(["\\]* *[=:]+ *["\\]*)[^ "\\,;&]+/\1\2blanked/g
-  s/(--?[A-Za-z-]*([Pp][Aa][Ss][Ss]|[Ss][Ee][Cc][Rr][Ee][Tt]|[Tt][Oo][Kk][Ee][Nn])[A-Za-z-]*) +[^ ]+/\1 blanked/g
-  s/([Cc][Rr][Ee][Dd][Ee][Nn][Tt][Ii][Aa][Ll][Ss]?)(["\\]* *[=:]+ *["\\]*)[^ "\\,;&]+/\1\2blanked/g
-  s/([Aa][Pp][Ii][-_]?[Kk][Ee][Yy])(["\\]* *[=:]+ *["\\]*)[^ "\\,;&]+/\1\2blanked/g
-  s/(:\/\/[^\/ :@]*:)[^\/ @]+@/\1blanked@/g'
-
-# kr_evidence_piece KEY COMMAND…
+# kr_evidence_piece KEY COMMAND…: the redactor reads more than is sent, because a cut can part a secret from its name.
 kr_evidence_piece() {
   kr_name=$1
   shift
   [ "$1" = kr_log_end ] || set -- kr_limit 20 "$@"
-  kr_value "$kr_name" "$({ "$@" 2>&1 </dev/null; } | tail -c "$KR_ARG_BYTES" | sed -E "$KR_BLANK" |
-    gzip -c | base64 | tr -d '\n')"
+  kr_value "$kr_name" "$({ "$@" 2>&1 </dev/null; } | tail -c $((KR_ARG_BYTES + 16384)) | kr_redact |
+    tail -c "$KR_ARG_BYTES" | gzip -c | base64 | tr -d '\n')"
 }
 
 kr_have gzip || kr_refuse no_gzip "there is no gzip on this node to pack the logs with: install it"
-kr_evidence_piece system sh -c 'date; uptime; uname -a; cat /etc/os-release; free -m; df -h; df -i; cat /proc/mounts
-  ps -eo pid,ppid,stat,lstart,comm'
+kr_evidence_piece system sh -c 'date; uptime; uname -a; tr = " " </etc/os-release; free -m; df -h; df -i
+  cat /proc/mounts; ps -eo pid,ppid,stat,lstart,comm'
 if kr_have systemctl; then kr_evidence_piece units systemctl list-units --failed --no-pager --plain; fi
 if kr_have journalctl; then
   kr_evidence_piece kernel journalctl -k -b --no-pager -o short-iso -n 5000

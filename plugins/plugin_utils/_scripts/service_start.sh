@@ -26,7 +26,8 @@ kr_service_start() {
   kr_limit 10 systemctl reset-failed "$1.service" 2>/dev/null
   kr_limit 90 systemctl start "$1.service" 2>/dev/null
   if ! kr_wait_unit 30 "$1 to be active" "$1" kr_unit_is "$1" ActiveState active; then
-    KR_WHY="$1 does not start: $(kr_limit 5 journalctl -u "$1" -n 3 --no-pager -o cat 2>/dev/null | tr '\n' ' ')"
+    KR_WHY="$1 does not start: $(kr_limit 5 journalctl -u "$1" -n 3 --no-pager -o cat 2>/dev/null |
+      kr_redact | tr '\n' ' ')"
     return 1
   fi
   kr_journal "start $1"

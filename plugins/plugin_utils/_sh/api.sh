@@ -61,7 +61,7 @@ kr_listens_at() {
 }
 
 # kr_unit_log UNIT LINES: the end of its journal since this node's start, each line with its time.
-kr_unit_log() { kr_log_end 4 "$1.service" "$2" "$(kr_newest 1; echo "$KR_SINCE")" | cut -c1-2000; }
+kr_unit_log() { kr_log_end 4 "$1.service" "$2" "$(kr_newest 1; echo "$KR_SINCE")" | kr_redact 2000; }
 
 # kr_unit_state UNIT
 kr_unit_state() {

@@ -54,7 +54,7 @@ kr_end() {
 }
 
 # kr_reason UNIT: the last line of its journal.
-kr_reason() { kr_limit 5 journalctl -u "$1" -n 1 -o cat --no-pager 2>/dev/null | cut -c1-300; }
+kr_reason() { kr_limit 5 journalctl -u "$1" -n 1 -o cat --no-pager 2>/dev/null | kr_redact 300; }
 
 kr_kubelet_state() { kr_limit 10 systemctl is-active kubelet 2>/dev/null || :; }
 

@@ -19,7 +19,7 @@
 # stays:            users: [{name: a, user: {exec: {env: [{name: X, value: hunter2}]}}}]
 # stays:            clusters: [{name: k, cluster: {server: "https://me:hunter2@m1:6443"}}]
 # shellcheck disable=SC2016 # fields of awk
-KR_READER='
+KR_READER=$KR_URLS'
   function known(one, words, how,   list, n) {
     of[one] = of[one] " " words
     told["/" one "s//name"] = "open"
@@ -221,7 +221,7 @@ KR_READER='
       for (j = 1; j <= n; j++) {
         p = "/" one "s//" one "/" word[j]
         if ((text = value[p, i]) == "") continue
-        if (word[j] == "server") sub(/\/\/[^\/]*@/, "//blanked@", text)
+        if (word[j] == "server") text = safe_urls(text)
         else if (p ~ /(certificate|authority)-data$/ && text !~ is_certificate) text = ""
         print more "\"" word[j] "\": \"" text "\""
         more = ", "

@@ -17,7 +17,7 @@ kr_shims() { grep -qx containerd-shim /proc/[0-9]*/comm 2>/dev/null; }
 kr_runtime_log() {
   kr_limit 5 journalctl -u "$KR_ARG_UNIT" -n 2000 --no-pager -o cat 2>/dev/null |
     grep -vE "^($KR_ARG_UNIT.service: |(Starting|Stopped|Failed to start) |This usually indicates unclean| *\$)" |
-    tail -n 2 | cut -c1-400 | tr '\n' ' '
+    tail -n 2 | kr_redact 400 | tr '\n' ' '
 }
 
 # kr_runtime_up VERB: start or restart it, and wait until it answers.

@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files impor
 __all__ = ["SHARED", "assignments", "joined", "runtime_files", "unguarded"]
 
 # Every script gets these files.
-SHARED = ("lib.sh", "waiting.sh", "process.sh", "kubeconfig.sh", "configs.sh", "unit_log.sh")
+SHARED = ("lib.sh", "waiting.sh", "redact.sh", "process.sh", "kubeconfig.sh", "configs.sh", "unit_log.sh")
 
 
 def assignments(args: Mapping[str, Any]) -> list[str]:

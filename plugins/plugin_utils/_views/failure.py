@@ -28,7 +28,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_
     Rule,
     cleaned,
     match,
-    without_secrets,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.last_words import LastWords, last_words
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, once
@@ -96,7 +95,7 @@ def _failure(cluster: Cluster, node: Node, component: str) -> Failure | None:
         component,
         cleaned(said.line),
         said.ended,
-        line=excerpt(without_secrets(said.line).partition(',"stacktrace"')[0]),
+        line=excerpt(said.line.partition(',"stacktrace"')[0]),
         subject=f"{seen.name} {said.verb}",
     )
     # --check has assumed a repair there, after which no log was read.

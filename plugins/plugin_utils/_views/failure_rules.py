@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import load_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 
-__all__ = ["Match", "Rule", "cleaned", "last_is", "match", "rules", "without_secrets"]
+__all__ = ["Match", "Rule", "cleaned", "last_is", "match", "rules"]
 
 # What a program puts around its message, and what grpc and Go put into it.
 _WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.*|< (?P<lines>.*))$')
@@ -23,10 +23,6 @@ _NOISE = re.compile(
     r'|, please check config file| in scheme "[^"]*"| \(UniqueName: .*\(UID: ?(?:"\w+")?\) '
     r"|failed to load kubelet config file, path: \S+ error: "
 )
-_IN_URL = re.compile(r"(?<=://)[^/\s\"']*@")
-_SECRET_FLAG = r"[\w-]*(?:password|secret|token|credential|api-?key)s?(?![\w-])"
-_OF_SECRET_FLAG = re.compile(rf'(invalid (?:argument|value) ).*( for (?:flag )?\\*"?{_SECRET_FLAG}\\*"?(?: flag)?: ).*')
-_ASSIGNED_SECRET = re.compile(rf'(?i)({_SECRET_FLAG}=)[^\s"\\]+')
 _HEADLINE = 400  # characters
 
 
@@ -60,7 +56,7 @@ def rules() -> tuple[Rule, ...]:
 @lru_cache(maxsize=1024)
 def match(line: str) -> Match | None:
     """The first rule for a line as its program wrote it."""
-    text = _unescaped(without_secrets(line))
+    text = _unescaped(line)
     for rule in rules():
         if found := re.search(rule.pattern, text):
             return Match(rule, {name: value for name, value in found.groupdict().items() if value is not None})
@@ -73,15 +69,9 @@ def last_is(name: str, log: Sequence[str]) -> Match | None:
     return found if found is not None and found.rule.name == name else None
 
 
-def without_secrets(line: str) -> str:
-    """A program may repeat a flag or a URL that it rejects."""
-    line = _OF_SECRET_FLAG.sub(r'\1"blanked"\2it is not valid', _IN_URL.sub("blanked@", line))
-    return _ASSIGNED_SECRET.sub(r"\1blanked", line)
-
-
 def cleaned(line: str) -> str:
     """Only its message."""
-    text = tidy(without_secrets(line)).strip()
+    text = tidy(line).strip()
     if wrapped := _WRAPPED.match(text):
         error = wrapped["error"] or wrapped["lines"] or ""
         is_plain = wrapped["what"] in ("command failed", "Error syncing pod, skipping")

@@ -85,7 +85,7 @@ def test_what_the_examples_say(shell: list[str], tmp_path: Path, name: str, guar
         assert SECRET not in everything(out, 3), (text, everything(out, 3))
 
 
-@pytest.mark.parametrize("name", FILES)
+@pytest.mark.parametrize("name", sorted(FILES.keys() - {"redact.sh", "secrets.sh"}))  # see test_redactor.py
 def test_whatever_looks_for_secrets_has_examples(name: str) -> None:
     assert unguarded(FILES[name]) == []
 

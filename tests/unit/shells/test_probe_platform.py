@@ -327,7 +327,7 @@ def test_nodes_that_are_an_image(shell: list[str], tmp_path: Path, files: tuple[
         ('password = "MIIEsecret"\n', True),
         ('endpoint = ["https://MIIEsecret@mirror.example"]\n', True),
         (
-            'auth = ""\n[registry.auths]\nsandbox_image = "registry.k8s.io/pause@sha256:1"\naddress = "unix:///a@b"\n',
+            'auth = ""\n[registry.auths]\n[cri]\nsandbox_image = "registry.k8s.io/pause@sha256:1"\naddress = "unix:///a@b"\n',
             False,
         ),
     ],

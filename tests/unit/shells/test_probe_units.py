@@ -96,7 +96,7 @@ def test_every_flag_is_reported_with_its_value(shell: list[str]) -> None:
         "--c",
         "--d=x=y",
         "--root-password",
-        "--initial-cluster-token",
+        "--initial-cluster-token=t",
         "--u",
         "--token-auth-file=/f",
         "--e",

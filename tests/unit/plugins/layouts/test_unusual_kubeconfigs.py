@@ -18,13 +18,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certific
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import read_kubeconfig
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 
-READER = sh_file("kubeconfig.sh")
+READER = f". {sh_file('redact.sh')}; . {sh_file('kubeconfig.sh')}"
 
 
 def sent(text: str, folder: Path) -> str:
     """What the node's reader lets go of it."""
     (folder / "config").write_text(text)
-    command = ["sh", "-c", f". {READER}; kr_conf_word {folder}/config ''"]
+    command = ["sh", "-c", f"{READER}; kr_conf_word {folder}/config ''"]
     done = subprocess.run(command, capture_output=True, text=True, check=True, env={**os.environ, "LC_ALL": "C"})
     return done.stdout.partition("\n")[2]
 
@@ -82,7 +82,7 @@ def test_what_a_kubelet_cannot_work_with_is_judged_on_both_sides_alike(
     assert kubelet is not None
     assert kubelet.kubeconfig_problem == problem
     assert ("kubelet.kubeconfig_missing" in found(cluster)) is bool(problem)
-    command = ["sh", "-c", f". {READER}; kr_conf_word {tmp_path}/config usable"]
+    command = ["sh", "-c", f"{READER}; kr_conf_word {tmp_path}/config usable"]
     done = subprocess.run(command, capture_output=True, text=True, check=True, env={**os.environ, "LC_ALL": "C"})
     assert done.stdout.strip() == ("" if problem else "yes")
 

@@ -10,7 +10,7 @@ from builders.captured import captured, changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.ending import Ending, OnNode, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_checks import EXAMINATIONS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import Rule, cleaned, match, rules
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure_rules import Rule, match, rules
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
 TOKENS = "/etc/kubernetes/tokens.csv"
@@ -22,10 +22,6 @@ def test_a_sample_is_matched_by_its_own_rule(rule: Rule) -> None:
     assert found is not None
     assert found.rule is rule
     assert rule.check in EXAMINATIONS
-
-
-def test_a_rejected_secret_is_not_repeated() -> None:
-    assert "hunter2" not in cleaned('Error: invalid argument "hunter2" for "--root-password" flag: parsing "hunter2"')
 
 
 def _first(message: str, file_changed: int = -100) -> Finding:
