@@ -26,7 +26,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_
     source_of,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_trial import proof_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report

@@ -13,7 +13,8 @@ from ansible import constants, context
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import Machine, inventory, machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options

@@ -24,8 +24,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
     control_plane,

@@ -10,7 +10,8 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import RUN_ID
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
     groups_of,

@@ -7,7 +7,7 @@ import shlex
 import subprocess
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
 from builders.sh_files import sh_file
 

@@ -11,7 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import located, opened
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Blob, Entry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 
 __all__ = ["WORK", "archived", "archived_entry", "stage", "unpacked", "workplace"]
 
@@ -19,7 +19,7 @@ WORK = "etcd_tools.sh backup_work.sh"
 
 
 @contextmanager
-def unpacked(work: StepBase) -> Iterator[Unpacker]:
+def unpacked(work: Work) -> Iterator[Unpacker]:
     """Refuses if it is no longer the archive that the run has verified."""
     backup = work.store.backup()
     if backup is None:
@@ -33,7 +33,7 @@ def unpacked(work: StepBase) -> Iterator[Unpacker]:
         raise StepRefused("backup", str(error)) from None
 
 
-def archived_entry(work: StepBase, host: str, path: str) -> Entry | None:
+def archived_entry(work: Work, host: str, path: str) -> Entry | None:
     """That file of a host, if the run has a backup in which it is not empty."""
     backup = work.store.backup()
     machine = backup.index.machine(host) if backup is not None else None
@@ -41,7 +41,7 @@ def archived_entry(work: StepBase, host: str, path: str) -> Entry | None:
     return entry if entry is not None and entry.size else None
 
 
-def archived(work: StepBase, host: str, path: str) -> bytes:
+def archived(work: Work, host: str, path: str) -> bytes:
     """Its content. Refuses if there is none."""
     entry = archived_entry(work, host, path)
     if entry is None:
@@ -51,7 +51,7 @@ def archived(work: StepBase, host: str, path: str) -> bytes:
 
 
 @contextmanager
-def workplace(work: StepBase, host: str, purpose: str) -> Iterator[str]:
+def workplace(work: Work, host: str, purpose: str) -> Iterator[str]:
     """A directory of that host, which is removed afterwards. No inspection looks into it."""
     place = f"/var/lib/kuberevive/.{purpose}-{work.store.run_id}"
     if why := work.outcome(work.pipe(WORK, {"do": "begin", "place": place}, at=host), f"create {place}").failed:
@@ -63,7 +63,7 @@ def workplace(work: StepBase, host: str, purpose: str) -> Iterator[str]:
             work.pipe(WORK, {"do": "end", "place": place}, at=host)
 
 
-def stage(work: StepBase, unpacker: Unpacker, blob: Blob, path: str, host: str = "") -> None:
+def stage(work: Work, unpacker: Unpacker, blob: Blob, path: str, host: str = "") -> None:
     """Copies a member to that path of a host. Raises AnsibleError, StepRefused or BackupError."""
     if not work.streams(host):
         raise AnsibleError(f"the connection to {host or work.host} cannot stream {blob.name}: use ssh or paramiko")

@@ -22,7 +22,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
     NotRead,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import lacks_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import covers, ranges
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import RecordCount

@@ -11,7 +11,9 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node

@@ -10,7 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import Record, read
 
@@ -27,7 +27,7 @@ class NotRead(Exception):
 class EncryptionClient:
     """For one step; the keys are only in its keyring."""
 
-    def __init__(self, work: StepBase) -> None:
+    def __init__(self, work: Work) -> None:
         self.work = work
         self.keyring = Keyring()
 

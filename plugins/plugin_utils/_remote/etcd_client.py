@@ -17,8 +17,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_con
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member, Reply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import for_size, scaled, wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_replacement import silent
 
@@ -39,7 +39,7 @@ class PartFailed(AnsibleError):
 class EtcdClient:
     """Through the step's peer, with the certificates of that member. args: those of peer_args."""
 
-    def __init__(self, work: StepBase, args: dict[str, Any]) -> None:
+    def __init__(self, work: Work, args: dict[str, Any]) -> None:
         self.work = work
         self.args = args
         self.peer = str(args["peer"])
@@ -190,13 +190,13 @@ def did(changed: bool, *lines: str) -> Part:
     return Part(changed, lines)
 
 
-def snapshot(work: StepBase, args: dict[str, Any]) -> Part:
+def snapshot(work: Work, args: dict[str, Any]) -> Part:
     """A verified etcd snapshot on the peer; one of the last ten minutes is reused. args: those of peer_args."""
     saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
     return replace(saved, changed=False)  # a backup is no change
 
 
-def snapshot_into(work: StepBase, args: dict[str, Any], directory: str) -> str:
+def snapshot_into(work: Work, args: dict[str, Any], directory: str) -> str:
     """The path of a new one in that directory of the peer. Raises PartFailed."""
     answer = _saved(work, args, into=directory)
     if "snapshot" not in answer.values:
@@ -204,7 +204,7 @@ def snapshot_into(work: StepBase, args: dict[str, Any], directory: str) -> str:
     return answer.values["snapshot"]
 
 
-def _saved(work: StepBase, args: dict[str, Any], **more: str) -> Answer:
+def _saved(work: Work, args: dict[str, Any], **more: str) -> Answer:
     wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
     values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}
     return work.pipe("etcd_snapshot.sh", {**values, **more}, at=str(args["peer"]))

@@ -11,7 +11,7 @@ from itertools import islice
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, did
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
 __all__ = ["later_changes", "same_history"]

@@ -10,7 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import Source, completed, transfer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
 __all__ = ["keep"]
@@ -20,7 +20,7 @@ _LIMIT = 1800  # seconds
 _FILE = re.compile(r"([0-9a-f]{64}) (\d+) (\.(?:/[^./][^/]*)+)")  # only below member/: another node writes these paths
 
 
-def keep(work: StepBase, host: str, data_dir: str, peers: Sequence[str]) -> Iterator[Part]:
+def keep(work: Work, host: str, data_dir: str, peers: Sequence[str]) -> Iterator[Part]:
     """Without room anywhere the restore continues, and says so: the data itself is moved away later, not deleted."""
     args = {"host": host, "data_dir": data_dir}
     answer = work.pipe(_KEEP, {**args, "do": "keep"}, _LIMIT, at=host)
@@ -37,7 +37,7 @@ def keep(work: StepBase, host: str, data_dir: str, peers: Sequence[str]) -> Iter
     yield Part(lines=(f"no other node could take a copy: the etcd data of {host} is only kept on its own disk",))
 
 
-def _sent(work: StepBase, args: dict[str, Any], files: dict[str, Source], peer: str) -> Part:
+def _sent(work: Work, args: dict[str, Any], files: dict[str, Source], peer: str) -> Part:
     kib = sum(each.size for each in files.values()) >> 10
     place = work.pipe(_KEEP, {**args, "do": "offer", "kib": kib}, at=peer).values.get("place")
     if not place:

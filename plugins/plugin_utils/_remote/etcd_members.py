@@ -15,8 +15,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     snapshot,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled, wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_replacement as decide
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import entry_of, namesake
@@ -29,7 +29,7 @@ class EtcdMembers(EtcdClient):
 
     _proven = ""  # what the last comparison of the members has shown
 
-    def __init__(self, work: StepBase, args: dict[str, Any]) -> None:
+    def __init__(self, work: Work, args: dict[str, Any]) -> None:
         """T13: members are changed one at a time, so the play needs serial: 1."""
         super().__init__(work, args)
         if len(work.batch) > 1:

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 
 __all__ = ["EtcdProgress"]
 
@@ -18,7 +18,7 @@ _STEP = 16 << 20  # bytes; the database of a running member grows by less within
 class EtcdProgress:
     """For waiting.wait. size: bytes of the database that a new member is to receive."""
 
-    def __init__(self, work: StepBase, host: str, data_dir: str, size: int = 0) -> None:
+    def __init__(self, work: Work, host: str, data_dir: str, size: int = 0) -> None:
         self._work, self._host, self._data_dir, self._size = work, host, data_dir, size
         self._best = {"stored": 0, "loaded": 0}
         self._pids: set[str] = set()

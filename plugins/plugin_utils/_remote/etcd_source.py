@@ -6,7 +6,8 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems, public_sha256
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import moved_url
 
 __all__ = ["scanned", "stored_members"]
@@ -21,7 +22,7 @@ def scanned(database: str, answer: Answer) -> dict[str, str]:
     return answer.values
 
 
-def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
+def stored_members(work: Work, args: dict[str, Any]) -> list[str]:
     """Peer URLs of others in the file, also of members that were removed: the inventory may lack control plane nodes.
 
     Refuses the snapshot of another cluster, and a file that could not be searched.
@@ -40,7 +41,7 @@ def stored_members(work: StepBase, args: dict[str, Any]) -> list[str]:
     return [url for url in urls if url not in args["peer_urls"]]
 
 
-def _foreign(work: StepBase, args: dict[str, Any], urls: list[str]) -> str:
+def _foreign(work: Work, args: dict[str, Any], urls: list[str]) -> str:
     """By its CA, and by its members. Not by the cluster ID: a snapshot has none, and etcd derives it from the members' addresses."""
     if not args.get("archived"):  # the CA of a backup was compared when it was opened
         answer = work.pipe("etcd_scan.sh etcd_authority.sh", {"db": args["database"]})

@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.etcd_quorum_restore import (
     RESTART_CLIENTS,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import (
     MEMBER_SCRIPTS,
     api_args,
@@ -47,7 +47,7 @@ def would_lose(node: Node, revision: int) -> str:
     return f"all later changes would be lost: etcd was at revision {revision} then, and is at {status.revision} now"
 
 
-def find(work: StepBase, run: str, cluster: Cluster) -> dict[str, str]:
+def find(work: Work, run: str, cluster: Cluster) -> dict[str, str]:
     """As what each member was judged before that run: all control plane nodes with etcd, the one with the restored data last.
 
     Raises StepRefused unless the earlier data of all of them is there. Changes nothing.
@@ -71,7 +71,7 @@ def find(work: StepBase, run: str, cluster: Cluster) -> dict[str, str]:
     return found
 
 
-def apply(work: StepBase, run: str, cluster: Cluster) -> Iterator[Part]:
+def apply(work: Work, run: str, cluster: Cluster) -> Iterator[Part]:
     """The restored data goes last: until then, the other members count as left behind by it (see etcd_membership), and this can be
     repeated. Before any data has moved, a hold that fails ends those that were made for it.
     """

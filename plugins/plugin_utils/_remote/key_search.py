@@ -7,7 +7,7 @@ import hashlib
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
@@ -16,7 +16,7 @@ __all__ = ["search_keys"]
 _PLACES = ("/etc", "/root", "/var/lib/kuberevive", "/var/backups", "/home", "/opt", "/srv", "/var/tmp", "/tmp")
 
 
-def search_keys(work: StepBase, cluster: Cluster, judgement: Judgement) -> bool:
+def search_keys(work: Work, cluster: Cluster, judgement: Judgement) -> bool:
     """Once for a run, before new keys are offered. Returns whether there is anything new to judge."""
     is_offered = any(TO_NEW in each.consent for each in judgement.refusals)
     if not is_offered and all(each.code != "pki.account_key_lost" for each in judgement.findings):

@@ -22,8 +22,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
     read_document,
     rules_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.envelope import open_envelope
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_merge import MARK
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without

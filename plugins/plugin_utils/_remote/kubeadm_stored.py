@@ -7,14 +7,14 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
 __all__ = ["edit_stored"]
 
 
 def edit_stored(
-    work: StepBase, args: dict[str, Any], title: str, key: str, edit: Callable[[str], str], at: str = ""
+    work: Work, args: dict[str, Any], title: str, key: str, edit: Callable[[str], str], at: str = ""
 ) -> Part:
     """edit: from the old text below that key to the new one; empty: it stays. args: those of admin_args, and why (see the script)."""
     answer = work.pipe("api.sh x509.sh admin.sh kubeadm_config_get.sh", args, at=at)

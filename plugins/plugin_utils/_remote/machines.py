@@ -22,8 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Entry, Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_value
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import history_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.machines import named_in, outline, wanted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.services import (
     NOT_FROM_PEERS,
@@ -83,11 +82,11 @@ class _Answers:
             self.values[kind] = text
 
 
-def read_machine(work: StepBase, node: Node, cluster: Cluster) -> Files:
+def read_machine(work: Work, node: Node, cluster: Cluster) -> Files:
     """Raises AnsibleError."""
     if not work.streams(node.name):
         raise AnsibleError("its connection cannot keep keys out of Ansible's output: use ssh or paramiko")
-    history = history_of(work, work.variables, cluster, node.name)
+    history = work.history(cluster, node.name)
     if history.why:
         raise AnsibleError(f"its configuration could not be read: {history.why}")
     node = _without_web_server(work, node, cluster)
@@ -124,7 +123,7 @@ def read_machine(work: StepBase, node: Node, cluster: Cluster) -> Files:
     return machine, {each.path: found.contents[each.path] for each in machine.entries if each.kind == "file"}
 
 
-def _without_web_server(work: StepBase, node: Node, cluster: Cluster) -> Node:
+def _without_web_server(work: Work, node: Node, cluster: Cluster) -> Node:
     """Return the node without its unit nginx, unless nginx forwards to the port of the API servers."""
     if node.host is None or "nginx" not in outline(node).units:
         return node
@@ -136,7 +135,7 @@ def _without_web_server(work: StepBase, node: Node, cluster: Cluster) -> Node:
     return replace(node, host=replace(node.host, units=tuple(u for u in node.host.units if u.name != "nginx")))
 
 
-def _read_settings(work: StepBase, node: Node, found: _Answers, part: str, trees: Sequence[str]) -> None:
+def _read_settings(work: Work, node: Node, found: _Answers, part: str, trees: Sequence[str]) -> None:
     """Read the directories of a service whole, then the files that its files name, and so on."""
     _add(work, node, found, part, dict.fromkeys(trees, True))
     seen = dict.fromkeys((*trees, *found.programs), True)
@@ -155,7 +154,7 @@ def _read_settings(work: StepBase, node: Node, found: _Answers, part: str, trees
     found.lacks.append(f"the files that the settings of {part} name through more than {_DEPTH} others")
 
 
-def _add(work: StepBase, node: Node, found: _Answers, part: str, paths: dict[str, bool]) -> list[str]:
+def _add(work: Work, node: Node, found: _Answers, part: str, paths: dict[str, bool]) -> list[str]:
     """Read paths as paths_in returns them, and return those that are new. Note what cannot be read as a lack."""
     if not paths:
         return []
@@ -184,7 +183,7 @@ def _is_unit(path: str) -> bool:
     return path.endswith(".service") or ".service.d/" in path
 
 
-def _ask(work: StepBase, node: Node, found: _Answers, **args: Sequence[str]) -> None:
+def _ask(work: Work, node: Node, found: _Answers, **args: Sequence[str]) -> None:
     said = bytearray()
 
     def take(chunks: Iterator[bytes]) -> None:
@@ -241,7 +240,7 @@ def _described(entry: Entry, found: _Answers, history: History) -> Entry:
     )
 
 
-def read_machines(work: StepBase, nodes: Sequence[Node], cluster: Cluster) -> dict[str, Files | str]:
+def read_machines(work: Work, nodes: Sequence[Node], cluster: Cluster) -> dict[str, Files | str]:
     """Of each host its files, or why they could not be read. In processes, because the time limit of a connection is a signal."""
     found: dict[str, Files | str] = {}
     context = multiprocessing.get_context("fork")
@@ -263,9 +262,8 @@ def read_machines(work: StepBase, nodes: Sequence[Node], cluster: Cluster) -> di
     return found
 
 
-def _send(work: StepBase, node: Node, cluster: Cluster, to: Connection) -> None:
-    work.begin(work.host, work.variables)  # without the connections of its parent
-    work.forget_own_connection()
+def _send(work: Work, node: Node, cluster: Cluster, to: Connection) -> None:
+    work.after_fork()
     try:
         to.send(read_machine(work, node, cluster))
     except AnsibleError as error:

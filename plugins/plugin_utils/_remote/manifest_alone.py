@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
 
 __all__ = ["recovered"]
@@ -36,7 +36,7 @@ _ENTRY = re.compile(
 )  # in protobuf: its key, then its length
 
 
-def recovered(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
+def recovered(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
     """The manifest, and where it is from. Raises StepRefused.
 
     of: component, path; address, port, name and conf_dir of the node; etcd (peer_args), or for etcd itself runtime, socket, and
@@ -59,7 +59,7 @@ def recovered(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
     return text, source
 
 
-def _of_etcd(work: StepBase, of: Mapping[str, Any]) -> tuple[str, str]:
+def _of_etcd(work: Work, of: Mapping[str, Any]) -> tuple[str, str]:
     """kubeadm-config is in the etcd that is down. Another version of etcd could convert its data, so the image must be the newest there."""
     minor = int(of["version"].split(".")[1])
     config = {
@@ -89,7 +89,7 @@ def _image(text: str, component: str = "etcd") -> str:
     return image_of(pod_of(text), component)
 
 
-def _backup(work: StepBase, of: Mapping[str, Any], tag: str) -> tuple[str, str] | None:
+def _backup(work: Work, of: Mapping[str, Any], tag: str) -> tuple[str, str] | None:
     """The newest that is whole, and from the time of this version and this address."""
     answer = work.pipe("manifest_backups.sh", {"path": of["path"], "conf_dir": of["conf_dir"]}, 60)
     own = address_pattern(of["address"])
@@ -102,11 +102,11 @@ def _backup(work: StepBase, of: Mapping[str, Any], tag: str) -> tuple[str, str] 
     return None
 
 
-def _stored(work: StepBase, of: Mapping[str, Any]) -> dict[str, Any]:
+def _stored(work: Work, of: Mapping[str, Any]) -> dict[str, Any]:
     return _configuration(_values(EtcdClient(work, dict(of["etcd"])), {"key": coded(_CONFIG)}))
 
 
-def _generated(work: StepBase, of: Mapping[str, Any], config: dict[str, Any]) -> str:
+def _generated(work: Work, of: Mapping[str, Any], config: dict[str, Any]) -> str:
     node = {
         "apiVersion": config["apiVersion"],
         "kind": "InitConfiguration",
@@ -141,7 +141,7 @@ def _configuration(records: list[bytes]) -> dict[str, Any]:
     )
 
 
-def _is_encrypted(work: StepBase, etcd: Mapping[str, Any]) -> bool:
+def _is_encrypted(work: Work, etcd: Mapping[str, Any]) -> bool:
     """Only the first bytes of a record leave the node."""
     try:
         pages = EncryptionClient(work).records(etcd, {"secrets": ("/registry/secrets/",)})

@@ -6,13 +6,13 @@ from collections.abc import Collection
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import Source, completed, read
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in
 
 __all__ = ["missing_on", "need_named", "need_named_by"]
 
 
-def missing_on(work: StepBase, names: list[str], host: str = "") -> list[str]:
+def missing_on(work: Work, names: list[str], host: str = "") -> list[str]:
     """Return the paths and programs that the host lacks. Raise AnsibleError if it does not answer."""
     if not names:
         return []
@@ -21,7 +21,7 @@ def missing_on(work: StepBase, names: list[str], host: str = "") -> list[str]:
     return [name for name in names if f", {name}, " in f", {answer.values.get('missing', '')}, "]
 
 
-def need_named(work: StepBase, path: str, text: str, peer: str, coming: Collection[str] = ()) -> None:
+def need_named(work: Work, path: str, text: str, peer: str, coming: Collection[str] = ()) -> None:
     """Refuse if the text names something that the peer has and this node lacks.
 
     coming: the files that the same step writes.
@@ -31,7 +31,7 @@ def need_named(work: StepBase, path: str, text: str, peer: str, coming: Collecti
         completed(work, work.pipe("named.sh", {"named": needed, "path": path, "peer": peer}, 60))
 
 
-def need_named_by(work: StepBase, source: Source, coming: Collection[str], secret: bool) -> None:
+def need_named_by(work: Work, source: Source, coming: Collection[str], secret: bool) -> None:
     """Do the same for a file that is copied as it is. A file from the backup is the node's own."""
     if source.host != BACKUP:
         need_named(work, source.path, read(work, source.path, source.host, secret), source.host, coming)

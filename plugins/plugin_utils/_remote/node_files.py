@@ -13,8 +13,9 @@ from itertools import chain
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived, archived_entry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
@@ -52,7 +53,7 @@ class Source:
     machine: str = ""  # as uname -m says
 
 
-def agreed(work: StepBase, path: str, hosts: Sequence[str], machine: str = "") -> Source:
+def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> Source:
     """That file of other nodes, or else the node's own from the backup of the run. Refuses unless all that have it have the same.
 
     machine: only of nodes with that processor.
@@ -71,7 +72,7 @@ def agreed(work: StepBase, path: str, hosts: Sequence[str], machine: str = "") -
     return next(iter(found.values()))
 
 
-def _seen(work: StepBase, path: str, host: str) -> Source | None:
+def _seen(work: Work, path: str, host: str) -> Source | None:
     with suppress(AnsibleConnectionFailure, AnsibleError):  # another one may have it
         answer = work.pipe(_SCRIPT, {"do": "seen", "path": path}, 60, at=host)
         size, mode, owner, machine = (answer.values.get("meta") or "0   ").split(" ", 3)
@@ -80,7 +81,7 @@ def _seen(work: StepBase, path: str, host: str) -> Source | None:
     return None
 
 
-def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: bool = False) -> None:
+def transfer(work: Work, source: Source, staged: str, to: str = "", secret: bool = False) -> None:
     """Copy it to that path of a host (default: that of the task). Raises AnsibleError.
 
     secret: it is encrypted on the way, because -vvv prints what a node answers. The password is only in what the nodes are sent.
@@ -110,7 +111,7 @@ def transfer(work: StepBase, source: Source, staged: str, to: str = "", secret: 
         work.progress(to, f"copy of {source.path.rpartition('/')[2]}", upto, source.size)
 
 
-def streamed(work: StepBase, source: Source, take: Callable[[Iterator[bytes]], None]) -> None:
+def streamed(work: Work, source: Source, take: Callable[[Iterator[bytes]], None]) -> None:
     """Hands its data to take while it comes. Only over a connection that streams."""
 
     def counted(output: Iterator[bytes]) -> Iterator[bytes]:
@@ -133,7 +134,7 @@ def after_mark(output: Iterator[bytes], name: str) -> Iterator[bytes]:
     return chain([head.partition(_MARK)[2]], output)
 
 
-def completed(work: StepBase, answer: Answer) -> Part:
+def completed(work: Work, answer: Answer) -> Part:
     """The result of a script that copies. Raises AnsibleError if it failed."""
     part = work.outcome(answer, "copy")
     if part.failed:
@@ -141,7 +142,7 @@ def completed(work: StepBase, answer: Answer) -> Part:
     return part
 
 
-def copied(work: StepBase, source: Source, path: str, title: str, *, secret: bool = False, cut: bool = False) -> Part:
+def copied(work: Work, source: Source, path: str, title: str, *, secret: bool = False, cut: bool = False) -> Part:
     """Copy it to its place on the task's own host, with mode and owner; an old file is backed up. cut: only if that is its beginning."""
     staged = f"{path}.kuberevive"
     transfer(work, source, staged, secret=secret)
@@ -150,12 +151,12 @@ def copied(work: StepBase, source: Source, path: str, title: str, *, secret: boo
     return _placed(work, source, staged, path, title)
 
 
-def read(work: StepBase, path: str, host: str, secret: bool = False) -> str:
+def read(work: Work, path: str, host: str, secret: bool = False) -> str:
     """A small file; empty if it is not there. secret: as of transfer."""
     return read_bytes(work, path, host, secret).decode(errors="replace")
 
 
-def read_bytes(work: StepBase, path: str, host: str, secret: bool = False) -> bytes:
+def read_bytes(work: Work, path: str, host: str, secret: bool = False) -> bytes:
     """The same, exactly as it is."""
     password = secrets.token_hex(32) if secret else ""
     answer = work.pipe(
@@ -175,7 +176,7 @@ def _decrypted(data: bytes, password: str) -> bytes:
 
 
 def written(
-    work: StepBase, text: str, path: str, peer: str, title: str, mode: str = "644", owner: str = "root:root"
+    work: Work, text: str, path: str, peer: str, title: str, mode: str = "644", owner: str = "root:root"
 ) -> Part:
     """As copied, for a small file that was made from that of the peer."""
     data, staged = text.encode(), f"{path}.kuberevive"
@@ -186,7 +187,7 @@ def written(
     )
 
 
-def _placed(work: StepBase, source: Source, staged: str, path: str, title: str) -> Part:
+def _placed(work: Work, source: Source, staged: str, path: str, title: str) -> Part:
     args = {
         "do": "place",
         "path": path,

@@ -10,8 +10,8 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.listed_pods import ListedPod, parse_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_choice import (
     Choice,
@@ -52,7 +52,7 @@ def choice_of(pods: Sequence[ListedPod], scope: Scope) -> Choice:
 class Replacer:
     """Lists and replaces pods through the API server of one control plane node."""
 
-    work: StepBase
+    work: Work
     # The arguments of a step, with those of admin.sh.
     args: Mapping[str, Any]
     # The control plane node; empty: the host of the task.

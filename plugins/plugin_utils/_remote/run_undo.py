@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gat
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import etcd_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import certs_renew
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.etcd_restart import keeps_quorum
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.keys_reload import quorum_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import object_changes
@@ -62,7 +62,7 @@ _NOTHING = {
 }
 
 
-def read(work: StepBase, run: str, named: Collection[str], cluster: Cluster) -> Undo:
+def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo:
     """What of that run can be undone on the node. Raises StepRefused if nobody knows, or if the node must not be changed."""
     node = _node(work)
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
@@ -101,7 +101,7 @@ def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
     return {}
 
 
-def _prove_quorum(work: StepBase, quorum: dict[str, Any]) -> Part:
+def _prove_quorum(work: Work, quorum: dict[str, Any]) -> Part:
     """A member that this run may have stopped does not count: it may still answer for some seconds."""
     stopped = {step.host for step in work.store.steps() if _MAY_STOP in step.lines}
     with suppress(StepRefused):
@@ -110,7 +110,7 @@ def _prove_quorum(work: StepBase, quorum: dict[str, Any]) -> Part:
     raise StepRefused("no_quorum", f"{_NO_QUORUM}: run it again when all other members are healthy")
 
 
-def _objects_now(work: StepBase, node: Node, values: dict[str, str]) -> dict[str, str]:
+def _objects_now(work: Work, node: Node, values: dict[str, str]) -> dict[str, str]:
     """Those that the run has changed, as far as this node's API server shows them."""
     paths = objects_of(changes_of(_text(values, "journal")))
     if not paths:
@@ -146,7 +146,7 @@ def undo_in(
     return undo_of(changes_of(journal), files, named, object_changes(_text(values, "objects"), now or {}), needed)
 
 
-def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
+def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
     """Certificates first, for only they can be refused by the state of the cluster. The data of etcd last, for it may have no quorum."""
     run = str(step.args["run"])
     undo = read(work, run, step.args["named"], cluster)
@@ -171,7 +171,7 @@ def apply(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
     yield Part(lines=kept(undo))
 
 
-def _certificates(work: StepBase, step: Step, cluster: Cluster) -> Iterator[Part]:
+def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
     everything = replace(cluster, renew_all=frozenset({step.host}))
     try:
         planned = registry.KINDS[CERTIFICATES].plan(cluster.node(step.host), everything, ())
@@ -214,7 +214,7 @@ def kept(undo: Undo) -> tuple[str, ...]:
     )
 
 
-def _node(work: StepBase) -> Node:
+def _node(work: Work) -> Node:
     node = work.store.node(work.host)
     if node is None or not node.reachable:
         raise StepRefused("unreachable", f"this node is unreachable: {node.why if node else 'it was not inspected'}")

@@ -10,7 +10,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import after_mark, completed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage_keys import keys_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import examine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Hopeless, Stream
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import to_examine
@@ -22,7 +22,7 @@ _SCRIPT = "etcd_give.sh"
 _BLOCK = 4096  # bytes
 
 
-def examine_sources(work: StepBase, cluster: Cluster, findings: Collection[Finding]) -> bool:
+def examine_sources(work: Work, cluster: Cluster, findings: Collection[Finding]) -> bool:
     """Each file once for a run, if the cluster may have to continue with it. Returns whether there is anything new to judge."""
     found, keys = dict(cluster.salvages), cache(partial(keys_of, work))
     for host, path in to_examine(cluster, findings):
@@ -42,7 +42,7 @@ def examine_sources(work: StepBase, cluster: Cluster, findings: Collection[Findi
     return found != cluster.salvages
 
 
-def files_on(work: StepBase, host: str, database: str) -> Files:
+def files_on(work: Work, host: str, database: str) -> Files:
     """That file, and the log beside it if it is a member's. Raises AnsibleError."""
     answer = work.pipe(_SCRIPT, {"do": "list", "database": database}, 60, at=host)
     completed(work, answer)
@@ -64,7 +64,7 @@ def files_on(work: StepBase, host: str, database: str) -> Files:
     return Files(size, logs, lambda use: work.pull(_SCRIPT, {"do": "give", "files": rows}, host, partial(take, use)))
 
 
-def sender(work: StepBase, path: str) -> Callable[[int, Iterator[bytes]], None]:
+def sender(work: Work, path: str) -> Callable[[int, Iterator[bytes]], None]:
     """What writes a fresh database to that path of the step's host."""
 
     def send(size: int, chunks: Iterator[bytes]) -> None:

@@ -16,8 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mounts i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.yaml_text import first_yaml
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import EncryptionClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import Keys, Wrapped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import first, part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import encryption_of
@@ -36,10 +35,10 @@ class _Plugin(NamedTuple):
     socket: str
 
 
-def keys_of(work: StepBase) -> Keys:
+def keys_of(work: Work) -> Keys:
     """Return all keys that can be read, with the reasons why others cannot."""
     client, problems = EncryptionClient(work), set[str]()
-    nodes = (work.store.node(name) for name in groups_of(work.variables).get("masters", ()))
+    nodes = (work.store.node(name) for name in work.masters)
     masters = {node.name: node for node in nodes if node is not None and node.reachable}
     paths = {name: facts.file.path for name, node in masters.items() if (facts := encryption_of(node)) and facts.file}
     for host, path in {**paths, BACKUP: ""}.items():
@@ -68,7 +67,7 @@ def _on_node(node: Node, socket: str) -> str:
 
 
 def _unwrap(
-    work: StepBase, plugins: Sequence[_Plugin], problems: set[str], wanted: Collection[Wrapped]
+    work: Work, plugins: Sequence[_Plugin], problems: set[str], wanted: Collection[Wrapped]
 ) -> dict[Wrapped, bytes]:
     """Ask the plugin of one master after the other for the data keys that are still missing."""
     found, keyring = dict[Wrapped, bytes](), Keyring()
@@ -82,7 +81,7 @@ def _unwrap(
     return found
 
 
-def _ask(work: StepBase, keyring: Keyring, plugin: _Plugin, batch: Sequence[Wrapped]) -> dict[Wrapped, bytes]:
+def _ask(work: Work, keyring: Keyring, plugin: _Plugin, batch: Sequence[Wrapped]) -> dict[Wrapped, bytes]:
     """Raises KeyringError if the plugin decrypts none. A gRPC message begins with a zero and its length."""
     requests = [base64.b64encode(len(each.request).to_bytes(5, "big") + each.request).decode() for each in batch]
     args = {"socket": plugin.socket, "method": _METHODS[batch[0].version], "requests": requests}

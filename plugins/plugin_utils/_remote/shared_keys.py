@@ -9,7 +9,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup i
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import archived
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 
 __all__ = ["NewFile", "fetched", "put"]
@@ -27,7 +27,7 @@ class NewFile:
     retired: str = ""
 
 
-def fetched(work: StepBase, host: str, paths: Iterable[str]) -> dict[str, bytes]:
+def fetched(work: Work, host: str, paths: Iterable[str]) -> dict[str, bytes]:
     """Path -> content. Refuses if they cannot be read."""
     keyring, wanted = Keyring(), list(dict.fromkeys(paths))
     if host == BACKUP:
@@ -39,7 +39,7 @@ def fetched(work: StepBase, host: str, paths: Iterable[str]) -> dict[str, bytes]
         raise StepRefused("not_fetched", f"the keys of {host} could not be read: {error}") from None
 
 
-def put(work: StepBase, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> Part:
+def put(work: Work, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> Part:
     """what: a few words before each path. always: also components that are older than the old file have to be restarted."""
     rows = [
         "|".join(

@@ -16,44 +16,39 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import printable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.channel import ask, is_streaming
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.reach import reach
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import history_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import adopt_factor, scaled
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, StepStopped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.meter import Meter
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event, layer_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import control_plane, groups_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import (
+    cluster_of,
+    findings_of,
+    settings_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport, StepState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import lacking
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, joined, unguarded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Step
 
-__all__ = ["Answer", "StepBase", "StepRefused"]
+__all__ = ["StepBase"]
 
 _HUNG = 180  # seconds for which a process may wait for a disk
 _GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
 _LOCK = "run_lock.sh"
 _LOCK_LIMIT = 20  # seconds to take or renew the lock of the cluster on one node
 _MARGIN = 60  # additional seconds for the connection before the controller stops waiting for an answer
-
-
-class _Stopped(Exception):
-    """Ends a step, even one that can do without a part that was refused."""
-
-    def __init__(self, code: str, reason: str, consent: str = "") -> None:
-        """consent: the name that allows it; empty: it cannot be allowed."""
-        super().__init__(reason)
-        self.code = code
-        self.consent = consent
-
-
-class StepRefused(_Stopped):
-    """The step must not be applied now; nothing was changed."""
 
 
 class _OtherLost(AnsibleConnectionFailure):
@@ -110,7 +105,7 @@ class StepBase(ActionBase):
             host, why = (error.host, error.why) if isinstance(error, _OtherLost) else (step.host, str(error))
             done = replace(done, failed=f"{step.title}: the connection to {host} was lost: {why}")
             more = {"lost_contact": True}
-        except _Stopped as refusal:
+        except StepStopped as refusal:
             # After a change it is a failure, not a refusal: the report must show what was changed.
             refused = "" if done.changed else refusal.code
             done = replace(
@@ -167,6 +162,11 @@ class StepBase(ActionBase):
         """The hosts on which the play runs at once."""
         return [str(host) for host in self._vars.get("ansible_play_batch") or ()]
 
+    @property
+    def masters(self) -> list[str]:
+        """Return the control plane nodes of the inventory."""
+        return groups_of(self._vars).get("masters", [])
+
     def begin(self, host: str, task_vars: dict[str, Any]) -> None:
         """host: the host of the task."""
         self.store = RunStore.of_this_run()
@@ -180,6 +180,21 @@ class StepBase(ActionBase):
     def variables(self) -> dict[str, Any]:
         """Of the task."""
         return self._vars
+
+    def history(self, cluster: Cluster, host: str) -> History:
+        """Read the configuration files of a host, and their earlier versions."""
+        return history_of(self, self._vars, cluster, host)
+
+    def findings_now(self) -> tuple[Finding, ...]:
+        """Inspect this host and the control plane again, and return the findings."""
+        groups = groups_of(self._vars)
+        look(self, list(dict.fromkeys([self.host, *control_plane(groups)])), self._vars)
+        return findings_of(cluster_of(self.store, groups, settings_of(self._templar, self._vars), False))[0]
+
+    def after_fork(self) -> None:
+        """Forget the connections of the parent process."""
+        self.begin(self.host, self._vars)
+        self.forget_own_connection()
 
     def forget_own_connection(self) -> None:
         """For a task that is delegated, or a process of its own: the task's host, too, gets a new connection if it is named."""
@@ -210,7 +225,7 @@ class StepBase(ActionBase):
     def lock(self, seconds: int) -> None:
         """Locks the cluster for this run for at least that time. Raises StepRefused if it cannot."""
         is_renewal, self._has_lock = self._has_lock, False  # while it is asked for
-        if not (masters := self._masters()):
+        if not (masters := self._reachable_masters()):
             return
         broken = self.variable("kuberevive_break_lock")
         seconds = scaled(seconds + _GRACE + _MARGIN)
@@ -221,11 +236,11 @@ class StepBase(ActionBase):
     def unlock(self) -> None:
         """Let other runs repair the cluster."""
         self._has_lock = False  # else asking the nodes would renew it
-        run_lock.unlock(self.store, self._masters(), self._ask_lock)
+        run_lock.unlock(self.store, self._reachable_masters(), self._ask_lock)
 
-    def _masters(self) -> list[str]:
+    def _reachable_masters(self) -> list[str]:
         """Those that can be reached."""
-        nodes = {name: self.store.node(name) for name in groups_of(self._vars).get("masters", ())}
+        nodes = {name: self.store.node(name) for name in self.masters}
         return [name for name, node in nodes.items() if node is not None and node.reachable]
 
     def _ask_lock(self, host: str, args: dict[str, str]) -> str:
@@ -241,7 +256,7 @@ class StepBase(ActionBase):
     def pipe(
         self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
     ) -> Answer:
-        """Run _scripts/<script> (several, separated by blanks) on that host, args as KR_ARG_<NAME>, lists with one entry per line.
+        """Run the script (several, separated by blanks) on that host, args as KR_ARG_<NAME>, lists with one entry per line.
 
         at: empty, or another host of the inventory than the task's own. feed: what the script reads from descriptor 5.
         Returns within that many seconds (default: LIMIT) after its last progress, even if the node hangs.
@@ -259,7 +274,7 @@ class StepBase(ActionBase):
             answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
         said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
         if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
-            raise _Stopped(*said.refused)
+            raise StepStopped(*said.refused)
         return said
 
     def streams(self, at: str) -> bool:

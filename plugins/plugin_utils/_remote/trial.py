@@ -4,16 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import control_plane, groups_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import (
-    cluster_of,
-    findings_of,
-    settings_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 
 __all__ = ["has_helped"]
 
@@ -21,7 +13,7 @@ __all__ = ["has_helped"]
 _PATIENCE = 60
 
 
-def has_helped(work: StepBase, suspected: Mapping[str, str]) -> bool:
+def has_helped(work: Work, suspected: Mapping[str, str]) -> bool:
     """Return whether one of these findings of the host goes away. suspected: the cause of each, by its code.
 
     A restart can hide a finding for a moment, so two inspections in a row must lack it.
@@ -29,14 +21,8 @@ def has_helped(work: StepBase, suspected: Mapping[str, str]) -> bool:
     gone: list[set[str]] = [set()]
 
     def attempt() -> str:
-        left = {f.code for f in _findings(work) if f.host == work.host and f.cause in ("", suspected.get(f.code))}
+        left = {f.code for f in work.findings_now() if f.host == work.host and f.cause in ("", suspected.get(f.code))}
         gone.append(set(suspected) - left)
         return "" if gone[-1] & gone[-2] else "the findings stay"
 
     return not wait(_PATIENCE, attempt) or (bool(gone[-1]) and not attempt())
-
-
-def _findings(work: StepBase) -> tuple[Finding, ...]:
-    groups = groups_of(work.variables)
-    look(work, list(dict.fromkeys([work.host, *control_plane(groups)])), work.variables)
-    return findings_of(cluster_of(work.store, groups, settings_of(work._templar, work.variables), False))[0]

@@ -16,7 +16,8 @@ from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.action.run_info import ActionModule as RunInfo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo, changes_of, repairs_of
 
 STORED = Path(__file__).resolve().parents[2] / "fixtures" / "stored"

@@ -20,7 +20,7 @@ import pytest
 from builders.confined import confined
 from builders.marked import left, living, marked
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
 
 LONG = 7654

@@ -10,7 +10,7 @@ from builders.confined import step
 from builders.small_steps import AT_ONCE, Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo
 
 LIB = "api.sh x509.sh admin.sh object_lib.sh addon_lib.sh"

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from builders.small_steps import Machine
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 
 pytestmark = pytest.mark.needs("root")
 

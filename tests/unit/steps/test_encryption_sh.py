@@ -19,13 +19,13 @@ from cryptography.hazmat.primitives.ciphers.algorithms import AES
 from cryptography.hazmat.primitives.ciphers.modes import CBC
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import KeyRecords
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import record_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import (
     Keyring,
     KeyringError,
     printed_rules,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import encryption_merge as making
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import (
     fits_by_padding,

@@ -12,8 +12,8 @@ import pytest
 from builders.small_steps import Machine
 from builders.work import Work
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_keep import keep
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
 
 FIXTURES = Path(__file__).parents[2] / "fixtures/etcd"
 FILES = {

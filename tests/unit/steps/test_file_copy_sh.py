@@ -9,7 +9,7 @@ from ansible.errors import AnsibleError
 from builders.copying import Nodes, put
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import node_files
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 
 
 def test_a_file_of_several_pieces_arrives_as_it_is(

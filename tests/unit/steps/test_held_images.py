@@ -11,7 +11,7 @@ from builders.small_steps import Machine
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 
 PINNED = "io.cri-containerd.pinned=pinned"
 # Both ctr and docker. The file has the labels of the image, or the container that uses it.

@@ -9,7 +9,7 @@ from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.config_revert import _possible
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import hunks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in

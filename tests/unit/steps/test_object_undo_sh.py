@@ -12,7 +12,7 @@ from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.object_undo import ObjectChange
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Change, Undo, undo_of
 

@@ -16,7 +16,7 @@ from builders.sh_files import sh_text
 from builders.shells import SHELLS
 from builders.small_steps import Machine
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 
 pytestmark = pytest.mark.needs("root")
 

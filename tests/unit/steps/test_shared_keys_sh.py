@@ -22,16 +22,14 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import account_keys, tokens
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import (
     ca_renew,
     etcd_restart,
     keys_restore,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import (
-    Answer,
-    StepBase,
-    StepRefused,
-)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import _flat
 
 OURS, OTHER = Origin("a"), Origin("b")

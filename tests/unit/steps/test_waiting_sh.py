@@ -6,7 +6,7 @@ import sys
 import pytest
 from builders.small_steps import Machine
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 
 # A clock that goes on by one second with each look at it.
 CLOCK = "kr_tick() { KR_TICK=$((${KR_TICK:-0} + 1)); }\nkr_between_polls() { :; }\n"

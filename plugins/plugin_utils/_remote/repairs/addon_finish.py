@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.pod_replacement import Replacer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Put the objects back first, so that new pods of kube-proxy read them."""
     yield work.outcome(work.pipe("api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh", step.args), step.title)
     if "replaces" in step.args:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.pod_replacement import Replacer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_choice import Scope, choose
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -18,7 +18,7 @@ _FOLLOW = "api.sh x509.sh admin.sh addon_lib.sh address_text.sh addon_follow.sh"
 _SEARCH = "api.sh x509.sh admin.sh addon_lib.sh address_search.sh"
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """A mark for the pods takes the place of the marks of the change, and stays while a pod is postponed."""
     args = {key: value for key, value in step.args.items() if key not in ("marks", "root_copies", "replaces")}
     scope, marks = Scope(**step.args["replaces"]), step.args["marks"]
@@ -43,6 +43,6 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         yield from _unmark(work, step, marks)
 
 
-def _unmark(work: StepBase, step: Step, marks: Mapping[str, list[str]]) -> Iterator[Part]:
+def _unmark(work: Work, step: Step, marks: Mapping[str, list[str]]) -> Iterator[Part]:
     for host, paths in marks.items():
         yield work.outcome(work.pipe("mark.sh", {"finished": paths}, at=host), step.title)

@@ -12,8 +12,8 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import PartFailed, did, snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_members import EtcdMembers
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import hosts_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_addresses import moved_url
@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Each member keeps its ID, so the quorum stays what it is."""
     etcd, moves = EtcdMembers(work, step.args), step.args["moves"]
     own = [str(step.args["peer_endpoint"])]
@@ -50,7 +50,7 @@ def _updated(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
 
 
 @contextmanager
-def _redirected(work: StepBase, step: Step, is_needed: bool) -> Iterator[None]:
+def _redirected(work: Work, step: Step, is_needed: bool) -> Iterator[None]:
     """The rules of an interrupted run are removed at the end, too. A reboot removes them anyway."""
     moves, hosts = step.args["moves"], step.args["hosts"]
     args = {"old": list(moves), "new": list(moves.values()), "port": urlsplit(step.args["peer_urls"][0]).port or 2380}

@@ -12,8 +12,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_me
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_progress import EtcdProgress
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.kubeadm_stored import edit_stored
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.certs_renew import renew
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.address_move import MOVE_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Each part can be repeated, and the manifest of etcd is changed last: until then, the next run finds the old address."""
     args = dict(step.args)
     certificates, admin = args.pop("certificates", None), args.pop("admin", None)
@@ -43,7 +43,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 
 
 def _with_quorum(
-    work: StepBase, step: Step, args: dict[str, Any], certificates: dict[str, Any], admin: dict[str, Any]
+    work: Work, step: Step, args: dict[str, Any], certificates: dict[str, Any], admin: dict[str, Any]
 ) -> Iterator[Part]:
     etcd = EtcdMembers(work, args)
     etcd.gate()

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.kubeadm_stored import edit_stored
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.manifest_edit import (
     ManifestError,
     edit_cluster_configuration,
@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """First the manifest of this node; once its API server is ready again, the ConfigMap kubeadm-config."""
     args = dict(step.args)
     kubeadm = dict(args.pop("kubeadm", {}))
@@ -26,7 +26,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         yield _update_kubeadm(work, args, kubeadm, step.title)
 
 
-def _update_kubeadm(work: StepBase, args: dict[str, Any], kubeadm: dict[str, Any], title: str) -> Part:
+def _update_kubeadm(work: Work, args: dict[str, Any], kubeadm: dict[str, Any], title: str) -> Part:
     def edit(old: str) -> str:
         new = edit_cluster_configuration(old, tuple(kubeadm["remove"]), dict(kubeadm["add"]), kubeadm["mount"])
         return "" if new == edit_cluster_configuration(old) else new

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import snapshot
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -17,7 +17,7 @@ SCRIPTS = "api.sh x509.sh certs_health.sh certs_renew.sh"
 _SIGN = "x509.sh request_sign.sh"
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """In a working cluster, an etcd snapshot is saved first."""
     if step.args.get("peer"):
         yield snapshot(work, step.args)
@@ -33,6 +33,6 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield renew(work, {**step.args, "signed": signed}, step.title)
 
 
-def renew(work: StepBase, args: dict[str, Any], title: str) -> Part:
+def renew(work: Work, args: dict[str, Any], title: str) -> Part:
     """The node compares its clock with the controller's before it signs."""
     return work.outcome(work.pipe(SCRIPTS, {**args, "now": int(time.time())}), title)

@@ -11,8 +11,8 @@ from typing import Any
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import missing_on
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read_bytes
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.trial import has_helped
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.line_changes import NotApplicable, applied
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.named import named_in
@@ -25,14 +25,14 @@ _SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
 _Texts = Mapping[str, str | None]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """One component after the other."""
     for each in step.args["components"]:
         texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
         yield _tried(work, step.title, each, texts)
 
 
-def _tried(work: StepBase, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
+def _tried(work: Work, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
     """Apply the first way that helps. If the component worked before, its start proves nothing: the findings decide."""
     ways, lines = _possible(work, of["ways"], texts), list[str]()
     while True:
@@ -68,7 +68,7 @@ def _bytes(text: str) -> bytes:
     return text.encode(errors="surrogateescape")
 
 
-def _as_inspected(work: StepBase, path: str, checksum: str) -> str:
+def _as_inspected(work: Work, path: str, checksum: str) -> str:
     """Encrypted on the way. Bytes that are no UTF-8 stay as they are."""
     data = read_bytes(work, path, "", secret=True)
     if hashlib.sha256(data).hexdigest() != checksum:
@@ -78,7 +78,7 @@ def _as_inspected(work: StepBase, path: str, checksum: str) -> str:
 
 
 def _possible(
-    work: StepBase, ways: list[dict[str, Any]], texts: dict[str, str]
+    work: Work, ways: list[dict[str, Any]], texts: dict[str, str]
 ) -> list[tuple[dict[str, Any], dict[str, str | None]]]:
     """Each way with the texts of all files; None: it removes the file. Refuses if none is left."""
     found, code, why = [], "secret", ""

@@ -8,7 +8,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encrypti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import EncryptionClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """The configuration is only kept in the memory of this process."""
     args = dict(step.args)
     proven = from_plain(Candidate, dict(args.pop("proven")))

@@ -28,7 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encrypt
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import did, snapshot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import encryption_merge as making
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import Record
@@ -40,7 +40,7 @@ _BATCH = 200  # records that are rewritten between two lines of progress
 _PATIENCE = 1800  # seconds that such a batch may take
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Errors are reported without the message of unknown exceptions, which could contain a key."""
     yield snapshot(work, step.args)
     try:
@@ -56,7 +56,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 class _Rewrite(EncryptionClient):
     """The state that the parts share."""
 
-    def __init__(self, work: StepBase, step: Step) -> None:
+    def __init__(self, work: Work, step: Step) -> None:
         super().__init__(work)
         self.title = step.title
         self.args = step.args

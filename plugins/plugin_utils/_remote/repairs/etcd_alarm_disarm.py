@@ -10,15 +10,15 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     PartFailed,
     did,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Through the step's peer."""
     etcd = EtcdClient(work, step.args)
     hashes = etcd.hashes(step.args["urls"], 0, etcd.db_size())

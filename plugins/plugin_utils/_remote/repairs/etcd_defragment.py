@@ -16,8 +16,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
     did,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_quota import ensure_room, higher_quota
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import for_size, scaled, wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -27,7 +27,7 @@ __all__ = ["apply"]
 _LONG = 300  # seconds: a member does not answer while it is defragmented
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Through the step's peer; all parts are idempotent. A member that is down can only be replaced when writes are accepted again."""
     etcd = EtcdClient(work, step.args)
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))

@@ -8,7 +8,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_cl
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_history import same_history
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_members import EtcdMembers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Each part checks the current state, so that a run continues after an interrupted one."""
     if why := step.args.get("cannot_join"):  # its learner would keep every other member from being replaced
         raise StepRefused("certificate", f"a new member could not join, because {why}: repair that first")

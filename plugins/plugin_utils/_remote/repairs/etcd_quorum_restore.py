@@ -25,8 +25,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_so
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import copy_held
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage import files_on, sender
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage_keys import keys_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import MEMBER_SCRIPTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.salvage import blank, examine
@@ -47,7 +47,7 @@ RESTART_CLIENTS = (
 _LIMIT = 1800  # seconds: the data is copied
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
     if why := step.args.get("certificates"):
         raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
@@ -67,19 +67,19 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
 _Made = tuple[dict[str, Any], list[str]]
 
 
-def _of_backup(work: StepBase, step: Step, place: str) -> _Made:
+def _of_backup(work: Work, step: Step, place: str) -> _Made:
     path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
     with unpacked(work) as unpacker:
         stage(work, unpacker, unpacker.index.snapshot, path)
     return {"database": path}, []
 
 
-def _of_running(work: StepBase, step: Step, place: str) -> _Made:
+def _of_running(work: Work, step: Step, place: str) -> _Made:
     """Not a copy of its data: its member list may have any name and address."""
     return {"database": snapshot_into(work, step.args, place), "source": "snapshot", "foreign": True}, []
 
 
-def _salvaged(work: StepBase, step: Step, place: str) -> _Made:
+def _salvaged(work: Work, step: Step, place: str) -> _Made:
     """The files are only read. Refuses if less is left of them than the operator has agreed to."""
     origin, path = step.args["database"], f"{place}/salvaged.db"
     try:
@@ -96,7 +96,7 @@ def _salvaged(work: StepBase, step: Step, place: str) -> _Made:
     return {"database": path, "origin": origin}, [f"of {origin}, {saved(found)}", *losses(found)]
 
 
-def _of_nothing(work: StepBase, step: Step, place: str) -> _Made:
+def _of_nothing(work: Work, step: Step, place: str) -> _Made:
     path = f"{place}/empty.db"
     blank(step.args["bump"], sender(work, path))
     return {"database": path, "origin": path}, []
@@ -105,7 +105,7 @@ def _of_nothing(work: StepBase, step: Step, place: str) -> _Made:
 _MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged, "empty": _of_nothing}
 
 
-def _restore(work: StepBase, step: Step, searched: dict[str, Any]) -> Iterator[Part]:
+def _restore(work: Work, step: Step, searched: dict[str, Any]) -> Iterator[Part]:
     """searched: the arguments with the file that still has the list of members."""
     yield from copy_held(work, step)
     etcd = EtcdClient(work, step.args)
@@ -174,7 +174,7 @@ def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
         yield did(False, RESTART_CLIENTS)
 
 
-def _heard_elsewhere(work: StepBase, step: Step, urls: list[str]) -> list[str]:
+def _heard_elsewhere(work: Work, step: Step, urls: list[str]) -> list[str]:
     """The URLs at which another control plane node hears a process: a firewall may hide it from the first."""
     for host, args in step.args["others"].items():
         peer = {"peer": host, **{f"peer_{name}": args[name] for name in ("ca", "cert", "key")}}
@@ -186,7 +186,7 @@ def _heard_elsewhere(work: StepBase, step: Step, urls: list[str]) -> list[str]:
 
 
 @contextmanager
-def _released(work: StepBase, step: Step) -> Iterator[list[str]]:
+def _released(work: Work, step: Step) -> Iterator[list[str]]:
     """Lets the hosts in the list that this yields start etcd again, if the cluster had a quorum: none where the data may have been
     replaced. (A failed part ends the step at its yield.)
     """

@@ -7,15 +7,15 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway as gateway
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, PartFailed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled, wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply", "keeps_quorum"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Without a quorum, it cannot answer afterwards either."""
     args = dict(step.args)
     quorum = args.pop("quorum")
@@ -27,7 +27,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         raise PartFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
 
 
-def keeps_quorum(work: StepBase, quorum: Mapping[str, Any]) -> bool:
+def keeps_quorum(work: Work, quorum: Mapping[str, Any]) -> bool:
     """Before a member is stopped. Refuses unless enough others serve, or there is no quorum to lose; returns whether there is one.
 
     quorum: see quorum_args. A member that cannot be asked, for example with the wrong CA, may vote all the same.
@@ -41,7 +41,7 @@ def keeps_quorum(work: StepBase, quorum: Mapping[str, Any]) -> bool:
     return has_quorum
 
 
-def _member(work: StepBase, peer: Mapping[str, Any]) -> str:
+def _member(work: Work, peer: Mapping[str, Any]) -> str:
     """The ID of the member on that node, if it answers a linearizable read."""
     (answer,) = EtcdClient(work, dict(peer)).reads([str(peer["peer_endpoint"])])
     return gateway.answered_by(answer) if answer.ok else ""

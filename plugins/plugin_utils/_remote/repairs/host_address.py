@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -13,7 +13,7 @@ __all__ = ["apply"]
 _SCRIPT = "host_address.sh"
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """The other control plane nodes are asked first. The node itself asks last, immediately before it takes the address."""
     for host in step.args["askers"]:
         yield work.outcome(work.pipe(_SCRIPT, {**step.args, "do": "ask"}, 60, at=host), f"{step.title}: {host}")

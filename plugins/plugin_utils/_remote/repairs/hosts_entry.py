@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -15,14 +15,14 @@ __all__ = ["apply"]
 _SCRIPT = "hosts_entry.sh"
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Kubelets of control plane nodes may use an address, so that only their files tell what the name means."""
     name = str(step.args["name"])
     address = str(step.args["address"]) or _of_others(work, name, step.args["others"], step.args.get("single", ()))
     yield work.outcome(work.pipe(_SCRIPT, {"name": name, "address": address}), step.title)
 
 
-def _of_others(work: StepBase, name: str, hosts: list[str], single: Collection[str]) -> str:
+def _of_others(work: Work, name: str, hosts: list[str], single: Collection[str]) -> str:
     found: dict[str, str] = {}
     for host in hosts:
         try:

@@ -10,8 +10,9 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, transfer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import PAUSE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
@@ -28,7 +29,7 @@ _CONTROL_PLANE = re.compile(
 )  # only as its own manifests say
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """One after the other; then the kubelet is restarted, because it would wait up to five minutes before it tried again."""
     replaced = (
         part
@@ -45,7 +46,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         raise StepRefused("no_image", f"no other node has a pause image: {_BY_HAND}")
 
 
-def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
+def copy_needed(work: Work, step: Step) -> Iterator[Part]:
     """The images of the node's static pods (also), and those that kube-system uses on a peer, as far as a peer has them.
 
     Ends with the proof that the runtime can run a container.
@@ -73,7 +74,7 @@ def copy_needed(work: StepBase, step: Step) -> Iterator[Part]:
 
 
 @contextmanager
-def own_images(work: StepBase, step: Step) -> Iterator[dict[str, str]]:
+def own_images(work: Work, step: Step) -> Iterator[dict[str, str]]:
     """The images of the node's containers, each with the file there that it was exported to, if the step keeps them.
 
     Refuses if one would be lost, unless another node may have it or the operator accepts that.
@@ -96,14 +97,14 @@ def own_images(work: StepBase, step: Step) -> Iterator[dict[str, str]]:
                 work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30)
 
 
-def load_own(work: StepBase, step: Step, files: dict[str, str]) -> Iterator[Part]:
+def load_own(work: Work, step: Step, files: dict[str, str]) -> Iterator[Part]:
     """Imports what own_images has exported."""
     for image, file in files.items():
         args = {**_store(step), "do": "load", "image": image, "file": file, "peer": "its old store"}
         yield work.outcome(work.pipe(_SCRIPT, {**args, "own": "/pause" not in image}), step.title)
 
 
-def copy_held(work: StepBase, step: Step) -> Iterator[Part]:
+def copy_held(work: Work, step: Step) -> Iterator[Part]:
     """The images of an etcd member and its API server that are about to start. While they are held, no log shows a fault.
 
     A damaged one of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
@@ -125,7 +126,7 @@ def copy_held(work: StepBase, step: Step) -> Iterator[Part]:
         yield Part(lines=(part.failed,)) if part.failed else part
 
 
-def _of_kube_system(work: StepBase, step: Step) -> tuple[list[str], bool]:
+def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
     """Its images on the first peer that has more than the pause image, and whether no peer could know more."""
     system, is_certain = list[str](), True
     for peer in step.args["peers"]:
@@ -138,18 +139,18 @@ def _of_kube_system(work: StepBase, step: Step) -> tuple[list[str], bool]:
     return system, is_certain
 
 
-def _unblock(work: StepBase, step: Step, images: list[str]) -> Iterator[Part]:
+def _unblock(work: Work, step: Step, images: list[str]) -> Iterator[Part]:
     """Moves away what the kubelet has noted of interrupted pulls of these images."""
     if images and (root := step.args.get("kubelet_root")):
         args = {**_store(step), "images": images, "kubelet_root": root}
         yield work.outcome(work.pipe("kubelet_lib.sh image_pulls.sh", args), step.title)
 
 
-def _tried(work: StepBase, step: Step, image: str) -> Answer:
+def _tried(work: Work, step: Step, image: str) -> Answer:
     return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
 
 
-def _replace_pause(work: StepBase, step: Step) -> Iterator[Part]:
+def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
     """Those that do not run. Refuses only if none could be replaced: an old one may be on no other node."""
     broken = [image for image in _listed(work, step, "pause") if not _tried(work, step, image).values.get("runs")]
     refusals = []
@@ -166,11 +167,11 @@ def _store(step: Step) -> dict[str, Any]:
     return {"runtime": step.args["runtime"], "socket": step.args["socket"]}
 
 
-def _listed(work: StepBase, step: Step, which: str, host: str = "") -> list[str]:
+def _listed(work: Work, step: Step, which: str, host: str = "") -> list[str]:
     return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
 
 
-def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
+def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
     """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already.
 
     A damaged one is only removed when its replacement is on the node. is_only: those of kube-system do not follow.
@@ -198,7 +199,7 @@ def _copy(work: StepBase, step: Step, image: str, is_damaged: bool = False, is_o
     return work.outcome(loaded, step.title)
 
 
-def _packed(work: StepBase, step: Step, args: dict[str, Any]) -> tuple[str, str]:
+def _packed(work: Work, step: Step, args: dict[str, Any]) -> tuple[str, str]:
     """The first node that has the image, and the file there that it was exported to."""
     reasons, code = [], "no_image"
     for host in step.args["peers"]:

@@ -7,7 +7,7 @@ from contextlib import suppress
 from datetime import datetime, timedelta, timezone
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.shared_keys import NewFile, put
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -20,7 +20,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply", "generated"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """The mark comes first: without it, the next run would take the new keys for wrong ones."""
     yield work.outcome(work.pipe("api.sh mark.sh keys_accept.sh", step.args), step.title)
     for each in step.args["made"].values():

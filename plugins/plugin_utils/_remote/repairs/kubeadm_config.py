@@ -6,7 +6,8 @@ import base64
 from collections.abc import Iterator
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubeadm_config import (
     COMPONENTS,
     KubeadmConfigError,
@@ -21,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """Read the manifests, generate them with kubeadm, add missing settings, generate again, and save the configuration."""
     args = dict(step.args)
     names, unlike = tuple(args.pop("names")), list(args.pop("unlike"))
@@ -52,7 +53,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield done.then(Part(lines=tuple(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
 
 
-def _proven(work: StepBase, seen: Seen, args: dict[str, Any], title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
+def _proven(work: Work, seen: Seen, args: dict[str, Any], title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
     config = describe(seen)
     lacked: tuple[str, ...] = ()
     for __ in range(2):

@@ -14,7 +14,7 @@ from typing import Any
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import ServingRequest, read_request
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import PartFailed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import (
     Expected,
@@ -44,7 +44,7 @@ class _Pending:
     why: str  # why none can be approved
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """If the kubelet has no pending CSR, it is restarted to create one."""
     args, title = step.args, step.title
     asked = _ask(work, args, title, name=str(args.get("request", "")))
@@ -59,7 +59,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield work.outcome(work.pipe("kubelet_lib.sh kubelet_serving_prove.sh", proven), title)
 
 
-def _ask_again(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
+def _ask_again(work: Work, args: dict[str, Any], title: str, seen: Collection[str]) -> tuple[ServingRequest, str]:
     """Waits for a new CSR. Returns it parsed, and unparsed."""
     until = time.monotonic() + _PATIENCE
     while (asked := _ask(work, {**args, "began": 0}, title, seen)).request is None:
@@ -70,7 +70,7 @@ def _ask_again(work: StepBase, args: dict[str, Any], title: str, seen: Collectio
     return asked.request, asked.line
 
 
-def _ask(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
+def _ask(work: Work, args: dict[str, Any], title: str, seen: Collection[str] = (), name: str = "") -> _Pending:
     """name: only that CSR is read, not all."""
     sent = {**args["api"], "node_name": args["node_name"], "name": name}
     answer = work.pipe("api.sh x509.sh admin.sh list.sh rows.sh kubelet_serving_ask.sh", sent, at=args["asker"])
@@ -88,7 +88,7 @@ def _ask(work: StepBase, args: dict[str, Any], title: str, seen: Collection[str]
     return _Pending(chosen, line, frozenset(r.name for r in requests), why)
 
 
-def _approve(work: StepBase, title: str, args: dict[str, Any], request: ServingRequest, line: str) -> Part:
+def _approve(work: Work, title: str, args: dict[str, Any], request: ServingRequest, line: str) -> Part:
     why = objection(request, _expected(args))  # checked again directly before it is approved
     if why:
         raise StepRefused("request", f"{request.name}: {why}")

@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.manifest_alone import recovered
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.manifests import for_this_node
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -28,7 +28,7 @@ _OPEN = re.compile(r"(https?|no|all)_proxy|GO[A-Z]+|TZ", re.IGNORECASE)  # varia
 _LISTENS = re.compile(r"""--(?:[a-z-]*(?:advertise|listen)[a-z-]*|bind-address)=([^\s"']*)""")
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """etcd comes last: what it refuses must not keep the others from being restored."""
     for each in sorted(step.args["manifests"], key=lambda m: m["component"] == "etcd"):
         content, source = (_of_peers(work, each), f"that of {each['peer']}") if each["peer"] else recovered(work, each)
@@ -45,7 +45,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         yield work.outcome(work.pipe("manifest_restore.sh", args), step.title)
 
 
-def _of_peers(work: StepBase, of: Mapping[str, Any]) -> str:
+def _of_peers(work: Work, of: Mapping[str, Any]) -> str:
     """If they differ, for example in encryption, it is unknown which of them this node was like."""
     content = _of_peer(work, of)
     for other in of["others"]:
@@ -74,7 +74,7 @@ def _foreign_hosts(content: str, address: str) -> list[str]:
     return sorted(hosts - {address, "localhost", "127.0.0.1", "::1", "0.0.0.0", "::", ""})
 
 
-def _of_peer(work: StepBase, of: Mapping[str, Any]) -> str:
+def _of_peer(work: Work, of: Mapping[str, Any]) -> str:
     try:
         return adapted(read(work, of["source"], of["peer"], secret=True), of)
     except ManifestUnreadable as error:

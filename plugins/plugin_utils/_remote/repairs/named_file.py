@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """All sources are known before the first is copied. The kubelet would wait for minutes before it tried again."""
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
     for source in sources:

@@ -8,7 +8,7 @@ from ipaddress import IPv4Address, IPv4Network
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import read, written
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.hand_written import CONSENT, is_hand_written
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -20,7 +20,7 @@ _SUBNET = re.compile(r'("subnet"\s*:\s*")([^"]*)')
 _OF_ONE_NODE = re.compile(r'"(gateway|gw|rangeStart|rangeEnd|addresses|master|device|mac|dataDir)"\s*:')
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """host-local remembers the last address that it gave to a pod, also after a reboot."""
     path = step.args["path"]
     files = {peer: read(work, path, peer) for peer in step.args["peers"]}

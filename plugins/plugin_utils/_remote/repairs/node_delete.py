@@ -7,14 +7,14 @@ from collections.abc import Collection, Iterator
 import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.kubeadm_stored import edit_stored
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply", "without"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """kubeadm join would query the etcd of each node in ClusterStatus."""
     args = dict(step.args)
     names: dict[str, str] = args.pop("nodes")  # and when their kubelets last renewed their leases

@@ -32,7 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import stage, unpacked, workplace
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.machines import read_machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import may_start_empty
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import address_swaps
@@ -55,7 +55,7 @@ _JOINS = re.compile(rb"""(?i)(initial[-_]cluster[-_]state["']?[=: ]+["']?)existi
 _ONCE = ("bootstrap-kubelet.conf", "super-admin.conf")  # files that kubeadm gives to one node, or for a short time
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """A mark on the node says that it is incomplete, so an interrupted run is repeated from the beginning."""
     is_saved = step.args["source"] == BACKUP
     machine, files = _saved(work, step.host) if is_saved else _of_peer(work, step)
@@ -78,7 +78,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield work.outcome(work.pipe(PUT, {"do": "finish"}, 120), step.title)
 
 
-def _saved(work: StepBase, host: str) -> tuple[Machine, _Files]:
+def _saved(work: Work, host: str) -> tuple[Machine, _Files]:
     with unpacked(work) as unpacker:
         machine, contents = unpacker.index.machine(host), unpacker.files([host])
     if machine is None:
@@ -90,7 +90,7 @@ def _saved(work: StepBase, host: str) -> tuple[Machine, _Files]:
     return machine, [(entry, _JOINS.sub(rb"\1new", data) if entry.part == EVENTS else data) for entry, data in files]
 
 
-def _of_peer(work: StepBase, step: Step) -> tuple[Machine, _Files]:
+def _of_peer(work: Work, step: Step) -> tuple[Machine, _Files]:
     """Without what only that node has."""
     peer = _inspected(work, step.args["source"])
     try:
@@ -124,14 +124,14 @@ def _of_peer(work: StepBase, step: Step) -> tuple[Machine, _Files]:
     return replace(machine, units=units, programs=programs), [(each, contents.get(each.path, b"")) for each in entries]
 
 
-def _inspected(work: StepBase, host: str) -> Node:
+def _inspected(work: Work, host: str) -> Node:
     node = work.store.node(host)
     if node is None:
         raise StepRefused("no_source", f"{host} was not inspected in this run")
     return node
 
 
-def _adapted(work: StepBase, step: Step, model: Machine, files: _Files, answer: Answer) -> _Files:
+def _adapted(work: Work, step: Step, model: Machine, files: _Files, answer: Answer) -> _Files:
     """answer: of the machine itself, with its name and addresses."""
     hostname = answer.values["hostname"]
     addresses = [each.split() for each in answer.values["addresses"].split(",") if len(each.split()) == 2]
@@ -159,7 +159,7 @@ def _adapted(work: StepBase, step: Step, model: Machine, files: _Files, answer: 
     return [*same, *successor.files([each for each in files if each not in same])]
 
 
-def _signed(work: StepBase, step: Step, request: Request) -> bytes:
+def _signed(work: Work, step: Step, request: Request) -> bytes:
     """On a host with the key of its CA, for as long as the model is valid in all, and at least a year."""
     cas = {str(number): load_pems(each["pem"])[0] for number, each in enumerate(step.args["signers"])}
     if not (number := signer(request.like, cas.items())):
@@ -217,7 +217,7 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
     }
 
 
-def _images(work: StepBase, step: Step, machine: Machine, files: _Files) -> Iterator[Part]:
+def _images(work: Work, step: Step, machine: Machine, files: _Files) -> Iterator[Part]:
     """Those of the backup. No kubelet pulls the image of a held etcd, whose tools the restore needs."""
     store = {"runtime": machine.runtime, "socket": machine.socket}
     backup = work.store.backup()

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.pod_replacement import Replacer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """The mark stays until all pods are replaced, so that addon_finish can continue."""
     answer = work.pipe("api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh", step.args)
     yield work.outcome(answer, step.title)

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """A runtime starts without the programs that its configuration names, but then no pod does."""
     if step.args["peer"]:
         need_named(work, step.args["path"], step.args["content"], step.args["peer"])

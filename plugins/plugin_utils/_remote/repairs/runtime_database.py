@@ -6,12 +6,13 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.image_copy import (
     copy_needed,
     load_own,
     own_images,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.runtime_data import Corruption, corruption_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -21,7 +22,7 @@ __all__ = ["apply"]
 _SCRIPTS = "runtime.sh runtime_lib.sh kubelet_lib.sh runtime_database.sh"
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry."""
     with own_images(work, step) as saved:
         yield from _renew(work, step)
@@ -29,7 +30,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
     yield from copy_needed(work, step)
 
 
-def _renew(work: StepBase, step: Step) -> Iterator[Part]:
+def _renew(work: Work, step: Step) -> Iterator[Part]:
     args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps", "kubelet_root")}
     moved = {args["part"]}
     answer = work.pipe(_SCRIPTS, args)

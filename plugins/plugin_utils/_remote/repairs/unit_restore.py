@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.named import need_named, need_named_by
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.node_files import agreed, copied, read, written
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.node_rebuild import PUT
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused, Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swapped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import St
 __all__ = ["apply"]
 
 
-def apply(work: StepBase, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[Part]:
     """They are encrypted on the way, because a drop-in may have the password of a proxy."""
     texts = {path: own for path in step.args.get("local", ()) if (own := _adapted(work, path, step.args["swaps"]))}
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"] if path not in texts]
@@ -34,7 +34,7 @@ def apply(work: StepBase, step: Step) -> Iterator[Part]:
         yield written(work, text, path, peer, step.title, like.mode, like.owner)
 
 
-def _adapted(work: StepBase, path: str, swaps: Mapping[str, Mapping[str, str]]) -> tuple[str, str] | None:
+def _adapted(work: Work, path: str, swaps: Mapping[str, Mapping[str, str]]) -> tuple[str, str] | None:
     """A peer, and its text with the name and addresses of this node. None: no peer has its own in that file."""
     theirs = {peer: text for peer in swaps if (text := read(work, path, peer, secret=True))}
     ours = {swapped(text, swaps[peer]): peer for peer, text in theirs.items()}

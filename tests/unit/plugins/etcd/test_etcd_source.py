@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_hi
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import (
     stored_members,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 
 OWN, OTHER = "https://10.0.0.11:2380", "https://10.9.9.9:2380"
 

@@ -11,7 +11,9 @@ import pytest
 from builders.etcd_nodes import ETCD_HELD, cluster, facts, status
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import etcd_undo, run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 RUN = "20261220T031500Z-0a1b2c3d"

@@ -16,7 +16,7 @@ from builders.etcd_model import EVENTS, Killed, Run, World
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import etcd_member_replace
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 
 _STEP = planned("etcd_member_replace", {})
 

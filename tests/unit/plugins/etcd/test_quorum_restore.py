@@ -9,10 +9,12 @@ from typing import Any
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Reply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient, PartFailed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import etcd_quorum_restore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs.etcd_quorum_restore import apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer, StepBase, StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.visits import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Step

@@ -21,7 +21,7 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import etcd_quorum_restore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 
 OTHERS = frozenset({"m2", "m3"})
 # "outlives": the process of a member survives its hold, as one does that was started by hand.

@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.owner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import unit_restore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import rbac
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import common_server
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS

@@ -19,7 +19,7 @@ from builders.sh_files import sh_text
 from builders.tls_api import Authority, serving
 
 from ansible_collections.kuberevive.cluster.plugins.action.kubeconfig_fetch import ActionModule
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 

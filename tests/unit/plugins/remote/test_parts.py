@@ -27,7 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs
     kubelet_credential,
     kubelet_serving_approve,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_merge import MARK
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import opener, read
 

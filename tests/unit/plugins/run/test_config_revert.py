@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import problem_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import config_revert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -78,7 +78,7 @@ def test_a_change_on_a_suspicion_stays_only_if_its_finding_goes(monkeypatch, loo
     step.args["components"][0]["suspected"] = {"node.not_ready": ""}
     del step.args["components"][0]["ways"][1:]
     found = iter([Finding("node.not_ready", "w1", "critical", "")] * (each == "x") for each in looks)
-    monkeypatch.setattr(trial, "_findings", lambda work: next(found))
+    monkeypatch.setattr(Work, "findings_now", lambda work: next(found))
     monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt() and attempt() and attempt())
 
     def node(script, args, host):

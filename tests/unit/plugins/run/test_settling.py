@@ -13,7 +13,7 @@ from builders.captured import captured, changed
 from builders.confined import confined
 from builders.sh_files import sh_text
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import (
     awaits_api,
