@@ -3,7 +3,7 @@ tests/fixtures/lists/<situation>.json.gz. The lab has the nodes m1 and w1, and h
 
     PYTHONPATH=collections:tests:lab .venv/bin/python tests/capture_lists.py LAB SITUATION
 
-healthy: as it is. broken: after the faults that tests/unit/shells/test_cut_lists.py names.
+healthy: as it is. broken: after the faults that tests/unit/plugins/sh/test_cut_lists.py names.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from urllib.parse import urlencode
 
 from builders.listing import Reply, Request, listing
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import LIMITS, assemble
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import LIMITS, assemble
 from kr_lab.ballast_objects import admin_credential
 from kr_lab.node import node_sh
 from kr_lab.state import load

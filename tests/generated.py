@@ -16,9 +16,9 @@ from builders.captured import captured
 from builders.situations import crowd, refusing
 from builders.without import without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import StepKind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
@@ -31,7 +31,7 @@ __all__ = ["FORMER_ALERTS", "files"]
 ROOT = Path(__file__).resolve().parents[1]
 _MODULE = '''#!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+"""Generated from the entry of this kind in plugins/plugin_utils/_repair: change it there, then `make generated`."""
 
 from __future__ import annotations
 

@@ -12,11 +12,11 @@ from pathlib import Path
 
 from builders.check_sources import modules
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import StepKind
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import title_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import StepKind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
 
 __all__ = ["filled", "pages", "undone_when"]

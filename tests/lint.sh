@@ -34,7 +34,7 @@ excluded=$(sed -n 's/^disable=//p' .shellcheckrc | paste -sd,)
 as_one() {
   (cd "$plugin_utils/$1" && shift && printf '. ./%s\n' "$@" | shellcheck --norc -e "$excluded" -s sh -x -a -P . -)
 }
-probe() { as_one _look lib.sh discover.sh "${sections[@]}" main.sh; }
+probe() { as_one _inspect probe_lib.sh discover.sh "${sections[@]}" main.sh; }
 step() { as_one _sh lib.sh waiting.sh "$1"; }
 steps() {
   local script rc=0
@@ -53,13 +53,14 @@ narrow() { # what is wider than 120 columns, with its file and line
   ! LC_ALL=C.UTF-8 grep -nHE '^.{121}' "${of_nodes[@]}" "${scripts[@]}"
 }
 
-of_nodes=("$plugin_utils"/{_look,_sh,_sh/runtime,_scripts}/*.sh)
+shopt -s globstar
+of_nodes=("$plugin_utils"/**/*.sh)
 sections=(../_sh/{redact,process,kubeconfig,configs,unit_log,api,reclaimable,list,rows,etcd_files}.sh) of_steps=()
-for script in "$plugin_utils"/{_sh,_sh/runtime,_scripts}/*.sh; do
+for script in "$plugin_utils"/{_sh,_repair,_actions}/**/*.sh; do
   [[ " ${sections[*]} " == *" ../${script#"$plugin_utils"/} "* ]] || of_steps+=("$script")
 done
-for script in "$plugin_utils"/_look/*.sh; do
-  case ${script##*/} in lib.sh | discover.sh | main.sh) ;; *) sections+=("${script##*/}") ;; esac
+for script in "$plugin_utils"/_inspect/**/*.sh; do
+  case ${script##*/} in probe_lib.sh | discover.sh | main.sh) ;; *) sections+=("${script#*/_inspect/}") ;; esac
 done
 mapfile -t scripts < <(
   git ls-files -co --exclude-standard -- '*.sh' .ci/run lab/lab | grep -v "^$plugin_utils/" | sort -u

@@ -19,11 +19,11 @@ from typing import Any
 import yaml
 from builders.captured import captured
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import calendar_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar import calendar_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import CODES
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Refusal
 

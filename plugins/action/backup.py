@@ -12,47 +12,34 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import keys, store
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.choice import chosen
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems import pair_problems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import is_same_cluster, outdated
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup, Proof, Receipt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.archived import stage, unpacked, workplace
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_make import (
-    Made,
-    make,
-    note_on_nodes,
-    source_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.backup_trial import proof_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import (
-    listing,
-    note_lines,
-    proof_lines,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import groups_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import READERS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import lacks_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import (
-    authorities,
-    other_backups,
-    traits_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import reference
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted, human
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from ..plugin_utils._actions.backup_make import Made, make, note_on_nodes, source_of
+from ..plugin_utils._actions.backup_trial import proof_of
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._backup import keys, store
+from ..plugin_utils._backup.choice import chosen
+from ..plugin_utils._backup.errors import BackupError
+from ..plugin_utils._backup.pems import pair_problems
+from ..plugin_utils._backup.retention import is_same_cluster, outdated
+from ..plugin_utils._diagnose.etcd.etcd_membership import reference
+from ..plugin_utils._diagnose.nodes.backup_lacks import lacks_of
+from ..plugin_utils._diagnose.nodes.backups import authorities, other_backups, traits_of
+from ..plugin_utils._diagnose.pki.certificates import age
+from ..plugin_utils._diagnose.sizes import counted, human
+from ..plugin_utils._inspect.backup import Backup, Proof, Receipt
+from ..plugin_utils._repair.etcd.etcd_args import peer_args
+from ..plugin_utils._repair.registry import Refuse
+from ..plugin_utils._repair.transfer.archived import stage, unpacked, workplace
+from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._report import report
+from ..plugin_utils._report.backups_text import listing, note_lines, proof_lines
+from ..plugin_utils._report.progress import event
+from ..plugin_utils._report.terminal import plain
+from ..plugin_utils._run.groups import groups_of
+from ..plugin_utils._run.judgement import cluster_of, settings_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.variables import READERS
+from ..plugin_utils.codec import to_plain
+from ..plugin_utils.model import Cluster
 
 __all__ = ["ActionModule"]
 

@@ -12,16 +12,16 @@ from urllib.parse import quote
 from ansible import constants, context
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_source import scanned
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import Machine, inventory, machines
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._diagnose.node_gates import briefly
+from ..plugin_utils._diagnose.sizes import counted
+from ..plugin_utils._repair.etcd.restore.etcd_source import scanned
+from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._run import call
+from ..plugin_utils._run.inventory import Machine, inventory, machines
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.rerun import mention
+from ..plugin_utils.model import Node
 
 _LOGIN = (
     *("ansible_user", "ansible_port", "ansible_become", "ansible_become_method", "ansible_become_exe"),

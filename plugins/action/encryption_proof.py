@@ -10,33 +10,23 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import (
-    Candidate,
-    EncryptionFacts,
-    EncryptionProof,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.encryption_client import (
-    EncryptionClient,
-    NotRead,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.etcd_client import EtcdClient
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_args import peer_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    control_plane,
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption import encryption_of, ranges
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import RecordCount
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
+from ..plugin_utils._actions.look import look
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._diagnose.encryption.encryption import encryption_of, ranges
+from ..plugin_utils._diagnose.encryption.encryption_records import RecordCount
+from ..plugin_utils._diagnose.etcd import etcd_membership
+from ..plugin_utils._inspect.backup import BACKUP
+from ..plugin_utils._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof
+from ..plugin_utils._inspect.excerpt import excerpt
+from ..plugin_utils._repair.encryption.encryption_client import EncryptionClient, NotRead
+from ..plugin_utils._repair.etcd.etcd_args import peer_args
+from ..plugin_utils._repair.etcd.etcd_client import EtcdClient
+from ..plugin_utils._repair.transfer.keyring import KeyringError
+from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._run.groups import control_plane, groups_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._transport.waiting import wait
+from ..plugin_utils.model import Cluster, Node
 
 __all__ = ["ActionModule"]
 

@@ -13,10 +13,10 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._report.terminal import plain
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils.codec import to_plain
 
 _BYTES = 1024 * 1024  # of one log
 _LIMIT = 180  # seconds for one node

@@ -10,16 +10,14 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Calendar, calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import calendar_text, report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-    hosts_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import renew_within
+from ..plugin_utils._diagnose.pki.certificates import renew_within
+from ..plugin_utils._report import report
+from ..plugin_utils._report.calendar import calendar_text
+from ..plugin_utils._report.calendar.calendar import Calendar, calendar
+from ..plugin_utils._run.groups import groups_of, hosts_of
+from ..plugin_utils._run.judgement import cluster_of, settings_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.store import RunStore
 
 
 class ActionModule(ActionBase):

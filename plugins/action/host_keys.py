@@ -13,8 +13,8 @@ from ansible import context
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.store import RunStore
 
 _PATIENCE = 10  # seconds for one node
 

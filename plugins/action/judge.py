@@ -16,35 +16,33 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.key_search import search_keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.precheck import obstacles, with_obstacles
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage import examine_sources
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.second_look import second_look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.visits import order
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.colours import colour_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.own_kubeconfig import expired_kubeconfigs
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Paint, Tone, width
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun, settling
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan, settings_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import leaders
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Step
+from ..plugin_utils._actions.precheck import obstacles, with_obstacles
+from ..plugin_utils._actions.second_look import second_look
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._diagnose.controllers.leases import leaders
+from ..plugin_utils._repair import registry
+from ..plugin_utils._repair.etcd.restore.salvage import examine_sources
+from ..plugin_utils._repair.pki.trust.key_search import search_keys
+from ..plugin_utils._repair.plan import rounds
+from ..plugin_utils._repair.step_report import StepReport
+from ..plugin_utils._repair.visits import order
+from ..plugin_utils._report import report
+from ..plugin_utils._report.colours import colour_of
+from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
+from ..plugin_utils._report.page.page import as_html, as_markdown, page_of
+from ..plugin_utils._report.progress import event
+from ..plugin_utils._report.report_text import as_text
+from ..plugin_utils._report.terminal import Paint, Tone, width
+from ..plugin_utils._report.told import Told
+from ..plugin_utils._run import rerun, settling
+from ..plugin_utils._run.forecast import after_check, before_run
+from ..plugin_utils._run.groups import groups_of
+from ..plugin_utils._run.judgement import judge_and_plan, settings_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.preload import preload
+from ..plugin_utils._run.store import RunStore
+from ..plugin_utils.codec import to_plain
+from ..plugin_utils.model import Cluster, Judgement, Step
 
 _TOLD = "told"  # the note of what the plan has printed
 _OBSTACLES = "obstacles"  # the note of what the prechecks have found

@@ -15,18 +15,16 @@ import yaml
 from ansible import context
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import decoded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.keyring import Keyring, KeyringError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import own_url
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import another, mention, of_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._inspect.pki.certificates import load_pems
+from ..plugin_utils._inspect.text.kubeconfig import decoded
+from ..plugin_utils._repair.apiserver.apiserver_plan import own_url
+from ..plugin_utils._repair.transfer.keyring import Keyring, KeyringError
+from ..plugin_utils._run.groups import groups_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.rerun import another, mention, of_options
+from ..plugin_utils.codec import for_yaml
+from ..plugin_utils.model import Node
 
 _PATIENCE = 5  # seconds for one server
 _TRANSFER = 60  # seconds

@@ -8,16 +8,13 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.look import look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    control_plane,
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import EXPECTED_DOWN, expected_down
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
+from ..plugin_utils._actions.look import look
+from ..plugin_utils._diagnose.node_gates import EXPECTED_DOWN, expected_down
+from ..plugin_utils._run.groups import control_plane, groups_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.preload import preload
+from ..plugin_utils._run.variables import setting
+from ..plugin_utils.model import LAYERS
 
 preload()
 

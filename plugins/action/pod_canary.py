@@ -7,12 +7,12 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.canary import run_canary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from ..plugin_utils._actions.canary import run_canary
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._inspect.pods.canary import PodCanary
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils.codec import to_plain
+from ..plugin_utils.model import Node
 
 __all__ = ["ActionModule"]
 
@@ -46,7 +46,7 @@ class ActionModule(StepBase):
     def _master(self) -> Node | None:
         """The node itself if it has an API server; workers use all of them in turn. With --limit, none may have made a test write."""
         writes = self.store.proofs()
-        nodes = {name: self.store.node(name) for name in self._masters()}
+        nodes = {name: self.store.node(name) for name in self._reachable_masters()}
         serving = [name for name, node in nodes.items() if node and node.apiserver and node.apiserver.serves]
         names = [name for name in nodes if writes.get(name) == "ok"] or serving
         if not names:

@@ -12,27 +12,12 @@ from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.colours import colour_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.interrupted import left_behind
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-    hosts_of,
-    unknown_groups,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import (
-    OF_THE_RUN,
-    outside,
-    problems,
-    unordered,
-    unreadable,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import (
-    VARIABLES,
-    misspelt,
-    setting,
-    typed,
-)
+from ..plugin_utils._report.colours import colour_of
+from ..plugin_utils._report.interrupted import left_behind
+from ..plugin_utils._run.groups import groups_of, hosts_of, unknown_groups
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.preflight import OF_THE_RUN, outside, problems, unordered, unreadable
+from ..plugin_utils._run.variables import VARIABLES, misspelt, setting, typed
 
 # A path may be a template of what only its own host or a later task knows.
 _CHECKED = tuple(name for name, kind in VARIABLES.items() if kind != "text")

@@ -8,12 +8,12 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import removal_consent, removals
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._repair.consents import removal_consent, removals
+from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.variables import setting
+from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
@@ -70,5 +70,5 @@ class ActionModule(StepBase):
         changed = {step.host for step in self.store.steps() if step.state == "done"}
         if not changed or self.host in changed:
             return bool(changed)
-        masters = set(self._masters())
+        masters = set(self._reachable_masters())
         return self.host in masters and bool(changed & masters)

@@ -9,18 +9,12 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.run_undo import SCRIPTS, undo_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import (
-    CERTIFICATES,
-    changes_of,
-    outlook,
-    repairs_of,
-    title_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.runs_table import runs_table
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import printed, width
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._repair.undo.run_undo import SCRIPTS, undo_in
+from ..plugin_utils._repair.undo.undo import CERTIFICATES, changes_of, outlook, repairs_of, title_of
+from ..plugin_utils._report.runs_table import runs_table
+from ..plugin_utils._report.terminal import printed, width
+from ..plugin_utils._run.options import check_options
 
 __all__ = ["ActionModule"]
 

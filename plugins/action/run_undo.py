@@ -9,18 +9,16 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import RUN_ID
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, settings_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._repair.consents import RUN_ID
+from ..plugin_utils._repair.step_report import Part
+from ..plugin_utils._repair.undo import run_undo
+from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._run.groups import groups_of
+from ..plugin_utils._run.judgement import cluster_of, settings_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.rerun import mention
+from ..plugin_utils.model import Cluster, Step
 
 __all__ = ["ActionModule"]
 
@@ -62,7 +60,7 @@ class ActionModule(StepBase):
         return {"changed": bool(due), "due": bool(due), "lines": lines, "msg": msg}
 
     def apply(self, step: Step) -> Iterator[Part]:
-        """See _remote/run_undo.py."""
+        """See run_undo.py."""
         yield from run_undo.apply(self, step, self._cluster())
 
     def _cluster(self) -> Cluster:

@@ -8,17 +8,15 @@ from typing import Any
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.scalars import boolean
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.waiting import scaled
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._diagnose.controllers.leases import names_of
+from ..plugin_utils._inspect.text.scalars import boolean
+from ..plugin_utils._repair.step_report import Wait
+from ..plugin_utils._run.groups import groups_of
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.settling import wait_args
+from ..plugin_utils._transport.answer import Answer
+from ..plugin_utils._transport.waiting import scaled
 
 __all__ = ["ActionModule"]
 

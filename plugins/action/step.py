@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Applies all repairs: the scripts for the node and their time limit are in the kind's own entry in _repairs."""
+"""Applies all repairs: the scripts for the node and their time limit are in the kind's own entry in _repair."""
 
 from __future__ import annotations
 
@@ -12,20 +12,17 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _remote
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.unplanned import repair, settings_of_task
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import (
-    groups_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, foreseen
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preload import preload
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
+from ..plugin_utils._actions.step_base import StepBase
+from ..plugin_utils._actions.unplanned import repair, settings_of_task
+from ..plugin_utils._repair import registry
+from ..plugin_utils._repair.step_report import Part
+from ..plugin_utils._repair.work import StepRefused
+from ..plugin_utils._run.groups import groups_of
+from ..plugin_utils._run.judgement import cluster_of, foreseen
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.preload import preload
+from ..plugin_utils._run.store import RunStore
+from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
 
@@ -85,8 +82,8 @@ class ActionModule(StepBase):
             raise StepRefused("no_restart", f"it may restart what could not start again: run {first} first")
 
     def _parts(self, step: Step) -> Iterator[Part]:
-        """Pipe the kind's scripts, with the step's args; of several parts _remote/repairs/<kind>.py knows the order."""
+        """Pipe the kind's scripts, with the step's args; of several parts <kind>_apply.py knows the order."""
         if scripts := registry.KINDS[self.KIND].scripts:
             yield self.outcome(self.pipe(scripts, step.args), step.title)
         else:
-            yield from importlib.import_module(f"{_remote.__name__}.repairs.{self.KIND}").apply(self, step)
+            yield from importlib.import_module(registry.modules("apply")[self.KIND]).apply(self, step)

@@ -7,9 +7,9 @@ from typing import Any
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import check_options
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ..plugin_utils._repair.step_report import StepReport
+from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.store import RunStore
 
 
 class ActionModule(ActionBase):

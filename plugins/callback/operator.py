@@ -29,10 +29,10 @@ from typing import Any
 
 from ansible.plugins.callback.default import CallbackModule as AnsiblesOwn
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.colours import colour_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event, layer_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.task_results import parts
+from ..plugin_utils._report.colours import colour_of
+from ..plugin_utils._report.progress import event, layer_of
+from ..plugin_utils._report.terminal import Tone
+from ..plugin_utils._run.task_results import parts
 
 _OF_ALL_HOSTS = (".cluster_nodes", ".backup")  # actions
 _OURS = "kuberevive.cluster."

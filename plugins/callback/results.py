@@ -20,9 +20,9 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.task_results import parts
+from ..plugin_utils._repair import registry
+from ..plugin_utils._run import call
+from ..plugin_utils._run.task_results import parts
 
 _OURS = "kuberevive.cluster."
 _KEPT = ("allow", "backup", "backups", "due", "lines", "msg", "path", "runs")  # of a result

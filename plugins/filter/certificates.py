@@ -12,17 +12,11 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import days_left
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
-    Cert,
-    cert_of_kubeconfig,
-    described,
-    fingerprints,
-    load_pems,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import first_document
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from ..plugin_utils._inspect.pki.certificates import Cert, cert_of_kubeconfig, described, fingerprints, load_pems
+from ..plugin_utils._inspect.records import FileFact
+from ..plugin_utils._inspect.text.manifests import first_document
+from ..plugin_utils._report.calendar.calendar import days_left
+from ..plugin_utils.codec import to_plain
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography import x509

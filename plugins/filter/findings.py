@@ -9,8 +9,8 @@ from typing import Any, get_args
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import CODES
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Severity
+from ..plugin_utils._run.former_names import CODES
+from ..plugin_utils.model import Severity
 
 _SEVERITIES = get_args(Severity)
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
+from ..plugin_utils._inspect.text.flags import initial_members
 
 _SCHEMES = ("https://", "http://", "unix://", "unixs://")
 

@@ -8,12 +8,8 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import flag_values, flags_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
-    ManifestUnreadable,
-    command_line,
-    pod_of,
-)
+from ..plugin_utils._inspect.text.flags import flag_values, flags_of
+from ..plugin_utils._inspect.text.manifests import ManifestUnreadable, command_line, pod_of
 
 
 def manifest_flags(manifest: Any, container: str = "") -> dict[str, str]:

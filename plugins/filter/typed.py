@@ -8,7 +8,7 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import READERS
+from ..plugin_utils._run.variables import READERS
 
 
 def typed(value: object, kind: str = "list") -> Any:

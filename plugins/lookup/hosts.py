@@ -8,7 +8,7 @@ from typing import Any
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import ROLES, groups_of, hosts_of
+from ..plugin_utils._run.groups import ROLES, groups_of, hosts_of
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no type information

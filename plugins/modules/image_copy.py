@@ -1,6 +1,6 @@
 #!/usr/bin/python
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Generated from the entry of this kind in plugins/plugin_utils/_repairs: change it there, then `make generated`."""
+"""Generated from the entry of this kind in plugins/plugin_utils/_repair: change it there, then `make generated`."""
 
 from __future__ import annotations
 

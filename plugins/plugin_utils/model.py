@@ -11,23 +11,23 @@ from datetime import datetime
 from functools import cached_property, wraps
 from typing import Any, Concatenate, Literal, ParamSpec, TypeVar
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import ControllersFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_kin import addresses, remote
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.layout import Layout
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import RuntimeFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain
+from ._inspect.apiserver.apiserver import ApiserverFacts
+from ._inspect.backup import Backup
+from ._inspect.controllers.controllers import ControllersFacts
+from ._inspect.edits.history import History
+from ._inspect.encryption.encryption import EncryptionProof
+from ._inspect.etcd.etcd import EtcdFacts
+from ._inspect.etcd.etcd_cluster_match import addresses, remote
+from ._inspect.etcd.salvage import Salvage
+from ._inspect.host.host import HostFacts
+from ._inspect.host.run_lock import Holder
+from ._inspect.kubelet.kubelet import KubeletFacts
+from ._inspect.layout import Layout
+from ._inspect.pki.pki import PkiFacts
+from ._inspect.pods.canary import PodCanary
+from ._inspect.rbac.rbac import RbacFacts
+from ._inspect.runtime.runtime import RuntimeFacts
+from .codec import from_plain
 
 __all__ = [
     "LAYERS",
@@ -256,7 +256,7 @@ class Finding:
     summary: str  # one sentence: what is wrong
     evidence: tuple[str, ...] = ()  # numbers, files, exact lines
     cause: str = ""  # "<code>@<host>" of the finding that explains it, or empty: a root cause
-    repair: str = ""  # kind of the step that repairs it, or empty: _repairs fills it in
+    repair: str = ""  # kind of the step that repairs it, or empty: _repair fills it in
     consent: str = ""  # name that must be in kuberevive_allow, or empty: as above
     refs: tuple[str, ...] = ()  # the pages of the manual that explain it
     settling: bool = False  # may resolve by itself within minutes (a probe not green yet, a lease not renewed yet)
@@ -288,7 +288,7 @@ class Step:
     """One repair on one node. args are plain JSON values, none of them secret."""
 
     kind: str
-    phase: str  # one of _repairs.registry.PHASES: the play that runs it
+    phase: str  # one of _repair.registry.PHASES: the play that runs it
     host: str
     title: str  # imperative, for the operator: "renew 9 certificates"
     codes: tuple[str, ...]  # the findings it repairs

@@ -8,7 +8,7 @@ import textwrap
 from collections.abc import Collection, Sequence
 from typing import Protocol
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in, removals
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning, names_in, removals
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import plain
 from kuberevive import process
 from kuberevive.commands import UsageError

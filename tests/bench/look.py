@@ -12,10 +12,10 @@ import sys
 
 from bench.run import HERE, LAB, ROOT, lab, run
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import LIMITS, assemble
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import LIMITS, assemble
 
 FROZEN = (HERE / "frozen_probe.txt").read_text(encoding="utf-8")
-# What a run passes to each node: see _remote/look.py.
+# What a run passes to each node: see _actions/look.py.
 LOOKS = {
     "first control plane node": ("m1", assemble(LIMITS)),
     "another control plane node": ("m2", assemble(LIMITS, {"CLUSTER": "known"})),

@@ -20,7 +20,7 @@ from pathlib import Path
 
 from bench.run import BIN, ROOT, run
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import LIMITS, assemble
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.probe_script import LIMITS, assemble
 
 SIZES = ((500, 300, 2000), (5000, 3000, 20000))  # Nodes, ClusterRoles, requests
 _NODE_MB, _CONTROLLER_MB = 150, 400

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import load_pems
 from builders.records import Answer, Answers
 
 __all__ = ["Signer", "common_name"]

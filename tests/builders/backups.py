@@ -11,7 +11,7 @@ import pyrage
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import packing
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import Store, put_receipt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import (
     SNAPSHOT,
     Backup,
     Blob,

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cache
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 
 __all__ = ["CODE", "Module", "modules"]
 

@@ -7,8 +7,8 @@ import shlex
 import subprocess
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from builders.sh_files import sh_file
 
 __all__ = ["abroad", "confined", "step"]

@@ -9,7 +9,7 @@ from typing import Any
 from ansible.playbook.play_context import PlayContext
 from ansible.plugins.loader import connection_loader
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 
 __all__ = ["Connected"]
 

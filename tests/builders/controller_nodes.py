@@ -6,14 +6,14 @@ from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     Controller,
     ControllersFacts,
     Lease,
     NodeObject,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import Disk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Disk
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Outcome
 from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_controllers, parsed_host, parsed_kubelet, parsed_runtime

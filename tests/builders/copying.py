@@ -7,7 +7,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from builders.small_steps import Machine
 from builders.work import Work
 

@@ -9,7 +9,7 @@ import json
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import coded
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import coded
 
 __all__ = ["EVENTS", "Killed", "Run", "World"]
 

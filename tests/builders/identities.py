@@ -8,11 +8,11 @@ from typing import Any
 
 from cryptography import x509
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import AccountKey, Token
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert, described
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.accounts import AccountKey, Token
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert, described
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
     Finding,

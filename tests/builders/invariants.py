@@ -1,4 +1,4 @@
-"""What holds between the fields of a layer's facts whatever the node answered, as read from the parsers in _facts.
+"""What holds between the fields of a layer's facts whatever the node answered, as read from the parsers in _inspect.
 
 The rules are necessary, not sufficient: a field is not compared with the content of the file that it is read from.
 """
@@ -9,19 +9,17 @@ from collections.abc import Callable, Iterator
 from dataclasses import fields
 from typing import Any, TypeVar
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import (
-    apiserver,
-    controllers,
-    etcd,
-    host,
-    kubelet,
-    pki,
-    rbac,
-    runtime,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import KUBELET_PORT
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import held_by
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver import apiserver
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers import controllers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd import etcd
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import host
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import held_by
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet import kubelet
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.connections import KUBELET_PORT
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki import pki
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac import rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime import runtime
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
 
 __all__ = ["Impossible", "validate", "validated"]

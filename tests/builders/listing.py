@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section
 from builders.probe_functions import probe_output, probe_section
 from builders.tls_api import Authority, tls_server
 

@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable
 from dataclasses import replace
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     ControllersFacts,
     NodeObject,
 )

@@ -9,17 +9,15 @@ import json
 from dataclasses import replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import (
-    apiserver,
-    controllers,
-    etcd,
-    host,
-    kubelet,
-    pki,
-    rbac,
-    runtime,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver import apiserver
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers import controllers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd import etcd
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import host
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet import kubelet
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki import pki
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac import rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime import runtime
 from builders.invariants import validated
 
 _KUBECONFIG = {

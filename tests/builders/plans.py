@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Plan, Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Plan, Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 __all__ = ["tried"]

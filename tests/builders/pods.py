@@ -9,9 +9,9 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pods
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pods import Pods, StartError, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods import pods
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 from builders.captured import captured, changed
 from builders.listing import Reply, Request, listing

@@ -9,10 +9,9 @@ import re
 import subprocess
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section, read_probe
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section, read_probe
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
 from builders.confined import confined
 from builders.wire import EDGE
 
@@ -20,7 +19,7 @@ __all__ = ["everything", "probe_output", "probe_section", "second_look", "tool"]
 
 _OF_NETWORK = ("/sys/class/net/", "/run/systemd/netif/", "/run/NetworkManager/", "/etc/sysconfig/", "/etc/network/")
 _OF_BACKUPS = ("/var/backups/", "/var/lib/etcd[")
-_MAIN = read_script(Path(_look.__file__).parent / "main.sh")
+_MAIN = read_script(script_path("main.sh"))
 
 
 def probe_section(shell: list[str], script: str, *path: Path, root: Path | None = None, **env: str) -> Section:
@@ -49,7 +48,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
 def second_look(home: Path) -> str:
     """The functions that only the second look has, to put before a script. It finds our backups below home/vault."""
     names = ("changes", "stored")
-    text = "".join(f"{read_script(Path(_look.__file__).parent / f'{name}.sh')}\n" for name in names)
+    text = "".join(f"{read_script(script_path(f'{name}.sh'))}\n" for name in names)
     return confined(text, home)
 
 

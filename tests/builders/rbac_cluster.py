@@ -7,14 +7,14 @@ from dataclasses import replace
 from datetime import datetime, timezone
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Lease
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Lease
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import (
     AuthConfig,
     RbacFacts,
     RbacObject,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import (
     defaults_of,
     minor_of,
     of_kubeadm,

@@ -1,4 +1,4 @@
-"""One node's answer as the probe prints it, changed record by record (their format: plugin_utils/_facts/base.py)."""
+"""One node's answer as the probe prints it, changed record by record (their format: plugin_utils/_inspect/records.py)."""
 
 from __future__ import annotations
 

@@ -10,7 +10,7 @@ import json
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts, RbacObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacFacts, RbacObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 from builders.rbac_cluster import cluster, rbac_facts, subjects
 

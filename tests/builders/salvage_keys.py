@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from types import SimpleNamespace
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.salvage_keys import keys_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.salvage_keys import keys_of
 from builders.small_steps import Machine
 
 __all__ = ["fetched_keys"]

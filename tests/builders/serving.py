@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import SIGNER, ServingRequest
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.csr import SIGNER, ServingRequest
 
 NOW = dt.datetime(2026, 11, 20, 22, 0, tzinfo=dt.timezone.utc)
 KEY = ec.generate_private_key(ec.SECP256R1())

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import probe_script
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_step as sh_file
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import script_path as sh_file
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import runtime_files
 
 __all__ = ["OF_PROBE", "OF_RUNTIMES", "OF_STEPS", "PROBE", "sh_file", "sh_text"]
@@ -13,8 +13,9 @@ __all__ = ["OF_PROBE", "OF_RUNTIMES", "OF_STEPS", "PROBE", "sh_file", "sh_text"]
 PROBE = Path(probe_script.__file__).parent
 _SHARED = sorted((PROBE.parent / "_sh").glob("*.sh"))
 _BOTH = {"redact", "process", "kubeconfig", "configs", "unit_log", "api", "reclaimable", "list", "rows", "etcd_files"}
-OF_PROBE = [*sorted(PROBE.glob("*.sh")), *(path for path in _SHARED if path.stem in _BOTH)]
-OF_STEPS = [*sorted((PROBE.parent / "_scripts").glob("*.sh")), *(path for path in _SHARED if path.stem not in _BOTH)]
+OF_PROBE = [*sorted(PROBE.rglob("*.sh")), *(path for path in _SHARED if path.stem in _BOTH)]
+_OF_REPAIRS = [path for folder in ("_repair", "_actions") for path in sorted((PROBE.parent / folder).rglob("*.sh"))]
+OF_STEPS = [*_OF_REPAIRS, *(path for path in _SHARED if path.stem not in _BOTH)]
 OF_RUNTIMES = sorted((PROBE.parent / "_sh" / "runtime").glob("*.sh"))
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import timedelta
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Checkpoint
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Checkpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 from builders.captured import captured
 from builders.many import many

@@ -9,9 +9,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from builders.confined import confined
 from builders.probe_functions import tool
 from builders.sh_files import sh_file

@@ -17,9 +17,10 @@ from functools import cache
 
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd_gateway, records
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look import observe as looks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import records
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd import etcd_gateway
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import load_pems
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import observe as looks
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 __all__ = ["EDGE", "notation", "observe", "read_probe", "sent"]

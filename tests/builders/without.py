@@ -1,6 +1,6 @@
 """Captured nodes as they would have answered had a tool been missing there.
 
-tests/unit/shells/test_probe_without.py holds it against what the probe's own sh says with and without each.
+tests/unit/plugins/inspection/test_probe_without.py holds it against what the probe's own sh says with and without each.
 """
 
 from __future__ import annotations

@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterable
 from types import SimpleNamespace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import lacking
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 __all__ = ["Work", "planned"]

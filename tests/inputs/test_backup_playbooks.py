@@ -22,7 +22,7 @@ from builders.replayed import replayed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup import store
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import authorities
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import authorities
 from kr_lab.build import ensure_program
 
 OURS = replace(INDEX, cluster=authorities(captured("current", "healthy")).pop())

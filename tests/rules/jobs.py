@@ -10,8 +10,8 @@ from pathlib import Path
 
 from builders.captured import captured
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import calendar_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar import calendar_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
 from kuberevive_run import metrics, reports
 from kuberevive_run.outcome import BAD_INPUT, BROKEN, BUSY, STATES, Result, State
 from rules.selecting import Series, labels_of

@@ -14,9 +14,9 @@ from pathlib import Path
 import generated_docs
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Change, undo_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Change, undo_of
 from kuberevive.arguments import read
 from kuberevive.commands import named
 

@@ -14,7 +14,7 @@ from builders.judged import judge
 from builders.parsed import parsed_etcd
 from builders.without import TOOLS, without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster
 
 

@@ -7,8 +7,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import CERTIFICATES, changes_of, title_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import (
+    CERTIFICATES,
+    changes_of,
+    title_of,
+)
 from scenarios.runs import report_of
 from scenarios.story import Story
 from scenarios.undo import after_undo, attributes, hashes, of_killed_runs

@@ -9,16 +9,10 @@ from contextlib import contextmanager
 from typing import IO, Any, cast
 from urllib.parse import quote
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.index import as_json, index_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import (
-    CHUNK,
-    Reader,
-    Writer,
-    decrypting,
-    encrypting,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Blob, Entry, Index
+from .._inspect.backup import Blob, Entry, Index
+from .errors import BackupError
+from .index import as_json, index_of
+from .streams import CHUNK, Reader, Writer, decrypting, encrypting
 
 __all__ = ["Contents", "Packer", "Unpacker", "blob_of", "packing", "unpacking"]
 

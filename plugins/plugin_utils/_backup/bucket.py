@@ -11,8 +11,8 @@ from contextlib import closing, contextmanager, suppress
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import CHUNK, Reader, Writer
+from .errors import BackupError, NameTaken
+from .streams import CHUNK, Reader, Writer
 
 __all__ = ["Bucket"]
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses, is_same_cluster
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Proof, Receipt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import Traits
+from .._diagnose.nodes.backups import Traits
+from .._inspect.backup import Proof, Receipt
+from .errors import BackupError
+from .retention import before_losses, is_same_cluster
 
 __all__ = ["chosen"]
 

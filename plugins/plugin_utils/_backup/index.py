@@ -11,15 +11,9 @@ import typing
 from datetime import datetime
 from typing import Any, TypeVar
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import (
-    FORMAT,
-    SNAPSHOT,
-    Index,
-    Machine,
-    Receipt,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
+from .._inspect.backup import FORMAT, SNAPSHOT, Index, Machine, Receipt
+from ..codec import to_plain
+from .errors import BackupError
 
 __all__ = ["as_json", "index_of", "is_plain_path", "receipt_of"]
 

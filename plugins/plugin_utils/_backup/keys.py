@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
+from .errors import BackupError
 
 __all__ = ["NO_RECIPIENT", "age", "generate", "identities", "recipients"]
 

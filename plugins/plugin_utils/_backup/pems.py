@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
+from .._inspect.backup import Machine
+from .._inspect.pki.certificates import load_pems
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.exceptions import UnsupportedAlgorithm

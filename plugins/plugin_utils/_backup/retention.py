@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Sequence
 from datetime import timedelta
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Receipt
+from .._inspect.backup import Receipt
 
 __all__ = ["before_losses", "is_same_cluster", "outdated"]
 

@@ -9,15 +9,15 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Protocol
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.archive import Unpacker, unpacking
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.bucket import Bucket
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.directory import Directory
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError, NameTaken
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.index import as_json, receipt_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.keys import identities
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.streams import CHUNK, Reader, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Index, Receipt, parts_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
+from .._diagnose.sizes import counted
+from .._inspect.backup import Index, Receipt, parts_of
+from .archive import Unpacker, unpacking
+from .bucket import Bucket
+from .directory import Directory
+from .errors import BackupError, NameTaken
+from .index import as_json, receipt_of
+from .keys import identities
+from .streams import CHUNK, Reader, Writer
 
 __all__ = ["Store", "check_writable", "located", "opened", "prune", "put_archive", "put_receipt", "receipts"]
 

@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import IO, Any, Protocol
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.keys import age
+from .errors import BackupError
+from .keys import age
 
 __all__ = ["CHUNK", "Reader", "Writer", "decrypting", "encrypting"]
 

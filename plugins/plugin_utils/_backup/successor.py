@@ -10,15 +10,9 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems import (
-    EMBEDDED,
-    certificates_in,
-    fingerprint,
-    has_private_key,
-    keys_in,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Entry, Machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swapped, without_own_values
+from .._diagnose.nodes.node_values import swapped, without_own_values
+from .._inspect.backup import Entry, Machine
+from .pems import EMBEDDED, certificates_in, fingerprint, has_private_key, keys_in
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography import x509

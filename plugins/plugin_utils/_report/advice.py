@@ -5,10 +5,10 @@ from __future__ import annotations
 import shlex
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.components import unit_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME, failure_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pods import obstacles
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
+from .._diagnose.edits.components import unit_of
+from .._diagnose.edits.failure import RUNTIME, failure_of
+from .._diagnose.pods.pods import obstacles
+from ..model import Cluster, Finding, Node
 
 __all__ = ["Advice", "advice_for"]
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from ..model import Cluster
 
 __all__ = ["Alike", "NodeMessage", "Wording"]
 

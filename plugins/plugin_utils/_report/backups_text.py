@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses, is_same_cluster
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Proof, Receipt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import last_backup
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from .._backup.retention import before_losses, is_same_cluster
+from .._diagnose.nodes.backups import last_backup
+from .._diagnose.pki.certificates import age
+from .._diagnose.sizes import human
+from .._inspect.backup import Proof, Receipt
+from ..model import Cluster
 
 __all__ = ["last_line", "listing", "note_lines", "proof_lines"]
 

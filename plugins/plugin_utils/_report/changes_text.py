@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import Entry, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import ChangedFile, NodeChanges
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
+from .._diagnose.sizes import counted
+from .entries import Entry, Section
+from .node_ranges import NodeNames
+from .what_changed import ChangedFile, NodeChanges
 
 __all__ = ["as_section", "diff_of"]
 

@@ -6,7 +6,7 @@ import os
 
 from ansible import constants as C
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone
+from .terminal import Tone
 
 __all__ = ["colour_of"]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
+from ..model import Finding
 
 __all__ = ["walk", "with_consequences"]
 

@@ -6,25 +6,17 @@ import re
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.alike import NodeMessage, Wording
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import packages
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone, has_command
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
-    Cluster,
-    Finding,
-    Forecast,
-    Judgement,
-    Outcome,
-    Refusal,
-    Step,
-)
+from .._diagnose.log_lines import tidy
+from .._diagnose.sizes import counted
+from .._repair.consents import meaning, names_in
+from .._repair.step_report import StepReport
+from .._run import rerun
+from ..model import Cluster, Finding, Forecast, Judgement, Outcome, Refusal, Step
+from .alike import NodeMessage, Wording
+from .consequences import with_consequences
+from .node_ranges import NodeNames
+from .report import packages
+from .terminal import Tone, has_command
 
 __all__ = ["PLAN", "Entry", "Section", "Writer", "by_kind"]
 

@@ -14,9 +14,9 @@ from pathlib import Path
 
 from ansible import constants
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Line
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, is_running, this_machine
+from .._run.store import RunStore, is_running, this_machine
+from .progress import event
+from .terminal import Line
 
 __all__ = ["left_behind"]
 

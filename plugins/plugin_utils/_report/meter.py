@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
+from .._diagnose.sizes import human
 
 __all__ = ["Meter"]
 

@@ -5,24 +5,19 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import names_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.advice import advice_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
-    grouped,
-    not_attempted,
-    packages,
-    skipped,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import backup_hint, last_backup
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import age
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import is_blank
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
+from .._diagnose.log_lines import tidy
+from .._diagnose.node_gates import is_blank
+from .._diagnose.nodes.backups import backup_hint, last_backup
+from .._diagnose.pki.certificates import age
+from .._repair.consents import names_in
+from .._repair.step_report import StepReport
+from .._run import rerun
+from .._run.settling import expected
+from ..model import Cluster, Finding, Judgement, Refusal
+from .advice import advice_for
+from .consequences import with_consequences
+from .node_ranges import NodeNames
+from .report import grouped, not_attempted, packages, skipped
 
 __all__ = ["NextStep", "first_of", "next_steps"]
 

@@ -7,18 +7,11 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import (
-    fingerprints,
-    load_pems,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import (
-    Kubeconfig,
-    decoded,
-    read_kubeconfig,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
+from .._inspect.pki.certificates import fingerprints, load_pems
+from .._inspect.records import FileFact
+from .._inspect.text.kubeconfig import Kubeconfig, decoded, read_kubeconfig
+from .._run.rerun import mention
+from ..model import Cluster
 
 __all__ = ["expired_kubeconfigs"]
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Line, Tone, filled, width
+from .._repair.registry import KINDS
+from .terminal import Line, Tone, filled, width
 
 __all__ = ["event", "layer_of"]
 

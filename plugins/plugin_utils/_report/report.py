@@ -8,26 +8,19 @@ from collections.abc import Callable, Collection, Iterable
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone, plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import what_changed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import playbook_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import NO_OBSTACLE
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import last_backup
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.coverage import coverage
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import briefly, expected_down
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
-    Cluster,
-    Judgement,
-    Node,
-    Outcome,
-    Refusal,
-    Step,
-)
+from .._diagnose.coverage import coverage
+from .._diagnose.node_gates import briefly, expected_down
+from .._diagnose.nodes.backups import last_backup
+from .._diagnose.sizes import counted
+from .._repair.consents import meaning, names_in
+from .._repair.step_report import StepReport
+from .._run.rerun import playbook_for
+from .._run.settling import NO_OBSTACLE
+from ..codec import to_plain
+from ..model import Cluster, Judgement, Node, Outcome, Refusal, Step
+from .consequences import with_consequences
+from .terminal import Tone, plain
+from .what_changed import what_changed
 
 __all__ = [
     "NOT_ATTEMPTED",

@@ -6,28 +6,15 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning, names_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.manual import see
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
-    NOT_ATTEMPTED,
-    grouped,
-    not_attempted,
-    packages,
-    repairs_title,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Line, command
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import counted
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
-    Cluster,
-    Finding,
-    Judgement,
-    Outcome,
-    Refusal,
-    Step,
-)
+from .._diagnose.sizes import counted
+from .._repair.consents import meaning, names_in
+from .._repair.step_report import StepReport
+from .._run import rerun
+from ..model import Cluster, Finding, Judgement, Outcome, Refusal, Step
+from .consequences import walk
+from .manual import see
+from .report import NOT_ATTEMPTED, grouped, not_attempted, packages, repairs_title
+from .terminal import Line, command
 
 __all__ = ["in_full"]
 

@@ -5,39 +5,21 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import last_line
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.changes_text import as_section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import with_consequences
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import PLAN, Entry, Section, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.manual import see
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import first_of, next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
-    NOT_ATTEMPTED,
-    SKIPPED,
-    end,
-    not_attempted,
-    repairs_title,
-    skipped,
-    tone,
-    verdict,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_full import in_full
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import (
-    WIDTH,
-    Line,
-    Paint,
-    command,
-    filled,
-    plain,
-    printed,
-    wrapped,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import NodeChanges, what_changed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
+from .._diagnose.log_lines import tidy
+from .._repair.step_report import StepReport
+from .._run import rerun
+from ..model import Cluster, Judgement
+from .backups_text import last_line
+from .changes_text import as_section
+from .consequences import with_consequences
+from .entries import PLAN, Entry, Section, Writer
+from .manual import see
+from .next_steps import first_of, next_steps
+from .report import NOT_ATTEMPTED, SKIPPED, end, not_attempted, repairs_title, skipped, tone, verdict
+from .report_full import in_full
+from .terminal import WIDTH, Line, Paint, command, filled, plain, printed, wrapped
+from .told import Told
+from .what_changed import NodeChanges, what_changed
 
 __all__ = ["as_text"]
 

@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Line, filled, plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
+from .._diagnose.sizes import human
+from .node_ranges import NodeNames
+from .terminal import Line, filled, plain
 
 __all__ = ["runs_table"]
 

@@ -9,7 +9,7 @@ import textwrap
 from collections.abc import Callable, Iterable
 from typing import Literal, NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
+from .._diagnose.log_lines import tidy
 
 __all__ = ["WIDTH", "Line", "Paint", "Tone", "command", "filled", "has_command", "plain", "printed", "width", "wrapped"]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import by_kind
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome, Refusal, Step
+from .._repair.step_report import StepReport
+from ..model import Finding, Judgement, Outcome, Refusal, Step
+from .entries import by_kind
+from .node_ranges import NodeNames
 
 __all__ = ["Told"]
 

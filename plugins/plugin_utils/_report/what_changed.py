@@ -6,17 +6,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timezone
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.changes import (
-    Changes,
-    Difference,
-    Event,
-    Reference,
-    changes_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import broken
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.peers import troubled
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node
+from .._diagnose.edits.changes import Changes, Difference, Event, Reference, changes_of
+from .._diagnose.edits.failure import broken
+from .._diagnose.edits.peers import troubled
+from .._inspect.edits.history import History
+from ..model import Cluster, Judgement, Node
 
 __all__ = ["ChangedFile", "Happening", "NodeChanges", "what_changed"]
 

@@ -8,17 +8,10 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, PHASES
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
-    Cluster,
-    Finding,
-    Forecast,
-    Judgement,
-    Refusal,
-    Step,
-)
+from .._repair.predict import predict
+from .._repair.registry import KINDS, PHASES
+from ..model import Cluster, Finding, Forecast, Judgement, Refusal, Step
+from .judgement import judged
 
 __all__ = ["after_check", "before_run", "turns"]
 

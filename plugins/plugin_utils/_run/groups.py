@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
+from .variables import typed
 
 __all__ = ["ROLES", "Groups", "control_plane", "groups_of", "hosts_of", "roles_of", "unknown_groups"]
 

@@ -10,11 +10,11 @@ from urllib.parse import urlsplit
 
 import yaml
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.flags import initial_members
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_servers import uses_others
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import for_yaml
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from .._diagnose.controllers.leases import names_of
+from .._diagnose.etcd.etcd_servers import uses_others
+from .._inspect.text.flags import initial_members
+from ..codec import for_yaml
+from ..model import Node
 
 __all__ = ["Machine", "inventory", "machines"]
 

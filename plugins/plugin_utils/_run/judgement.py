@@ -9,27 +9,19 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import raised, without
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import causes, judge
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import after_renewal
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict, would_be_repaired
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import hosts_of, roles_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.run_lock import locked_by
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import setting
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import expected_down
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
-    LAYERS,
-    Cluster,
-    Finding,
-    Judgement,
-    Node,
-    Outcome,
-    Step,
-)
+from .._diagnose.causes import raised, without
+from .._diagnose.engine import causes, judge
+from .._diagnose.node_gates import expected_down
+from .._inspect.controllers.controllers import after_renewal
+from .._repair import registry
+from .._repair.plan import plan
+from .._repair.predict import predict, would_be_repaired
+from ..codec import to_plain
+from ..model import LAYERS, Cluster, Finding, Judgement, Node, Outcome, Step
+from .groups import hosts_of, roles_of
+from .run_lock import locked_by
+from .store import RunStore
+from .variables import setting
 
 __all__ = ["cluster_of", "findings_of", "foreseen", "judge_and_plan", "judged", "settings_of"]
 

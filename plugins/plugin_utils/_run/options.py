@@ -14,7 +14,7 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleActionFail
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.former_names import PART_OPTIONS
+from .former_names import PART_OPTIONS
 
 __all__ = ["check_options", "documented_options"]
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from datetime import datetime
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node
+from .._repair.registry import KINDS
+from .._repair.step_report import StepReport
+from ..model import LAYERS, Node
 
 __all__ = ["changed_by", "is_recent"]
 

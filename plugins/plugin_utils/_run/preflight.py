@@ -6,21 +6,13 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import (
-    CONSENTS,
-    removal_consent,
-    removals,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.groups import ROLES, hosts_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import mention
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import nearest, typed, wrong
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import RESTORE
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import (
-    EXPECTED_DOWN,
-    briefly,
-    gone_consent,
-)
+from .._diagnose.node_gates import EXPECTED_DOWN, briefly, gone_consent
+from .._diagnose.nodes.backups import RESTORE
+from .._repair.consents import CONSENTS, removal_consent, removals
+from .._transport.time_factor import TIME_FACTOR
+from .groups import ROLES, hosts_of
+from .rerun import mention
+from .variables import nearest, typed, wrong
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     import cryptography

@@ -7,11 +7,11 @@ from __future__ import annotations
 
 import gc
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import known
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.probe_script import assemble
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
+from .._diagnose import engine
+from .._inspect.probe_script import assemble
+from .._inspect.rbac.rbac_defaults import known
+from .._repair import registry
+from ..model import LAYERS
 
 __all__ = ["preload"]
 

@@ -13,8 +13,8 @@ from typing import Any
 import yaml
 from ansible import context
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
+from .._repair.registry import KINDS
+from . import call
 
 __all__ = [
     "DEFAULT",

@@ -9,9 +9,9 @@ from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder, holder_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, is_running, this_machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
+from .._inspect.host.run_lock import Holder, holder_of
+from ..model import Node
+from .store import RunStore, is_running, this_machine
 
 __all__ = ["NotStored", "lock", "locked_by", "unlock"]
 

@@ -7,20 +7,16 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
-    ManifestUnreadable,
-    component_of,
-    pod_of,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import asking_args, peer_url
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.addons import awaited
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.failure import RUNTIME
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import names_of, unelected
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.starting import exits, is_starting
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node
+from .._diagnose.addons.addons import awaited
+from .._diagnose.controllers.leases import names_of, unelected
+from .._diagnose.edits.failure import RUNTIME
+from .._diagnose.starting import exits, is_starting
+from .._inspect.apiserver.apiserver import ApiserverFacts
+from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
+from .._repair.apiserver.apiserver_plan import asking_args, peer_url
+from .._repair.registry import KINDS
+from .._repair.step_report import StepReport
+from ..model import Cluster, Finding, Judgement, Node
 
 __all__ = [
     "NO_OBSTACLE",

@@ -26,12 +26,12 @@ from urllib.parse import quote
 
 from ansible import constants
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Backup
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.encryption import EncryptionProof
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node, Step
+from .._inspect.backup import Backup
+from .._inspect.encryption.encryption import EncryptionProof
+from .._inspect.pods.canary import PodCanary
+from .._repair.step_report import StepReport, Wait
+from ..codec import from_plain, to_plain
+from ..model import Node, Step
 
 __all__ = ["RunStore", "is_running", "this_machine"]
 

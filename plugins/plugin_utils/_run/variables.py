@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.time_factor import TIME_FACTOR, factor_of
+from .._transport.time_factor import TIME_FACTOR, factor_of
 
 __all__ = ["READERS", "VARIABLES", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
 

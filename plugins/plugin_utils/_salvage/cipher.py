@@ -12,21 +12,8 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import (
-    Malformed,
-    coded,
-    fields,
-    first,
-    number,
-    part,
-    replaced,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.encryption_records import (
-    NEEDED,
-    Record,
-    opens,
-    read,
-)
+from .._diagnose.encryption.encryption_records import NEEDED, Record, opens, read
+from .wire import Malformed, coded, fields, first, number, part, replaced
 
 with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
     from cryptography.exceptions import InvalidTag

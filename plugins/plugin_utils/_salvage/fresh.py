@@ -7,14 +7,7 @@ import struct
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import chain, islice
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.pages import (
-    BRANCH,
-    HEAD,
-    LEAF,
-    MAGIC,
-    META,
-    fnv,
-)
+from .pages import BRANCH, HEAD, LEAF, MAGIC, META, fnv
 
 __all__ = ["Fresh"]
 

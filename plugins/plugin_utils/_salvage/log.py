@@ -9,15 +9,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Hopeless, Stream, Value
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import (
-    Malformed,
-    Span,
-    fields,
-    first,
-    number,
-    part,
-)
+from .stream import Files, Hopeless, Stream, Value
+from .wire import Malformed, Span, fields, first, number, part
 
 __all__ = ["Alarm", "Compare", "Delete", "Lease", "Log", "Put", "Request", "Txn", "Unknown", "read"]
 

@@ -9,17 +9,9 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import RETAINED
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.syntax import PROTOBUF, document_of, type_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import (
-    Malformed,
-    Span,
-    coded,
-    fields,
-    first,
-    part,
-    replaced,
-)
+from .._inspect.etcd.salvage import RETAINED
+from .syntax import PROTOBUF, document_of, type_of
+from .wire import Malformed, Span, coded, fields, first, part, replaced
 
 __all__ = ["Protection", "kind_of", "name_of", "protection"]
 

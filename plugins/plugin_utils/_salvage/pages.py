@@ -12,8 +12,8 @@ from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Hopeless, Stream, Value
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import Malformed, first, number, part
+from .stream import Hopeless, Stream, Value
+from .wire import Malformed, first, number, part
 
 __all__ = [
     "BRANCH",

@@ -13,21 +13,11 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.log import (
-    Alarm,
-    Compare,
-    Delete,
-    Lease,
-    Log,
-    Put,
-    Request,
-    Txn,
-    Unknown,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.pages import Version
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Value
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.tree import END, Gaps, Tree
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import Malformed, first, number
+from .log import Alarm, Compare, Delete, Lease, Log, Put, Request, Txn, Unknown
+from .pages import Version
+from .stream import Value
+from .tree import END, Gaps, Tree
+from .wire import Malformed, first, number
 
 __all__ = ["Item", "State", "replayed"]
 

@@ -8,23 +8,18 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.salvage import Salvage
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import log as wal
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage import tree as trees
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import Keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.fresh import Fresh
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.objects import (
-    Protection,
-    kind_of,
-    name_of,
-    protection,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.pages import Pages, scan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.replay import Item, State, replayed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.sieve import Sieve
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Files, Hopeless, Stream, Value
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.tree import END, Gaps, Tree
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
+from .._inspect.etcd.salvage import Salvage
+from . import log as wal
+from . import tree as trees
+from .cipher import Keys
+from .fresh import Fresh
+from .objects import Protection, kind_of, name_of, protection
+from .pages import Pages, scan
+from .replay import Item, State, replayed
+from .sieve import Sieve
+from .stream import Files, Hopeless, Stream, Value
+from .tree import END, Gaps, Tree
+from .wire import coded
 
 __all__ = ["Remains", "blank", "examine"]
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import ENCRYPTED, Keys, NoKey
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.objects import kind_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.replay import Item
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.stream import Value
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.syntax import parses
+from .cipher import ENCRYPTED, Keys, NoKey
+from .objects import kind_of
+from .replay import Item
+from .stream import Value
+from .syntax import parses
 
 __all__ = ["Sieve"]
 

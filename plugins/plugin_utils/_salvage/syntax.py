@@ -8,13 +8,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import (
-    Malformed,
-    Span,
-    fields,
-    first,
-    part,
-)
+from .wire import Malformed, Span, fields, first, part
 
 __all__ = ["PROTOBUF", "document_of", "parses", "type_of"]
 

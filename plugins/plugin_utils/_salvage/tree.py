@@ -8,14 +8,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.pages import (
-    Branch,
-    Leaf,
-    Pages,
-    Version,
-    inline,
-    revision_of,
-)
+from .pages import Branch, Leaf, Pages, Version, inline, revision_of
 
 __all__ = ["END", "Gaps", "Tree", "read"]
 

@@ -12,7 +12,7 @@ from collections.abc import Collection
 from functools import cache
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_step
+from .files import script_path
 
 __all__ = ["Declared", "declared", "lacking"]
 
@@ -27,7 +27,7 @@ class Declared(NamedTuple):
 @cache
 def declared(script: str) -> Declared:
     """Of one file."""
-    text = of_step(script).read_text(encoding="utf-8")
+    text = script_path(script).read_text(encoding="utf-8")
     lists = (re.findall(rf"^# {word}: (.*)$", text, re.MULTILINE) for word in ("Requires", "Optional"))
     return Declared(*(frozenset(" ".join(lines).split()) for lines in lists))
 

@@ -5,24 +5,21 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
-__all__ = ["of_probe", "of_step", "read_script"]
+__all__ = ["read_script", "script_path", "script_paths"]
 
 _TOP = Path(__file__).parents[1]
 
 
-def of_step(name: str) -> Path:
-    """A script of a repair, a shared file, or a section of the probe whose functions a repair uses."""
-    return _first(name, "_scripts", "_sh", "_look")
+@cache
+def script_paths() -> dict[str, Path]:
+    """Map the name of each sh file to its path. Names are unique, and those of _sh/runtime/ begin with runtime/."""
+    runtimes = _TOP / "_sh" / "runtime"
+    return {"runtime/" * (path.parent == runtimes) + path.name: path for path in sorted(_TOP.rglob("*.sh"))}
 
 
-def of_probe(name: str) -> Path:
-    """A file of the probe, or a shared one."""
-    return _first(name, "_look", "_sh")
-
-
-def _first(name: str, *folders: str) -> Path:
-    paths = [_TOP / folder / name for folder in folders]
-    return next((path for path in paths if path.exists()), paths[0])
+def script_path(name: str) -> Path:
+    """Return the path of the sh file with that name, in whichever folder the file is."""
+    return script_paths()[name]
 
 
 @cache

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # The redactor: all rules for what is a secret, as awk functions. kr_redact applies the rules to logs and to the output
-# of commands, and _look/secrets.sh to files. The examples are in tests/fixtures/secrets.yml.
+# of commands, and secrets.sh to files. The examples are in tests/fixtures/secrets.yml.
 
 # safe_urls(TEXT, IS_PUBLIC): blank the user info of each URL, and each path and query that is not known to be harmless.
 KR_URLS='

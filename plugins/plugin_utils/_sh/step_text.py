@@ -6,8 +6,8 @@ import shlex
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import declared
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import of_step, read_script
+from .arguments import declared
+from .files import read_script, script_path, script_paths
 
 __all__ = ["SHARED", "assignments", "joined", "runtime_files", "unguarded"]
 
@@ -38,7 +38,7 @@ def unguarded(scripts: str, head: list[str], runtime: str = "") -> str:
 def runtime_files(runtime: str) -> tuple[str, ...]:
     """The functions kr_rt_… for that container runtime: see runtime/other.sh."""
     own = f"runtime/{runtime}.sh"
-    return "crictl.sh", own if runtime.isalpha() and of_step(own).exists() else "runtime/other.sh"
+    return "crictl.sh", own if own in script_paths() else "runtime/other.sh"
 
 
 def _needed(scripts: str, runtime: str) -> tuple[str, ...]:
@@ -48,7 +48,7 @@ def _needed(scripts: str, runtime: str) -> tuple[str, ...]:
 
 
 def _texts(*names: str) -> list[str]:
-    return [read_script(of_step(name)) for name in names]
+    return [read_script(script_path(name)) for name in names]
 
 
 def _flat(value: Any) -> str:

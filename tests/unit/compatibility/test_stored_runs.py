@@ -15,10 +15,10 @@ from builders.confined import step
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.action.run_info import ActionModule as RunInfo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import run_undo
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.undo import Undo, changes_of, repairs_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import run_undo
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Undo, changes_of, repairs_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
 STORED = Path(__file__).resolve().parents[2] / "fixtures" / "stored"
 NOTHING = dict.fromkeys(("back", "away", "switches", "settings", "host_name", "addresses", "kubelet", "healthz"), "")

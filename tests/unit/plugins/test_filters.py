@@ -25,10 +25,10 @@ from ansible_collections.kuberevive.cluster.plugins.filter.certificates import c
 from ansible_collections.kuberevive.cluster.plugins.filter.findings import findings
 from ansible_collections.kuberevive.cluster.plugins.filter.initial_cluster import initial_cluster
 from ansible_collections.kuberevive.cluster.plugins.filter.manifest_flags import manifest_flags
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_replacement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_replacement
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement
 
 ROOT = Path(__file__).resolve().parents[3]

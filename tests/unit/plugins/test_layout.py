@@ -6,14 +6,21 @@ import ast
 import importlib
 import inspect
 import re
+import subprocess
+import sys
+from collections import Counter
+from functools import cache
 from graphlib import TopologicalSorter
+from importlib.util import resolve_name
 from pathlib import Path
 
 import pytest
 import yaml
 from builders.sh_files import OF_STEPS, sh_file
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import script_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -25,8 +32,8 @@ registry.load()
 KINDS = sorted(registry.KINDS)
 # As data flows: facts are read, put together, judged, planned, done. No stage imports a later one.
 STAGES = (
-    *("__init__", "_sh", "_facts", "codec", "model", "_look", "_views", "_checks", "_repairs", "_scripts"),
-    *("_backup", "_salvage", "_run", "_calendar", "_report", "_remote"),
+    *("__init__", "_sh", "codec", "_inspect", "model", "_diagnose", "_backup", "_salvage", "_transport", "_repair"),
+    *("_run", "_report", "_actions"),
 )
 ACTIONS = sorted((ROOT / "plugins" / "action").glob("*.py"))
 
@@ -101,8 +108,9 @@ def test_a_role_is_whole(role: str) -> None:
 
 @pytest.mark.parametrize("layer", LAYERS)
 def test_a_layer_is_whole(layer: str) -> None:
-    for name in (f"_look/{layer}.sh", f"_facts/{layer}.py", f"_checks/{layer}.py", f"_repairs/{layer}.py"):
-        assert (PLUGIN_UTILS / name).is_file(), name
+    for stage, end in (("_inspect", ".sh"), ("_inspect", ".py"), ("_diagnose", "_checks.py")):
+        assert (PLUGIN_UTILS / stage / layer / f"{layer}{end}").is_file()
+    assert list((PLUGIN_UTILS / "_repair" / layer).glob("*_plan.py"))
     assert layer in ROLES
 
 
@@ -111,13 +119,17 @@ def test_a_repair_has_its_scripts_or_its_parts_and_its_documentation(name: str) 
     kind = registry.KINDS[name]
     assert kind.doc
     assert [script for script in kind.scripts.split() if not sh_file(script).is_file()] == []
-    assert (PLUGIN_UTILS / "_remote" / "repairs" / f"{name}.py").is_file() is (not kind.scripts)
+    assert (name in registry.modules("apply")) is (not kind.scripts)
 
 
-@pytest.mark.parametrize("path", sorted((PLUGIN_UTILS / "_remote").rglob("*.py")), ids=lambda path: path.stem)
+@pytest.mark.parametrize(
+    "path",
+    sorted([*PLUGIN_UTILS.glob("_repair/**/*.py"), *PLUGIN_UTILS.glob("_actions/**/*.py")]),
+    ids=lambda path: path.stem,
+)
 def test_the_sh_that_a_part_names_is_there(path: Path) -> None:
     text = path.read_text(encoding="utf-8")
-    scripts = {word for quoted in re.findall(r'"([^"]*\.sh)"', text) for word in quoted.split()}
+    scripts = {word for quoted in re.findall(r'"([^"]*\.sh)"', text) for word in quoted.split() if "{" not in word}
     assert [script for script in scripts if not sh_file(script).is_file()] == []
 
 
@@ -143,27 +155,62 @@ def test_an_action_has_its_documentation(path: Path) -> None:
     assert yaml.safe_load(documentation)["module"] == path.stem
 
 
-@pytest.mark.parametrize("path", sorted(PLUGIN_UTILS.rglob("*.py")), ids=lambda path: path.stem)
-def test_a_stage_knows_only_those_before_it(path: Path) -> None:
-    own = STAGES.index(path.relative_to(PLUGIN_UTILS).parts[0].removesuffix(".py"))
-    imported = re.findall(r"plugins\.plugin_utils(?:\.| import )(\w+)", path.read_text(encoding="utf-8"))
-    assert [name for name in imported if STAGES.index(name) > own] == []
-
-
-def test_a_repair_knows_findings_and_views_but_no_check() -> None:
-    texts = {path.name: path.read_text(encoding="utf-8") for path in (PLUGIN_UTILS / "_repairs").glob("*.py")}
-    assert [name for name, text in texts.items() if "plugin_utils._checks" in text] == []
-
-
-def test_no_import_leads_back_to_its_file() -> None:
-    imports: dict[str, set[str]] = {}
+@cache
+def imports():
+    """Map each module of plugin_utils to the modules and names that it imports from there."""
+    found = {}
     for path in PLUGIN_UTILS.rglob("*.py"):
-        lines = [n for n in ast.walk(ast.parse(path.read_text(encoding="utf-8"))) if isinstance(n, ast.ImportFrom)]
-        names = {name for n in lines for each in n.names for name in (str(n.module), f"{n.module}.{each.name}")}
-        own = ".".join(path.relative_to(PLUGIN_UTILS).with_suffix("").parts)
-        imports[own] = {name.partition("plugin_utils.")[2] for name in names}
-    order = list(TopologicalSorter(imports).static_order())  # its error names the circle
-    assert order.index("model") < order.index("_repairs.registry") < order.index("_repairs.plan")
+        parts = path.relative_to(PLUGIN_UTILS).with_suffix("").parts
+        names = found[".".join(parts)] = set()
+        for line in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
+            if isinstance(line, ast.ImportFrom) and line.level:
+                module = resolve_name("." * line.level + (line.module or ""), ".".join(("top", *parts[:-1])))
+                names |= {name[4:] for each in line.names for name in (module, f"{module}.{each.name}")} - {""}
+    return found
+
+
+def test_plugins_use_relative_imports():
+    texts = {path: path.read_text(encoding="utf-8") for path in (ROOT / "plugins").rglob("*.py")}
+    assert [path for path, text in texts.items() if re.search(r"(from|import) ansible_collections", text)] == []
+
+
+def test_a_stage_knows_only_those_before_it():
+    def rank(name):
+        return STAGES.index(name.partition(".")[0])
+
+    assert [(own, name) for own, names in imports().items() for name in names if rank(name) > rank(own)] == []
+
+
+def test_a_repair_knows_findings_and_their_meaning_but_no_check():
+    used = {name for own, names in imports().items() if own.startswith("_repair.") for name in names}
+    assert [name for name in used if name.endswith("_checks") or name == "_diagnose.engine"] == []
+
+
+def test_checks_and_plans_need_no_ansible():
+    code = f"import sys, {engine.__name__} as e, {registry.__name__} as r; e.load(); r.load(); print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", code], cwd=ROOT / "collections", text=True).split()
+    assert "ansible" not in loaded
+    registering = [
+        ".".join(path.relative_to(ROOT).with_suffix("").parts)
+        for path in PLUGIN_UTILS.rglob("*.py")
+        if re.search(r"^(@check|register)\(", path.read_text(encoding="utf-8"), re.MULTILINE)
+    ]
+    assert [name for name in registering if f"ansible_collections.kuberevive.cluster.{name}" not in loaded] == []
+
+
+def test_no_import_leads_back_to_its_file():
+    order = list(TopologicalSorter(imports()).static_order())  # its error names the circle
+    assert order.index("model") < order.index("_repair.registry") < order.index("_repair.plan")
+
+
+def test_no_two_sh_files_have_the_same_name():
+    assert sorted(script_paths().values()) == sorted(PLUGIN_UTILS.rglob("*.sh"))
+
+
+@pytest.mark.parametrize("top", [PLUGIN_UTILS, ROOT / "tests" / "unit"], ids=lambda path: path.name)
+def test_no_folder_is_a_heap(top):
+    files = Counter(path.parent for path in top.rglob("[a-z]*.*") if path.suffix != ".pyc")
+    assert {folder: count for folder, count in files.items() if count > 25} == {}
 
 
 @pytest.mark.parametrize("path", sorted((ROOT / "plugins" / "filter").glob("*.py")), ids=lambda path: path.stem)

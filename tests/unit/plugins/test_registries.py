@@ -14,14 +14,14 @@ import yaml
 from builders.check_sources import CODE, modules
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import model
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.causes import PLACES, link, possible
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import RENEW_WITHIN
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.lost_keys import TO_NEW, TO_OLD
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import MAX_SKEW
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.pod_choice import REPLACE_PODS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import PLACES, link, possible
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.node_gates import MAX_SKEW
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import RENEW_WITHIN
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.lost_keys import TO_NEW, TO_OLD
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_choice import REPLACE_PODS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from scenarios.story import all_stories
 
 ROOT = Path(__file__).resolve().parents[3]

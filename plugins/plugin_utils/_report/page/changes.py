@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.changes_text import diff_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import NodeChanges
+from ..changes_text import diff_of
+from ..node_ranges import NodeNames
+from ..what_changed import NodeChanges
 
 __all__ = ["Moment", "Past", "pasts"]
 

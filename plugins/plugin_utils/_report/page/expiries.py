@@ -6,8 +6,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Row
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
+from ..calendar.calendar import Row
+from ..node_ranges import NodeNames
 
 __all__ = ["Column", "Expiries", "expiries"]
 

@@ -7,14 +7,14 @@ from dataclasses import dataclass
 from typing import NamedTuple
 from urllib.parse import urlsplit
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import layers_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_gateway import Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.leases import kubelet_version
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.sizes import human
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import tag_of, versions
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Judgement, Node, facts_of
+from ..._diagnose.controllers.leases import kubelet_version
+from ..._diagnose.engine import layers_of
+from ..._diagnose.kubelet.static_pods import tag_of, versions
+from ..._diagnose.sizes import human
+from ..._inspect.etcd.etcd import EtcdFacts
+from ..._inspect.etcd.etcd_gateway import Member
+from ...model import LAYERS, Cluster, Judgement, Node, facts_of
+from ..node_ranges import NodeNames
 
 __all__ = ["EtcdRow", "NodeRow", "Overview", "VersionRow", "overview"]
 

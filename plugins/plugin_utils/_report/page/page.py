@@ -14,27 +14,21 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.consequences import walk
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.entries import PLAN, Section, Writer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.changes import Past, pasts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.expiries import Expiries, expiries
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.overview import Overview, overview
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.timeline import Timeline, timeline
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import (
-    end,
-    not_attempted,
-    repairs_title,
-    tone,
-    verdict,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import command, plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import what_changed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement
+from ..._diagnose.log_lines import tidy
+from ..._repair.step_report import StepReport, Wait
+from ..._run import rerun
+from ...model import Cluster, Finding, Judgement
+from ..calendar.calendar import calendar
+from ..consequences import walk
+from ..entries import PLAN, Section, Writer
+from ..next_steps import next_steps
+from ..report import end, not_attempted, repairs_title, tone, verdict
+from ..terminal import command, plain
+from ..what_changed import what_changed
+from .changes import Past, pasts
+from .expiries import Expiries, expiries
+from .overview import Overview, overview
+from .timeline import Timeline, timeline
 
 __all__ = ["Page", "as_html", "as_markdown", "page_of"]
 

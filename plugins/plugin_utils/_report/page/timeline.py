@@ -6,8 +6,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import layer_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, Wait
+from ..._repair.step_report import StepReport, Wait
+from ..progress import layer_of
 
 __all__ = ["Bar", "Row", "Timeline", "timeline"]
 

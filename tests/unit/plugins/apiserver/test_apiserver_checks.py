@@ -21,13 +21,13 @@ from builders.judged import judge
 from builders.parsed import parsed_kubelet, parsed_pki
 from builders.plans import tried
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.apiserver import ApiserverFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, Served
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import restart_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Planned, Refuse, load
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.restarts import secured
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import backoff
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import backoff
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.apiserver import ApiserverFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import Cert, Served
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserver.apiserver_plan import restart_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Planned, Refuse, load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.restarts import secured
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Refusal, Step
 
 

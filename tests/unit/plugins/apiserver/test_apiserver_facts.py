@@ -10,8 +10,10 @@ import pytest
 from builders.sh_files import sh_file
 from builders.wire import read_probe
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import apiserver, controllers, logs
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver import apiserver
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers import controllers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text import logs
 
 LOG = "/var/log/pods/kube-system_kube-apiserver-m1_3658/kube-apiserver/12.log"
 MANIFEST = """apiVersion: v1

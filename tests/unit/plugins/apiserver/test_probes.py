@@ -12,13 +12,13 @@ import yaml
 from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_kubelet
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.health_probes import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.health_probes import (
     anonymous_paths,
     parse_probes,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import manifest_edit as edit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.manifests import manifest_edit as edit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 NOW = datetime(2026, 11, 21, 12, 0, 0, tzinfo=timezone.utc)

@@ -11,17 +11,17 @@ import pytest
 from builders.captured import captured, changed
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import rbac
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.logs import Line
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.webhooks import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import (
     IGNORED,
     blocked,
     conversions,
     endpoints,
     webhooks,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac import rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 ALLOW = frozenset(("apiserver.webhook_ignore",))

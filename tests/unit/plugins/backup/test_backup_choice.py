@@ -11,13 +11,13 @@ from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.choice import chosen
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.errors import BackupError
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Machine, Proof, Receipt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import LastBackup, Unfinished
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import unreachable
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backups import Traits, traits_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Machine, Proof, Receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LastBackup, Unfinished
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backups import Traits, traits_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
 
 MASTERS = ("m1", "m2", "m3")
 GOOD = Proof(own=100, revision=900)

@@ -9,15 +9,15 @@ import pytest
 from builders.backups import INDEX, entry, with_backup
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import AccountKey
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP, Machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_snapshots import Snapshot
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import LastBackup, Unfinished
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import unreachable
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import BACKUP, Machine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LastBackup, Unfinished
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.accounts import AccountKey
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_sources import sources
 
 HEALTHY = captured("current", "healthy")
 MASTERS = ("m1", "m2", "m3")

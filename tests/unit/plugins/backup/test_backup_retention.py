@@ -9,7 +9,7 @@ import pytest
 from builders.backups import INDEX
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.retention import before_losses, outdated
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Proof, Receipt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Proof, Receipt
 
 GOOD = Proof(uid="u1", own=40)
 

@@ -12,15 +12,15 @@ import pytest
 from builders.backups import INDEX, entry
 from builders.captured import captured
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import BACKUP, Machine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.history import History
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote import machines
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import node_rebuild
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.backup_lacks import lacks_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.machines import outline
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.services import paths_in
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import BACKUP, Machine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import History
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import Unit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.nodes import node_rebuild_apply as node_rebuild
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.transfer import machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, unguarded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.backup_lacks import lacks_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.machines import outline
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.services import paths_in
 
 HEALTHY = captured("current", "healthy")
 M1 = HEALTHY.masters[0]

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.pems im
     pair_problems,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.successor import Successor, without_powers
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.backup import Machine, Pair
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Machine, Pair
 
 NOW = datetime.now(timezone.utc)
 PEM = serialization.Encoding.PEM

@@ -24,13 +24,13 @@ from builders.judged import judge
 from builders.parsed import parsed_kubelet, parsed_pki
 from builders.plans import tried
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     ControllersFacts,
     NodeObject,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 

@@ -28,14 +28,14 @@ from builders.etcd_nodes import (
 from builders.judged import judge
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_host
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import position
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import position
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 

@@ -9,13 +9,13 @@ import pytest
 from builders.etcd_nodes import NOW, SILENT, cluster, codes, decide, facts, kinds, status
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import CouldNotTell, Ok
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.etcd_cluster import data_corrupt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import LATELY, NO_HASH
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_earlier import known_already
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_metrics import Fsyncs
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import CouldNotTell, Ok
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_cluster_checks import data_corrupt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import LATELY, NO_HASH
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_earlier import known_already
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_metrics import Fsyncs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 ALARM = ("memberID:2 alarm:CORRUPT",)

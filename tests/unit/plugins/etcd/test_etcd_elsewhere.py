@@ -12,14 +12,14 @@ from builders.etcd_nodes import MANIFESTS, NOW, SILENT, cluster, codes, decide, 
 from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.pki import _voter_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views import etcd_membership
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificates import managed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd import etcd_membership
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import managed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd import etcd
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pki.pki_plan import _voter_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 FILES = (

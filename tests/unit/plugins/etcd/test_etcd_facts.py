@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import etcd
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd import etcd
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Output, Section
 
 PATH = "/etc/kubernetes/manifests/etcd.yaml"
 HELD = "/etc/kubernetes/kuberevive-held"

@@ -9,8 +9,8 @@ from builders.etcd_nodes import EMPTY, cluster, decide, facts, kinds
 from builders.judged import judge
 from unit.plugins.etcd.test_etcd_elsewhere import asked
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import not_of_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import not_of_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
 
 NAMED = "CommonName of client sending a request against gateway will be ignored and not used as expected\n\n@http=400\n"
 NOBODY = '{"code":3,"message":"etcdserver: user name is empty"}\n@http=400\n'

@@ -6,8 +6,8 @@ import pytest
 from builders.etcd_nodes import SILENT, cluster, decide, facts
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_log import Blocked
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_log import obstacle
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_log import obstacle
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_log import Blocked
 
 HOLDER = "haproxy (PID 812, haproxy.service)"
 IN_USE = '{"level":"fatal","msg":"discovery failed","error":"listen tcp 10.77.0.12:2380: bind: address already in use"}'

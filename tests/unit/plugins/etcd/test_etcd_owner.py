@@ -10,10 +10,10 @@ import pytest
 from builders.etcd_nodes import EMPTY, ETCD_HELD, SILENT, cluster, codes, decide, facts, kinds
 from builders.small_steps import Machine
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_log import Blocked, blocked, user_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import Unit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_log import Blocked, blocked, user_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import Unit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 
 DENIED = '{"level":"fatal","msg":"discovery failed","error":"cannot access data directory: open /var/lib/etcd/.touch: permission denied"}'
 UNLISTED = "2026-12-27 19:15:30.861271 C | etcdmain: error listing data dir: /var/lib/etcd"

@@ -25,11 +25,11 @@ from builders.etcd_nodes import (
 from builders.judged import judge
 from builders.plans import tried
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import EtcdFacts, Member
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Planned
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts, Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Planned
 
 
 @pytest.mark.parametrize(

@@ -11,15 +11,17 @@ from builders.captured import captured, changed
 from builders.etcd_nodes import EMPTY
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_snapshots import Snapshot
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import (
-    etcd_member_replace,
-    etcd_quorum_restore,
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.members import (
+    etcd_member_replace_apply as etcd_member_replace,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore import (
+    etcd_quorum_restore_apply as etcd_quorum_restore,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step, facts_of
 
 NIGHTLY = Snapshot("/var/backups/etcd/nightly.db", 4_000_032, 1_767_000_000)

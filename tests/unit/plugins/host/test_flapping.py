@@ -10,8 +10,8 @@ import pytest
 from builders import etcd_nodes
 from builders.controller_nodes import API, EPOCH, NOW, cluster, controller, controllers, found, leases
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_metrics import Fsyncs
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_metrics import Fsyncs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge
 
 HOUR = 3600
 STEADY = replace(API, started=EPOCH - 100 * HOUR)

@@ -12,19 +12,19 @@ from builders.judged import judge
 from builders.parsed import parsed_etcd, parsed_host, parsed_kubelet
 from builders.wire import read_probe
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import host as facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.node_gates import clock_problem, exclusion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import host as facts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import (
     Disk,
     Freeable,
     HostFacts,
     MissingMount,
     Unit,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.units import HOLD
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_gates import clock_problem, exclusion
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import HOLD
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)

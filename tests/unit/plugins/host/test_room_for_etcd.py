@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.host import DISK_SPACE
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.host.host_plan import DISK_SPACE
 
 GIB = 1 << 30
 

@@ -14,17 +14,17 @@ from builders.parsed import parsed_apiserver, parsed_controllers, parsed_etcd, p
 from builders.plans import tried
 from builders.sh_files import OF_STEPS
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.file_owners import leaked, named_by
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Controller
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import (
     AdminCredential,
     StaticPod,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.mounts import mounts_of, paths_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse, guarded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.file_owners import leaked, named_by
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.mounts import mounts_of, paths_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Planned, Refuse, guarded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 

@@ -11,11 +11,19 @@ from builders.captured import captured
 from builders.plans import tried
 from builders.probe_functions import probe_section
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Checkpoint, KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet_state import OUTDATED, checkpoints
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubelet_checkpoint import plan_checkpoint
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import Planned, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import (
+    Checkpoint,
+    KubeletFacts,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet_state import (
+    OUTDATED,
+    checkpoints,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.kubelet_checkpoint import (
+    plan_checkpoint,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 DRA = "/var/lib/kubelet/dra_manager_state"

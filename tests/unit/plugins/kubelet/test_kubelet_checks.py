@@ -17,10 +17,10 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import kubelet as kubelet_facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet import kubelet as kubelet_facts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 

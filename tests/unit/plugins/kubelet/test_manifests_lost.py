@@ -13,12 +13,17 @@ from builders.judged import judge
 from builders.records import Answer, captured_answers, cluster_of
 from builders.work import Work, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import wal_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import ManifestUnreadable, pod_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import manifest_restore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.static_pods import versions
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.static_pods import versions
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import wal_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.manifests import (
+    ManifestUnreadable,
+    pod_of,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.manifests import (
+    manifest_restore_apply as manifest_restore,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step
 
 PLACE = "/etc/kubernetes/manifests"

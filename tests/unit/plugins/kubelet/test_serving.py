@@ -16,21 +16,19 @@ from builders.work import planned
 from cryptography import x509
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import (
-    ServingRequest,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.serving_csr import (
     Expected,
     expected,
     objection,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.csr import ServingRequest
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 PKI = "/var/lib/kubelet/pki"

@@ -19,17 +19,17 @@ from cryptography.hazmat.primitives.asymmetric import dsa, ec, rsa
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import (
-    SIGNER,
-    ServingRequest,
-    read_request,
-    read_requests,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.serving_csr import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.serving_csr import (
     Expected,
     approval,
     newest_right,
     objection,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.csr import (
+    SIGNER,
+    ServingRequest,
+    read_request,
+    read_requests,
 )
 
 W1 = Expected("w1", ("w1", "w1.lab"), ("10.77.0.21", "fd00::21"))

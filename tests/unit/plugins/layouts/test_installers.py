@@ -8,16 +8,16 @@ from datetime import timedelta
 import pytest
 from builders.captured import captured, changed
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.owner import of_managed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.connections import Unreached
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.repairs import unit_restore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import rbac
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.apiserver import common_server
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.nodes.node_values import swaps_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.connections import Unreached
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserver.apiserver_plan import common_server
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.host import unit_restore_apply as unit_restore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac import rbac_plan as rbac
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.owner import of_managed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.node_values import swaps_of
 
 HEALTHY = captured("current", "healthy")
 for each in HEALTHY.masters:  # the capture lacks them

@@ -7,8 +7,8 @@ from datetime import datetime, timezone
 from builders.etcd_nodes import SILENT, facts, members
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_kubelet
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import NodeObject
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd import Member
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import machines
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 

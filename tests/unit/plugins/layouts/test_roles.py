@@ -10,11 +10,11 @@ from builders.etcd_nodes import EMPTY, NOW, SILENT, cluster, codes, decide, fact
 from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.etcd_content import Position
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import observe
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.etcd_quorum import _strangers
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_membership import quorum
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_content import Position
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.etcd_quorum_plan import _strangers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.inventory import inventory, machines
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.etcd_membership import quorum
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import observe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 SERVERS = tuple(url(n).replace("2380", "2379") for n in (1, 2, 3))

@@ -14,9 +14,9 @@ from builders.sh_files import sh_file
 from unit.plugins.kubelet.test_kubelet_checks import KUBECONFIG, Records, cluster_of, found
 from unit.plugins.layouts.test_unusual_manifests import no_finding
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import cert_of_kubeconfig
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubeconfig import read_kubeconfig
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import cert_of_kubeconfig
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.kubeconfig import read_kubeconfig
 
 READER = f". {sh_file('redact.sh')}; . {sh_file('kubeconfig.sh')}"
 

@@ -11,13 +11,13 @@ import yaml
 from builders.judged import judge
 from builders.rewritten import FORMS, rewritten, with_files
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.manifests import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.manifests import (
     ManifestUnreadable,
     component_of,
     pod_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import manifest_edit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.manifests import manifest_edit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 PROFILES = ("current", "legacy")

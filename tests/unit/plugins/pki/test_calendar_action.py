@@ -12,7 +12,7 @@ from ansible.playbook.task import Task
 from builders.captured import captured
 
 from ansible_collections.kuberevive.cluster.plugins.action.expiry_calendar import ActionModule
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import calendar
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, judge_and_plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 

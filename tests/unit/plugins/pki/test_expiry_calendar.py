@@ -11,10 +11,14 @@ import pytest
 from builders.captured import captured
 from builders.parsed import parsed_pki
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import Calendar, Row, calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar_text import ending
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import (
+    Calendar,
+    Row,
+    calendar,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar_text import ending
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 NAMES = ("m1", "m2", "m3", "w1")

@@ -11,13 +11,14 @@ from pathlib import Path
 import pytest
 from builders.captured import captured
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._calendar.calendar import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar import calendar_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import (
     Calendar,
     Row,
     Unknown,
     calendar,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import calendar_text, report
 
 ROOT = Path(__file__).parents[4]
 DARK = Unknown("w2", "all certificates", "Connection refused", True)

@@ -14,11 +14,11 @@ from cryptography import x509
 from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.serialization import Encoding
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.accounts import AccountKey
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS, Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.visits import order
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.accounts import AccountKey
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Refuse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.visits import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Step, facts_of
 
 LATER = CREATED + 9000

@@ -8,9 +8,9 @@ import pytest
 from builders.captured import captured
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import OpenKey, PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import OpenKey, PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 KEY = "/etc/kubernetes/pki/etcd/server.key"

@@ -13,10 +13,13 @@ from builders.pki_master import CAS, CONF, CONFS, NOW, PAIRS, PKI, USER, Authori
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import pki as pki_facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert, cert_of_kubeconfig
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_template import template
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificate_template import template
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki import pki as pki_facts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import (
+    Cert,
+    cert_of_kubeconfig,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 

@@ -12,12 +12,12 @@ from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_controllers
 from builders.pki_master import CAS, CONF, NOW, PAIRS, PKI, Authority, Master, after, decide
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.controllers import Controller
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.controllers.controllers import outdated
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Controller
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport, StepState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.controllers import outdated
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
 
 

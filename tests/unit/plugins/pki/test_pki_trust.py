@@ -10,10 +10,10 @@ from builders.captured import captured
 from builders.captured import changed as with_facts
 from builders.judged import judge
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import Endpoint, KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint, KubeletFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Step, facts_of
 
 

@@ -6,8 +6,8 @@ import pytest
 from builders.captured import captured
 from cryptography import x509
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import load_pems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import load_pems
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import facts_of
 
 

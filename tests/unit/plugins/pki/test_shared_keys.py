@@ -13,9 +13,9 @@ from builders.parsed import parsed_kubelet
 from builders.pki_master import CAS, NOW, Authority, Master
 from builders.probe_functions import probe_section
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.kubelet import StaticPod
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import parse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import StaticPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import parse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import load
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 load()

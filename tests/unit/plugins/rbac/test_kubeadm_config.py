@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.kubeadm_config import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac.kubeadm_config import (
     COMPONENTS,
     KubeadmConfigError,
     Seen,

@@ -12,24 +12,24 @@ from builders.judged import judge
 from builders.parsed import parsed_rbac
 from builders.rbac_cluster import ADMINS, KCM, NOW, cluster, findings, rbac_facts, without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.rbac.rbac import restart_at, view
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import (
     AggregatedApi,
     AuthConfig,
     RbacObject,
     parse,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import (
     atoms,
     covered,
     defaults_of,
     minor_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import load
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import load
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.rbac import restart_at, view
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 

@@ -12,12 +12,12 @@ from builders.judged import judge
 from builders.rbac_cluster import ADMINS, KCM, KUBELET_CLIENT, PROXIER, cluster, rbac_facts, without
 from builders.releases import GROUPS, RELEASES, release, with_groups
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.pki import Cert, PkiFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import RbacFacts, RbacObject, parse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import defaults_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.certificate_template import template
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificate_template import template
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import Cert, PkiFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacFacts, RbacObject, parse
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import defaults_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 MASTERS, GROUP = ("system:masters",), ("kubeadm:cluster-admins",)

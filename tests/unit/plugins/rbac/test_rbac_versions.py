@@ -9,11 +9,9 @@ import pytest
 from builders.judged import judge
 from builders.rbac_cluster import ADMINS, KCM, cluster, findings, rbac_facts, without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac import (
-    RbacObject,
-)
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.rbac_defaults import defaults_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacObject
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import defaults_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 
 # Since which minor version kube-apiserver makes them with its default feature gates, by the tables of Kubernetes' own tests of its
 # bootstrap policy (plugin/pkg/auth/authorizer/rbac/bootstrappolicy/testdata, 1.18.20 to 1.36.3). All others are older than 1.18.

@@ -11,15 +11,15 @@ from builders.pods import with_pods, without_sandbox
 from builders.situations import refusing
 from builders.without import without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.run_lock import Holder
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import advice
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome, Refusal, Step
 
 registry.load()

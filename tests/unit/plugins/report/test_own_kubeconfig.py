@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509.oid import NameOID
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.certificates import Cert
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.certificates import Cert
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.own_kubeconfig import expired_kubeconfigs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 

@@ -10,10 +10,10 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.canary import PodCanary
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.canary import PodCanary
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
     Finding,

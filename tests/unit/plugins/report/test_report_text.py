@@ -10,13 +10,13 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.terminal import Tone
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
     Finding,

@@ -14,10 +14,12 @@ from builders.situations import crowd, refusing
 from builders.without import without
 from builders.work import planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.runbooks import RUNBOOKS, refs_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.excerpt import excerpt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.consents import meaning
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.log_lines import tidy
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runbooks import RUNBOOKS, refs_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.excerpt import excerpt
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import meaning
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import terminal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.progress import event
@@ -26,8 +28,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.runs_ta
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._views.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
 
 ROOT = Path(__file__).resolve().parents[4]

@@ -12,8 +12,8 @@ from builders import etcd_nodes
 from builders.captured import FIXTURES, captured, changed
 from builders.situations import refusing
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.registry import PHASES
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import PHASES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import after_check, before_run, turns

@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 from builders.many import many
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._checks.engine import judge
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.csr import SIGNER, ServingRequest
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import judge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.csr import SIGNER, ServingRequest
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node

@@ -6,9 +6,9 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._look.observe import merge
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import rounds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import rounds
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node, Step
 

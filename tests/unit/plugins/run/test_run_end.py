@@ -12,11 +12,11 @@ import pytest
 from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.action import run_end, run_info
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
 RUN = "20261220T031500Z-0a1b2c3d"
 NAMED = {"kuberevive_allow": ["etcd.quota_raise", f"backup.remove={RUN}"]}
@@ -35,7 +35,7 @@ def sent(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> list[dict[str, Any]
     monkeypatch.setattr(RunStore, "of_this_run", lambda: RunStore(tmp_path))
     monkeypatch.setattr(StepBase, "pipe", pipe)
     monkeypatch.setattr(StepBase, "lock", lambda *_: None)
-    monkeypatch.setattr(StepBase, "_masters", lambda _: ["m1", "m2"])
+    monkeypatch.setattr(StepBase, "_reachable_masters", lambda _: ["m1", "m2"])
     return found
 
 

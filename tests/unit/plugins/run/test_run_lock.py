@@ -13,14 +13,14 @@ from builders.captured import captured
 from builders.judged import judge
 from builders.work import planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.run_lock import Holder, holder_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.run_lock import Holder, holder_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import Part
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, this_machine
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 NIGHT = "20261220T031500Z-0a1b2c3d"
@@ -171,7 +171,7 @@ def test_without_a_majority_only_space_is_freed_and_a_kubelet_started_again(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path, kinds: str, states: list[str]
 ) -> None:
     monkeypatch.setattr(RunStore, "of_this_run", lambda: store(tmp_path))
-    monkeypatch.setattr(StepBase, "_masters", lambda _: ["m1"])
+    monkeypatch.setattr(StepBase, "_reachable_masters", lambda _: ["m1"])
     monkeypatch.setattr(StepBase, "pipe", lambda *_: Answer(4, "@failed no space", ""))
     work = Starts.__new__(Starts)
     work._task, work._templar = SimpleNamespace(check_mode=False), SimpleNamespace(template=str)

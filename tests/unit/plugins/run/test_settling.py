@@ -13,8 +13,8 @@ from builders.captured import captured, changed
 from builders.confined import confined
 from builders.sh_files import sh_text
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._remote.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import (
     awaits_api,
     awaits_restore,
@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling i
     repaired,
     stuck,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
     Finding,

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 from ansible import constants
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.interrupted import left_behind
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 

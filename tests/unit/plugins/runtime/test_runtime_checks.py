@@ -11,12 +11,12 @@ from builders.judged import judge
 from builders.parsed import parsed_host, parsed_runtime
 from builders.wire import read_probe
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts import runtime as facts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.host import HostFacts, Unit
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._facts.runtime import Crash, RuntimeFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repairs.plan import plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import HostFacts, Unit
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime import runtime as facts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.runtime import Crash, RuntimeFacts
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)

@@ -1,0 +1,1 @@
+"""What the action plugins share: drive the stages on real nodes."""

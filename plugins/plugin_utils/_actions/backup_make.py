@@ -1,0 +1,150 @@
+"""Makes a backup: reads the files of all hosts, takes a snapshot, proves both, and streams them into an archive."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, suppress
+from dataclasses import dataclass, replace
+from datetime import datetime, timezone
+from functools import partial
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from .._backup.archive import packing
+from .._backup.errors import BackupError
+from .._backup.store import Store, put_archive, put_receipt
+from .._backup.streams import Writer
+from .._diagnose.controllers.leases import kubelet_version
+from .._diagnose.etcd.etcd_access import no_reference
+from .._diagnose.etcd.etcd_membership import equals
+from .._diagnose.nodes.backups import traits_of
+from .._diagnose.nodes.machines import unfit
+from .._diagnose.pki.identity import ca_of
+from .._diagnose.rbac.rbac import started_empty
+from .._inspect.backup import SNAPSHOT, Blob, Index, Receipt
+from .._inspect.runtime.runtimes import abilities
+from .._inspect.text.flags import flag_values
+from .._repair.etcd.etcd_args import peer_args
+from .._repair.etcd.etcd_client import snapshot_into
+from .._repair.transfer.archived import WORK, workplace
+from .._repair.transfer.machines import Files, read_machines
+from .._repair.transfer.node_files import Source, agreed, streamed
+from ..model import Cluster, Node
+from .backup_trial import proof_of
+from .step_base import StepBase
+
+__all__ = ["Made", "make", "note_on_nodes", "source_of"]
+
+
+@dataclass(frozen=True)
+class Made:
+    """A backup that is stored."""
+
+    receipt: Receipt
+    trial_seconds: float
+
+
+def source_of(cluster: Cluster) -> Node:
+    """The host whose etcd member gives the snapshot: not the leader, which has enough to do. Raises BackupError."""
+    if cluster.locked_by is not None:
+        raise BackupError(f"no backup was made, because {cluster.locked_by.sentence}")
+    if started_empty(cluster):
+        raise BackupError("no backup was made, because etcd was started without its data: restore an earlier one")
+    members = [
+        (node, node.etcd.status) for node in equals(cluster) if node.etcd and node.etcd.status and not node.outside
+    ]
+    if not members:
+        raise BackupError(f"no backup was made, because {no_reference(cluster)}: repair etcd first")
+    return min(members, key=lambda each: (bool(each[1].errors), each[1].leader == each[1].member_id))[0]
+
+
+def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], with_images: bool) -> Made:
+    """Raises BackupError, AnsibleError, StepRefused or Refuse, and leaves no archive then. One whose trial fails is stored."""
+    source = source_of(cluster)
+    files, left_out = _files(work, cluster)
+    machines, contents = tuple(m for m, __ in files), {m.name: own for m, own in files}
+    master = next(node for node in cluster.masters if node.name in contents)
+    ca, peer = ca_of(master, "ca"), peer_args(source)
+    if ca is None:
+        raise BackupError(
+            f"no backup was made, because the CA of {master.name} cannot be read: repair the cluster first"
+        )
+    prefix = flag_values(master.apiserver.flags if master.apiserver else ()).get("etcd-prefix") or "/registry"
+    with workplace(work, source.name, "backup") as place, ExitStack() as stack:
+        made = datetime.now(timezone.utc).replace(microsecond=0)
+        snapshot = agreed(work, snapshot_into(work, peer, place), [source.name])
+        began = time.monotonic()
+        proof = proof_of(work, peer, snapshot.path, machines, contents, prefix)
+        trial_seconds = time.monotonic() - began
+        images = list(_images(work, master, stack)) if with_images else []
+        index = Index(
+            made=made,
+            cluster=ca.public_sha256,
+            snapshot=Blob(SNAPSHOT, snapshot.size, snapshot.sha256),
+            proof=replace(proof, limits=(*proof.limits, *left_out)),
+            machines=machines,
+            images=tuple(
+                Blob(f"images/{n}.tar", file.size, file.sha256, name) for n, (name, file) in enumerate(images, 1)
+            ),
+            versions={
+                "kubernetes": kubelet_version(master, cluster),
+                "etcd": source.etcd.status.version if source.etcd and source.etcd.status else "",
+            },
+            prefix=prefix,
+        )
+
+        def write(sink: Writer, dated: Index) -> None:
+            with packing(sink, recipients, dated, contents) as packer:
+                sources = (snapshot, *(each for __, each in images))
+                for blob, file in zip((dated.snapshot, *dated.images), sources, strict=True):
+                    streamed(work, file, partial(packer.add, blob))
+
+        index = put_archive(store, index, write)
+    return Made(put_receipt(store, index, traits_of(cluster).fingerprints), trial_seconds)
+
+
+def _files(work: StepBase, cluster: Cluster) -> tuple[list[Files], list[str]]:
+    """And a sentence for each host that is left out."""
+    reasons = {node.name: unfit(node) for node in cluster.hosts}
+    read = read_machines(work, [node for node in cluster.hosts if not reasons[node.name]], cluster)
+    reasons |= {name: each for name, each in read.items() if isinstance(each, str)}
+    for role in (cluster.masters, cluster.etcd_hosts):
+        if all(reasons[node.name] for node in role):
+            why = "; ".join(f"{node.name}: {reasons[node.name]}" for node in role[:3])
+            raise BackupError(f"no backup was made, because the files of the control plane could not be read: {why}")
+    reasons |= {node.name: "it was not inspected" for node in cluster.unseen}
+    left_out = [f"it lacks the files of {name}: {why}" for name, why in reasons.items() if why]
+    return [each for each in read.values() if not isinstance(each, str)], left_out
+
+
+def _images(work: StepBase, node: Node, stack: ExitStack) -> Iterator[tuple[str, Source]]:
+    """Those of kube-system, each exported to a file on that node until the stack is closed."""
+    if node.runtime is None or not abilities(node.runtime.kind).handles_images:
+        raise BackupError(f"the images of {node.name} cannot be exported: set kuberevive_backup_images to false")
+
+    def ask(do: str, **more: str) -> dict[str, str]:
+        answer = work.pipe("image.sh", {**store, "do": do, **more}, at=node.name)
+        if why := work.outcome(answer, f"the images of {node.name}").failed:
+            raise BackupError(why)
+        return answer.values
+
+    def drop(file: str) -> None:
+        with suppress(AnsibleError, BackupError):  # the next export takes it away
+            ask("drop", file=file)
+
+    store = {"runtime": node.runtime.kind, "socket": node.runtime.socket}
+    own = [pod.image for pod in node.kubelet.pods if pod.image] if node.kubelet is not None else []
+    for image in dict.fromkeys((*own, *ask("system").get("images", "").split())):
+        if file := ask("pack", image=image, machine=ask("there", image=image)["machine"]).get("file"):
+            stack.callback(drop, file)
+            yield image, agreed(work, file, [node.name])
+
+
+def note_on_nodes(work: StepBase, cluster: Cluster, receipt: Receipt, location: str) -> None:
+    """So that a diagnosis from any machine knows of it."""
+    last = f"{int(receipt.made.timestamp())} {' '.join(location.splitlines())}"
+    for node in (each for each in (*cluster.control_plane, *cluster.workers[:2]) if each.name in receipt.hosts):
+        with suppress(AnsibleError):  # the others remember it
+            work.pipe(WORK, {"do": "note", "last": last}, 30, at=node.name)

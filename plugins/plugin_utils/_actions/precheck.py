@@ -1,0 +1,97 @@
+"""Before the operator is asked for a consent, checks that the repair could run, and lists its pods. Only reads."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from ansible.errors import AnsibleError
+
+from .._diagnose.pods.pod_choice import Scope
+from .._inspect.pods.listed_pods import ListedPod
+from .._repair.plan import if_allowed
+from .._repair.pods.pod_replacement import Replacer, choice_of
+from .._repair.registry import KINDS
+from .._repair.work import StepRefused
+from ..model import Cluster, Judgement, Refusal, Step
+from .step_base import StepBase
+
+__all__ = ["Obstacles", "obstacles", "with_obstacles"]
+
+_MOST = 10  # nodes are asked one after the other; for any others, the consent is asked for as planned
+_LIMIT = 30  # seconds
+
+
+class _Found(NamedTuple):
+    # Why the node would refuse the repair in spite of the consent.
+    obstacle: str = ""
+    # The lines that list the pods for the question.
+    pods: tuple[str, ...] = ()
+
+
+# By host and consent.
+Obstacles = Mapping[tuple[str, str], _Found]
+
+
+def obstacles(work: StepBase, judgement: Judgement, cluster: Cluster) -> Obstacles:
+    """Return what the nodes say about the repairs that only lack a consent."""
+    asking = [each for each in judgement.refusals if each.consent and not cluster.node(each.host).outside]
+    found = {}
+    listed: dict[str, list[ListedPod] | str] = {}
+    for refusal in asking:
+        step = if_allowed(refusal, cluster, judgement.findings)
+        if step is not None and "replaces" in step.args:
+            found[refusal.host, refusal.consent] = _pods(work, step, listed)
+    for refusal in [each for each in asking if KINDS[each.kind].precheck][:_MOST]:
+        step = if_allowed(refusal, cluster, judgement.findings)
+        if step is not None and (why := _refused(work, step)):
+            found[refusal.host, refusal.consent] = _Found(why)
+    return found
+
+
+def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
+    """Add the pods to each question. A refusal with an obstacle names it and asks nothing, as do its dependants."""
+
+    def told(refusal: Refusal) -> Refusal:
+        obstacle, pods = found.get((refusal.host, refusal.consent), _Found())
+        if obstacle:
+            return replace(refusal, reason=obstacle, consent="", diff=())
+        return replace(refusal, diff=(*refusal.diff, *pods))
+
+    return replace(judgement, refusals=tuple(map(told, judgement.refusals)))
+
+
+def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) -> _Found:
+    """List the step's pods; without a list there is no question. listed: the answers so far, by host."""
+    host = _host(step)
+    if host not in listed:
+        try:
+            listed[host] = Replacer(work, _reading(step), host).pods()
+        except AnsibleError as error:
+            listed[host] = str(error)
+    if isinstance(pods := listed[host], str):
+        return _Found(pods)
+    try:
+        return _Found(pods=choice_of(pods, Scope(**step.args["replaces"])).lines() or ("no pod is left to replace",))
+    except StepRefused as refusal:
+        return _Found(str(refusal))
+
+
+def _refused(work: StepBase, step: Step) -> str:
+    """Empty also if the node does not answer: that is no reason to keep a repair from the operator."""
+    try:
+        answer = work.pipe(KINDS[step.kind].precheck, _reading(step), _LIMIT, at=_host(step))
+    except AnsibleError:
+        return ""
+    return answer.refused[1] if answer.refused and not answer.late else ""
+
+
+def _host(step: Step) -> str:
+    argument = KINDS[step.kind].precheck_at
+    return str(step.args[argument]) if argument else step.host
+
+
+def _reading(step: Step) -> dict[str, Any]:
+    """Return the step's arguments without the CA's key, so that no administrator's certificate is signed."""
+    return {**step.args, "precheck": True, "ca_key": ""}

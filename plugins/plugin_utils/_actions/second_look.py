@@ -1,0 +1,127 @@
+"""The second look: on nodes with a problem it reads the configuration and its past, and that of a healthy peer."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timezone
+from functools import partial
+from typing import Any
+
+from .._diagnose.edits.peers import candidates, peer_of, troubled, wants_stored
+from .._diagnose.nodes.lost_directory import has_lost_directory
+from .._inspect.edits import history as history_facts
+from .._inspect.edits import mirror_pods
+from .._inspect.edits.history import History
+from .._inspect.probe_script import assemble
+from .._inspect.records import ProbeError, Section, read_probe
+from .._run.store import RunStore
+from .._transport.waiting import adopt_factor, scaled
+from ..model import Cluster, Finding
+from .look import in_parallel, overrides_of, run_probe
+
+__all__ = ["history_of", "second_look"]
+
+_MOST = 50  # nodes of one evaluation; those behind them get their turn when these are repaired
+_AT_ONCE = 10
+_TRIES = 2  # peers that are read for one component
+
+_Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, or why there is none
+
+
+def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
+    """Adds the history to the facts in the run store. Returns whether there is anything new to judge."""
+    store = RunStore.of_this_run()
+    problems = troubled(cluster, findings)
+    due = [name for name in problems[:_MOST] if _is_outdated(store, name, cluster.node(name).history)]
+    if not due:
+        return False
+    adopt_factor(action, task_vars)
+    ask = partial(_ask, action, task_vars, cluster)
+    _for_each(due, partial(_read, store, ask))
+    _for_each(due, partial(_complete, store, ask, cluster, frozenset(problems)))
+    return True
+
+
+def history_of(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str) -> History:
+    """Of any host, without what other nodes know."""
+    return _read(RunStore.of_this_run(), partial(_ask, action, task_vars, cluster), host)
+
+
+def _for_each(hosts: Sequence[str], do: Callable[[str], object]) -> None:
+    for first in range(0, len(hosts), _AT_ONCE):
+        in_parallel(hosts[first : first + _AT_ONCE], do)
+
+
+def _is_outdated(store: RunStore, host: str, history: History | None) -> bool:
+    """A step that overwrites a file makes a backup."""
+    return history is None or any(step.host == host and step.backup for step in store.steps(since=history.read_at))
+
+
+def _ask(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str, section: str) -> Section | str:
+    given = {**overrides_of(action, host, task_vars), "NODE": _node_name(cluster, host)}
+    # Never over the task's own connection: judge may be delegated to the controller.
+    answer = run_probe(action, host, task_vars, assemble([section], given, scaled(1)), None, is_connected=False)
+    if isinstance(answer, str):
+        return answer
+    try:
+        probe = read_probe(str(answer.get("stdout", "")))
+    except ProbeError as error:
+        return str(error)
+    if probe.uid != "0":
+        return "the login is not root: set ansible_become: true for this host"
+    found = probe.sections.get(section)
+    return found if found is not None and found.state == "ok" else "the node did not finish its answer in time"
+
+
+def _node_name(cluster: Cluster, host: str) -> str:
+    kubelet = cluster.node(host).kubelet
+    return (kubelet.node_name if kubelet else "") or host
+
+
+def _read(store: RunStore, ask: _Ask, host: str) -> History:
+    """Once for a run, however many nodes have this one as their peer, unless a step has changed its files."""
+    with store.locked(f"history-{host}"):
+        known: History | None = store.note(f"history-{host}")
+        if known is not None and not _is_outdated(store, host, known):
+            return known
+        began, answer = datetime.now(timezone.utc), ask(host, "changes")
+        try:
+            found = History(why=answer) if isinstance(answer, str) else history_facts.parse(answer)
+        except (ValueError, KeyError) as error:  # costs the history, not the run
+            found = History(why=f"its answer was not understood: {error}")
+        store.put_note(f"history-{host}", replace(found, read_at=began))
+        return replace(found, read_at=began)
+
+
+def _stored(store: RunStore, ask: _Ask, cluster: Cluster, host: str) -> mirror_pods.Stored:
+    """Once for a run: it goes through the files of etcd."""
+    with store.locked(f"stored-{host}"):
+        known: mirror_pods.Stored | None = store.note(f"stored-{host}")
+        if known is None:
+            answer = ask(host, "stored")
+            known = (
+                mirror_pods.Stored()
+                if isinstance(answer, str)
+                else mirror_pods.parse(answer, _node_name(cluster, host))
+            )
+            store.put_note(f"stored-{host}", known)
+        return known
+
+
+def _complete(store: RunStore, ask: _Ask, cluster: Cluster, problems: frozenset[str], host: str) -> None:
+    """Adds what other nodes and etcd know, and saves it."""
+    node, own = cluster.node(host), _read(store, ask, host)
+    peers = {}
+    for component, others in candidates(cluster, node, own, problems).items():
+        tried = (peer_of(name, _read(store, ask, name), component, name in problems) for name in others[:_TRIES])
+        if peer := next(filter(None, tried), None):
+            peers[component] = peer
+    own = replace(own, peers=peers)
+    master = node if node.is_master else next((m for m in cluster.masters if m.reachable and not m.distribution), None)
+    if master is not None and (wants_stored(own) or has_lost_directory(node)):
+        stored = _stored(store, ask, cluster, master.name)
+        own = replace(own, stored=stored if master is node else replace(stored, pods={}))
+    with store.locked(f"look-{host}"):
+        if seen := store.node(host):  # that of the cluster may be a prediction
+            store.put_node(replace(seen, history=own))

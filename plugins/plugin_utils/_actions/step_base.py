@@ -1,0 +1,334 @@
+"""The base of all repair actions: check mode, refusals, lost connections, report. The repair itself is a sh script."""
+
+from __future__ import annotations
+
+import re
+import shlex
+import time
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from datetime import datetime, timezone
+from functools import partial
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.action import ActionBase
+from ansible.utils.display import Display
+
+from .._inspect.edits.history import History
+from .._inspect.records import printable
+from .._repair.registry import KINDS
+from .._repair.step_report import Part, StepReport, StepState
+from .._repair.work import StepRefused, StepStopped
+from .._report.meter import Meter
+from .._report.progress import event, layer_of
+from .._run import run_lock
+from .._run.groups import control_plane, groups_of
+from .._run.judgement import cluster_of, findings_of, settings_of
+from .._run.store import RunStore
+from .._sh.arguments import lacking
+from .._sh.step_text import assignments, joined, unguarded
+from .._transport.answer import Answer
+from .._transport.channel import ask, is_streaming
+from .._transport.reach import reach
+from .._transport.waiting import adopt_factor, scaled
+from ..codec import to_plain
+from ..model import Cluster, Finding, Step
+from .look import look
+from .second_look import history_of
+
+__all__ = ["StepBase"]
+
+_HUNG = 180  # seconds for which a process may wait for a disk
+_GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
+_LOCK = "run_lock.sh"
+_LOCK_LIMIT = 20  # seconds to take or renew the lock of the cluster on one node
+_MARGIN = 60  # additional seconds for the connection before the controller stops waiting for an answer
+
+
+class _OtherLost(AnsibleConnectionFailure):
+    """The connection to another node than that of the task."""
+
+    def __init__(self, host: str, why: str) -> None:
+        super().__init__(f"{host}: {why}")
+        self.host, self.why = host, why
+
+
+class StepBase(ActionBase):
+    """A repair. A subclass sets its KIND and implements apply."""
+
+    KIND: str = ""
+    LIMIT: int = 600  # seconds that one script may take on the node, since its last progress
+    _busy: tuple[str, ...] = ()  # hosts on which a script is running
+    _meter: Meter | None = None
+    _has_lock = False  # of the cluster, for a step that has begun or cannot wait
+    _times: tuple[datetime, ...] = ()  # of the step: its node was inspected, and it began
+    _is_first = False  # no script of the step has run on its node yet
+    _supports_check_mode = True
+    _supports_async = False
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        """Apply the step (or, in check mode, record its effect). Never raises unreachable, which a rescue would not catch."""
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        try:
+            step = Step.from_plain(self._task.args["step"])
+        except TypeError as error:
+            raise AnsibleError(f"{self.KIND}: this is not a step that judge returned: {error}") from None
+        return {**result, **self.do(step, task_vars or {})}
+
+    def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
+        """Apply a planned step. Returns the result of the task."""
+        self.begin(step.host, task_vars)
+        began = datetime.now(timezone.utc)
+        done, refused, more = Part(), "", dict[str, Any]()
+        try:
+            if self._task.check_mode:
+                self.store.add_effect(step)
+                done = Part(changed=True)
+            else:
+                self._look_around(step.args)
+                self._has_lock = self._cannot_wait()
+                self.lock(self.LIMIT)
+                self._times = (datetime.fromisoformat(step.seen_at), datetime.now(timezone.utc)) if step.seen_at else ()
+                self._is_first = True
+                with self.store.running(step):
+                    for part in self.apply(step):
+                        done = done.then(part)
+                        if done.failed:
+                            break
+        except AnsibleConnectionFailure as error:
+            host, why = (error.host, error.why) if isinstance(error, _OtherLost) else (step.host, str(error))
+            done = replace(done, failed=f"{step.title}: the connection to {host} was lost: {why}")
+            more = {"lost_contact": True}
+        except StepStopped as refusal:
+            # After a change it is a failure, not a refusal: the report must show what was changed.
+            refused = "" if done.changed else refusal.code
+            done = replace(
+                done, failed=f"{step.title}: {'refused: ' if refused else ''}{refusal}", consent=refusal.consent
+            )
+        except AnsibleError as error:  # for example, sudo fails
+            done = replace(done, failed=f"{step.title}: {error}")
+        finally:
+            self._times = ()
+            self.leave()
+        state: StepState = "would" if self._task.check_mode else "done"
+        if done.failed:
+            state = "refused" if refused else "failed"
+            more |= {"failed": True, **({"refused": refused} if refused else {})}
+        report = replace(StepReport.of(step, state, done), began=began, ended=datetime.now(timezone.utc))
+        self.store.add_step(report)
+        plain = to_plain(report)
+        return {
+            "changed": done.changed,
+            **{k: plain[k] for k in ("lines", "backup", "msg")},
+            **more,
+            **({"diff": {"prepared": "\n".join(done.diff) + "\n"}} if done.diff else {}),
+            "kuberevive": plain,
+        }
+
+    def _cannot_wait(self) -> bool:
+        """Whether this step needs no majority for the lock."""
+        urgent = KINDS[self.KIND].urgent if self.KIND in KINDS else ""
+        if urgent == "after_change":
+            return any(step.host == self.host and step.state != "refused" for step in self.store.steps())
+        return urgent == "always"
+
+    def _look_around(self, args: dict[str, Any]) -> None:
+        """Refuses because of steps on other nodes. unheld: lost etcd members that should be held by now; working: this step restarts
+        working components.
+        """
+        if lost := args.get("unheld"):  # --tags or --limit excluded the holds, or one failed
+            raise StepRefused(
+                "etcd_not_held",
+                f"etcd would then start, but the lost etcd member of {lost} must be kept from starting first (etcd_hold)",
+            )
+        failed = (s.host for s in self.store.steps() if s.kind == self.KIND and s.state == "failed")
+        if args.get("working") and (where := next(failed, "")):
+            raise StepRefused(
+                "stopped", f"the same step failed on {where}, so the working components of this node are not changed"
+            )
+
+    def apply(self, step: Step) -> Iterator[Part]:
+        """Apply the step, and return the result of each part (see outcome)."""
+        raise NotImplementedError
+
+    @property
+    def batch(self) -> list[str]:
+        """The hosts on which the play runs at once."""
+        return [str(host) for host in self._vars.get("ansible_play_batch") or ()]
+
+    @property
+    def masters(self) -> list[str]:
+        """Return the control plane nodes of the inventory."""
+        return groups_of(self._vars).get("masters", [])
+
+    def begin(self, host: str, task_vars: dict[str, Any]) -> None:
+        """host: the host of the task."""
+        self.store = RunStore.of_this_run()
+        self.host = host
+        self._has_lock = False
+        self._vars = task_vars
+        adopt_factor(self, task_vars)
+        self._there: dict[str, Any] = {str(task_vars.get("inventory_hostname", "")): self}
+
+    @property
+    def variables(self) -> dict[str, Any]:
+        """Of the task."""
+        return self._vars
+
+    def history(self, cluster: Cluster, host: str) -> History:
+        """Read the configuration files of a host, and their earlier versions."""
+        return history_of(self, self._vars, cluster, host)
+
+    def findings_now(self) -> tuple[Finding, ...]:
+        """Inspect this host and the control plane again, and return the findings."""
+        groups = groups_of(self._vars)
+        look(self, list(dict.fromkeys([self.host, *control_plane(groups)])), self._vars)
+        return findings_of(cluster_of(self.store, groups, settings_of(self._templar, self._vars), False))[0]
+
+    def after_fork(self) -> None:
+        """Forget the connections of the parent process."""
+        self.begin(self.host, self._vars)
+        self.forget_own_connection()
+
+    def forget_own_connection(self) -> None:
+        """For a task that is delegated, or a process of its own: the task's host, too, gets a new connection if it is named."""
+        self._there.clear()
+
+    def variable(self, name: str) -> str:
+        """What the operator has set it to, as text; empty: nothing."""
+        return str(self._templar.template(value)) if (value := self._vars.get(name)) else ""
+
+    def say(self, layer: str, text: str) -> None:
+        """Tell the operator what happens on this host."""
+        for line in event(layer, self.host, text):
+            Display().display(line.text)
+
+    def progress(self, host: str, work: str, done: int, total: int) -> None:
+        """Tell the operator now and then how many bytes of that work are done. host: empty for that of the task."""
+        self._meter = self._meter or Meter()
+        if text := self._meter.line(work, done, total, time.monotonic()):
+            for line in event(layer_of(self.KIND), host or self.host, text):
+                Display().display(line.text)
+
+    def leave(self) -> None:
+        """Close the connections to other hosts."""
+        for action in self._there.values():
+            if action is not self:
+                action._connection.close()
+
+    def lock(self, seconds: int) -> None:
+        """Locks the cluster for this run for at least that time. Raises StepRefused if it cannot."""
+        is_renewal, self._has_lock = self._has_lock, False  # while it is asked for
+        if not (masters := self._reachable_masters()):
+            return
+        broken = self.variable("kuberevive_break_lock")
+        seconds = scaled(seconds + _GRACE + _MARGIN)
+        if why := run_lock.lock(self.store, masters, seconds, self._ask_lock, broken, is_renewal=is_renewal):
+            raise StepRefused("locked", why)
+        self._has_lock = True
+
+    def unlock(self) -> None:
+        """Let other runs repair the cluster."""
+        self._has_lock = False  # else asking the nodes would renew it
+        run_lock.unlock(self.store, self._reachable_masters(), self._ask_lock)
+
+    def _reachable_masters(self) -> list[str]:
+        """Those that can be reached."""
+        nodes = {name: self.store.node(name) for name in self.masters}
+        return [name for name, node in nodes.items() if node is not None and node.reachable]
+
+    def _ask_lock(self, host: str, args: dict[str, str]) -> str:
+        """See run_lock.Ask."""
+        try:
+            answer = self.pipe(_LOCK, args, _LOCK_LIMIT, "" if self._there.get(host) is self else host)
+        except AnsibleError as error:
+            raise run_lock.NotStored(str(error).removeprefix(f"{host}: ")) from None
+        if not answer.done:
+            raise run_lock.NotStored(answer.why)
+        return answer.values.get("held", "")
+
+    def pipe(
+        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+    ) -> Answer:
+        """Run the script (several, separated by blanks) on that host, args as KR_ARG_<NAME>, lists with one entry per line.
+
+        at: empty, or another host of the inventory than the task's own. feed: what the script reads from descriptor 5.
+        Returns within that many seconds (default: LIMIT) after its last progress, even if the node hangs.
+        """
+        seconds = limit or self.LIMIT
+        self._keep_lock(seconds)
+        if self._times and at in ("", self.host) and script != _LOCK:
+            seen, began = (int((datetime.now(timezone.utc) - then).total_seconds()) for then in self._times)
+            args = {**args, "seen_ago": seen, "began_ago": began, "is_first": self._is_first}
+            script, self._is_first = f"as_seen.sh {script}", False
+        limits = [f"KR_LIMIT={scaled(seconds)}", f"KR_GRACE={scaled(_GRACE)}", f"KR_HUNG={scaled(_HUNG)}"]
+        text = joined(script, [*self._assignments(script, args), *limits], str(args.get("runtime") or ""))
+        with self._action(at) as action:
+            hear = partial(self._heard, at, seconds)
+            answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
+        said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
+        if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
+            raise StepStopped(*said.refused)
+        return said
+
+    def streams(self, at: str) -> bool:
+        """Whether pull works with that host, and feed needs no memory."""
+        with self._action(at) as action:
+            return is_streaming(action)
+
+    def pull(self, script: str, args: dict[str, Any], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
+        """Run a script that only reads, and hand its output to take while it comes."""
+
+        def named(output: Iterator[bytes]) -> Iterator[bytes]:
+            try:
+                yield from output
+            except AnsibleConnectionFailure as error:  # take may be talking to another host
+                raise _OtherLost(at, str(error)) from None
+
+        text = unguarded(script, self._assignments(script, args), str(args.get("runtime") or ""))
+        with self._action(at) as action:
+            ask(action, text, scaled(_MARGIN), take=lambda output: take(named(output)))
+
+    @contextmanager
+    def _action(self, at: str) -> Iterator[Any]:
+        """With a connection to that host. One that is in use gets a second: the lock is renewed while a script runs."""
+        host, before = at or self.host, self._busy
+        key = f"{host} {before.count(host)}" if host in before else at
+        if key and key not in self._there:
+            self._there[key] = reach(self, host, self._vars)
+        self._busy = (*before, host)
+        try:
+            yield self._there[key] if key else self
+        except AnsibleConnectionFailure as error:
+            raise (_OtherLost(at, str(error)) if at and not isinstance(error, _OtherLost) else error) from None
+        finally:
+            self._busy = before
+
+    def _keep_lock(self, seconds: int) -> None:
+        if self._has_lock:
+            with suppress(StepRefused):  # a step that has begun is finished in any case
+                self.lock(seconds)
+
+    def _heard(self, at: str, seconds: int, said: str) -> None:
+        """What follows @progress: nothing, or bytes that are done, bytes in all, and the work."""
+        self._keep_lock(seconds)
+        if found := re.fullmatch(r"([0-9]{1,18}) ([0-9]{1,18}) (.+)", printable(said)):
+            self.progress(at, found[3], int(found[1]), int(found[2]))
+
+    def outcome(self, answer: Answer, title: str) -> Part:
+        """The result of a script; title: of the step or of this part."""
+        if answer.refused and not answer.late:
+            raise StepRefused(*answer.refused, answer.values.get("consent", ""))
+        why = answer.late or answer.failure
+        if not why and (not answer.done or answer.rc != 0):
+            why = " / ".join((answer.rest or answer.lines)[-3:]) or f"exit code {answer.rc}"
+        failed = f"{title}: {why}" if why else ""
+        return Part(answer.changed, tuple(answer.lines), answer.backup, failed, tuple(answer.diff))
+
+    def _assignments(self, script: str, args: dict[str, Any]) -> list[str]:
+        if why := lacking(script, args):
+            raise AnsibleError(f"the script was not run, because {why}: report this bug")
+        lines = [f"KR_RUN={shlex.quote(self.store.run_id)}", f"KR_STEP={shlex.quote(f'{self.KIND}@{self.host}')}"]
+        return [*lines, f"KR_FACTOR={scaled(1)}", *assignments(args)]

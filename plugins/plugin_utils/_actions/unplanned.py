@@ -1,0 +1,95 @@
+"""A repair that is called by the name of its module, without a plan: it inspects the cluster and applies its own steps on the host."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from .._repair.registry import KINDS, StepKind
+from .._run.groups import control_plane, groups_of
+from .._run.judgement import judge_and_plan, settings_of
+from .._run.preflight import problems
+from .._run.store import RunStore
+from .._run.variables import typed
+from ..model import Finding, Judgement, Node, Step
+from .look import look
+from .second_look import second_look
+from .step_base import StepBase
+
+__all__ = ["repair", "settings_of_task"]
+
+_AGE = 10  # seconds for which the facts of a host are reused
+
+
+def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """The result of the task: findings and changes. If there is nothing to do, it is unchanged; a refusal is a failure."""
+    kind = KINDS[work.KIND]
+    settings = settings_of_task(work, task_vars)
+    host = str(task_vars["inventory_hostname"])
+    groups = groups_of(task_vars)
+    core = str(task_vars["ansible_version"]["full"])
+    if wrong := problems(groups, settings.get("kuberevive_allow") or [], core, {host: settings}):
+        raise AnsibleError(f"{kind.kind}: {'; '.join(wrong)}")
+    store = RunStore.of_this_run()
+    # Steps that are applied to one node at a time are planned after the previous node is finished.
+    with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
+        look(work, list(dict.fromkeys([host, *control_plane(groups)])), task_vars, max_age=_AGE)
+        judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
+        if second_look(work, task_vars, cluster, [f for f in judgement.findings if f.host == host]):
+            judgement, cluster = judge_and_plan(store, groups, settings, bool(work._task.check_mode))
+        findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
+        found = {"findings": [_shown(f) for f in findings]}
+        if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
+            consent = f" (consent: {refusal.consent})" if refusal.consent else ""
+            return {"failed": True, "changed": False, "msg": f"refused: {refusal.reason}{consent}", **found}
+        if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
+            try:
+                return {**_apply(work, step, cluster.node(host), judgement, task_vars), **found}
+            finally:
+                work.unlock()
+        return {"changed": False, "lines": [], **_nothing(judgement, kind, host), **found}
+
+
+def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """The operator's variables, overridden by the options of the module."""
+    called = str(work._task.action).rpartition(".")[2]  # work.KIND changes for the start that follows a step
+    options = {} if "step" in work._task.args else _options(KINDS[called], work._task.args)
+    return {**settings_of(work._templar, task_vars), **options}
+
+
+def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
+    """The step, and the start of what it has stopped, also after a failure. What was down before is not started."""
+    result, then = work.do(step, task_vars), KINDS[step.kind].then
+    here = [each for each in judgement.steps if each.host == step.host and each is not step]
+    start = next((each for each in here if each.kind == then), None)
+    if start is None or "refused" in result or node.kubelet is None or not node.kubelet.running:
+        return result
+    if step.args.get("keeps_kubelet"):
+        rest = ", ".join(each.kind for each in here if KINDS[each.kind].then == then)
+        return {**result, "warnings": [f"the kubelet of {step.host} was not restarted: run {rest}, too"]}
+    work.KIND, work.LIMIT = then, KINDS[then].limit
+    with work.store.locked(f"alone-{then}"):
+        started = work.do(start, task_vars)
+    both = {"changed": result["changed"] or started["changed"], "lines": [*result["lines"], *started["lines"]]}
+    return {**(started if started.get("failed") and not result.get("failed") else result), **both}
+
+
+def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
+    known = {**{name: option.variable for name, option in kind.options.items()}, "allow": "kuberevive_allow"}
+    return {known[name]: typed(known[name], value) for name, value in args.items()}
+
+
+def _shown(finding: Finding) -> dict[str, str]:
+    return {"code": finding.code, "severity": finding.severity, "summary": finding.summary}
+
+
+def _nothing(judgement: Judgement, kind: StepKind, host: str) -> dict[str, Any]:
+    """The result if no step is needed. If a check has no result, that is unknown, and a failure."""
+    layer = kind.phase.partition("_")[0]
+    unknown = [o for o in judgement.unproven if o.host == host and o.code.partition(".")[0] == layer]
+    gone = next((f.summary for f in judgement.findings if (f.host, f.code) == (host, "host.unreachable")), "")
+    if gone or unknown:
+        return {"failed": True, "msg": gone or f"it is unknown whether this repair is needed: {unknown[0].why}"}
+    return {"msg": "nothing to do"}

@@ -1,0 +1,1 @@
+"""Stage 2: what the facts mean, and the checks that turn them into findings. Pure."""

@@ -1,0 +1,148 @@
+"""The add-ons that all pods need, and when they should be ready. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from ..._inspect.controllers.controllers import Workload
+from ...model import Cluster, Node, once
+from ..controllers.leases import heartbeats
+from ..rbac.rbac import begins_anew
+
+__all__ = [
+    "ESSENTIAL",
+    "STARTING",
+    "awaited",
+    "deleted",
+    "doubt",
+    "has_run_long",
+    "is_settled",
+    "kubelet_has_run_long",
+    "lacks_proxy",
+    "restorable",
+    "unserved",
+    "without_workload",
+]
+
+# Equivalent add-ons; kubeadm's ConfigMap may be left over. A cache or an autoscaler is not a name server.
+_IN_PLACE_OF = {
+    "coredns": re.compile(r"^(?!.*(?:autoscaler|external-?dns|node-?local-?dns)).*dns"),
+    "kube-proxy": re.compile("kube-proxy|cilium|kube-router|antrea|ovn"),
+}
+_ROLES = {"coredns": "ClusterRole system:coredns", "kube-proxy": "ClusterRoleBinding kubeadm:node-proxier"}
+# Network plugins that can do it, by their configuration on the nodes: they may run in a namespace of their own.
+_ALSO_PROXIES = re.compile("cilium|ovn|antrea|router")
+
+
+STARTING = 300  # seconds in which pods may still be starting: the kubelet's maximum back-off
+ESSENTIAL = {
+    "coredns": "pods cannot resolve names",
+    "kube-dns": "pods cannot resolve names",
+    "kube-proxy": "services cannot be reached",
+}
+
+
+def has_run_long(cluster: Cluster) -> bool:
+    """Whether every API server has been running for long enough that the pods of add-ons should be ready."""
+    apis = [n.apiserver for n in cluster.masters if n.apiserver is not None]
+    return all(api.started and api.now - api.started > STARTING for api in apis)
+
+
+def kubelet_has_run_long(node: Node) -> bool:
+    """The same of the kubelet of that node."""
+    return node.kubelet is not None and (node.kubelet.active_for or 0) > STARTING
+
+
+@once
+def unserved(cluster: Cluster) -> frozenset[str]:
+    """The essential add-ons of which no pod is ready."""
+    return frozenset(each.name for each in _essential(cluster) if not each.ready)
+
+
+def _essential(cluster: Cluster) -> list[Workload]:
+    workloads = (each for n in cluster.masters if n.controllers is not None for each in n.controllers.workloads or ())
+    return [each for each in workloads if each.wanted and each.name in ESSENTIAL]
+
+
+def awaited(cluster: Cluster) -> list[str]:
+    """API paths of the essential add-ons that a run waits for after its repairs: otherwise it would report them while they start."""
+    if not has_run_long(cluster) or not all(node.reachable for node in cluster.nodes):
+        return []
+    paths = {f"{each.kind.lower()}s/{each.name}" for each in _essential(cluster)}
+    return [f"/apis/apps/v1/namespaces/kube-system/{path}" for path in sorted(paths)]
+
+
+@once
+def is_settled(cluster: Cluster) -> bool:
+    """Every API server has been running for a while, and every node is Ready. An object without a host may be of a machine that is gone."""
+    beats = heartbeats(cluster)
+    if beats is None or not has_run_long(cluster):
+        return False
+    objects = [beats.object(node) for node in cluster.nodes]
+    return all(beats.is_healthy(each.name) for each in objects if each is not None)
+
+
+def _network_is(cluster: Cluster, plugin: re.Pattern[str]) -> bool:
+    """Whether that network plugin is configured on a node."""
+    return any(plugin.search(n.kubelet.needs.network_config) for n in cluster.nodes if n.kubelet is not None)
+
+
+def without_workload(node: Node) -> list[str]:
+    """The add-ons of kubeadm for which this node lists no workload, nor one in their place; none if it could not list them."""
+    workloads = node.controllers.workloads if node.controllers is not None else None
+    if workloads is None:
+        return []
+    return [name for name, others in _IN_PLACE_OF.items() if not any(others.search(each.name) for each in workloads)]
+
+
+def deleted(node: Node, cluster: Cluster) -> list[str]:
+    """The add-ons of kubeadm of which only the ConfigMap or a role is left, by the workloads that this node lists; all of a cluster
+    that begins anew.
+    """
+    return [
+        name
+        for name in without_workload(node)
+        if (
+            begins_anew(cluster)
+            or _has_map(name, cluster)
+            or (_has_role(name, cluster) and not _has_calico(name, cluster))
+        )
+        and not (name == "kube-proxy" and _network_is(cluster, _ALSO_PROXIES))
+    ]
+
+
+def _has_map(name: str, cluster: Cluster) -> bool:
+    return any(n.rbac is not None and f"kube-system/{name}" in n.rbac.config_maps for n in cluster.masters)
+
+
+def _has_role(name: str, cluster: Cluster) -> bool:
+    return any(n.rbac is not None and _ROLES[name] in n.rbac.objects for n in cluster.masters)
+
+
+def _has_calico(name: str, cluster: Cluster) -> bool:
+    """It can replace kube-proxy, but usually does not."""
+    return name == "kube-proxy" and _network_is(cluster, re.compile("calico"))
+
+
+def doubt(name: str, cluster: Cluster) -> str:
+    """What may have replaced a deleted add-on; empty: nothing suggests that."""
+    if _has_calico(name, cluster):
+        return "Calico replaces it (eBPF)"
+    return "" if begins_anew(cluster) or _has_map(name, cluster) else "something outside kube-system replaces it"
+
+
+def restorable(node: Node, cluster: Cluster) -> list[str]:
+    """The deleted add-ons in the order in which they are created. The defaults of kube-proxy may not fit the cluster."""
+    names = (name for name in deleted(node, cluster) if name != "kube-proxy" or not doubt(name, cluster))
+    return sorted(names, reverse=True)  # CoreDNS needs kube-proxy to become ready
+
+
+def lacks_proxy(node: Node, cluster: Cluster) -> bool:
+    """Whether kube-proxy was deleted, has no ready pod or cannot reach its API server, according to this node."""
+    facts = node.controllers
+    if facts is None or facts.workloads is None:
+        return False
+    proxy = next((each for each in facts.workloads if each.name == "kube-proxy" and each.wanted), None)
+    if proxy is None:
+        return "kube-proxy" in deleted(node, cluster)
+    return not proxy.ready or any(to.how for to in facts.unreached)

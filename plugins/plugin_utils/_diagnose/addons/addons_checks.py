@@ -1,0 +1,197 @@
+"""Checks of what all pods need besides the control plane: name resolution, services and the pods' network."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Cluster, Node
+from ..apiserver.working_apiservers import serving
+from ..controllers.leases import heartbeats
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..lists import why_unlisted
+from ..node_gates import briefly
+from ..rbac.rbac import reporting_master, started_empty
+from ..unfinished import OF_ADDONS, marks, outdated_pods, unfinished
+from ..witnesses import witnesses
+from .addons import ESSENTIAL, deleted, doubt, is_settled, without_workload
+
+__all__: list[str] = []
+
+
+_NO_PODS = (
+    *("runtime.image_missing@any", "kubelet.resolver_missing@any", "kubelet.network_plugin_missing@any"),
+    *("kubelet.pods_stuck@any", "node.essential_pod_down@any"),
+)
+
+
+def _reporter(cluster: Cluster) -> Node | None:
+    """The first master that lists them."""
+    return next(
+        (n for n in witnesses(cluster) if n.controllers is not None and n.controllers.workloads is not None), None
+    )
+
+
+@check(
+    "addon.not_ready",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=_reporter,
+    explained_by=(
+        "host.ip_forward_off@any",
+        "runtime.down@any",
+        "node.not_ready@any",
+        "apiserver.admission_failing@any",
+        *_NO_PODS,
+    ),
+    also={"addon.missing": ()},
+)
+def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """No pod of a Deployment or DaemonSet in kube-system is ready, although the control plane has been running for five minutes.
+    Critical for CoreDNS and kube-proxy.
+
+    Repair: reported only.
+
+    `addon.missing`: CoreDNS or kube-proxy was deleted. A warning if its ConfigMap was deleted, too.
+
+    Repair: `addon_restore`, with consent: kubeadm creates it again; its ConfigMap is kept.
+    """
+    workloads = node.controllers.workloads if node.controllers is not None else None
+    if why := why_unlisted(cluster, "workloads") or why_unlisted(cluster, "nodes"):
+        yield CouldNotTell(why)
+        return
+    if heartbeats(cluster) is None:
+        yield NotApplicable("no API server can be asked")  # reported elsewhere
+        return
+    if workloads is None:
+        yield CouldNotTell("Deployments and DaemonSets in kube-system could not be listed")
+        return
+    gone = [] if started_empty(cluster) else deleted(node, cluster)  # etcd.cluster_empty is about all objects
+    names = without_workload(node) if reporting_master(cluster) is None and node.sections.get("rbac") else []
+    if names:
+        yield CouldNotTell(
+            f"there is no {' or '.join(names)}, and the ConfigMaps and roles that tell whether there was could not be read"
+        )
+    if not gone and not is_settled(cluster):
+        yield NotApplicable("the control plane was started only minutes ago, or not all nodes are Ready")
+        return
+    silent = [each for each in workloads if each.wanted and not each.ready and is_settled(cluster)]
+    if not gone and not silent and not names:
+        yield Ok()
+    for name in gone:
+        unsure = doubt(name, cluster)
+        again = f"create it again on a control plane node: kubeadm init phase addon {name} --config FILE (from ConfigMap kubeadm-config)"
+        yield Found(
+            "warning" if unsure else "critical",
+            f"{name} was deleted, so {ESSENTIAL[name]}{f', unless {unsure}' if unsure else ''}",
+            (again,),
+            code="addon.missing",
+            about=name,
+        )
+    for each in silent:
+        effect = f", so {ESSENTIAL[each.name]}" if each.name in ESSENTIAL else ""
+        yield Found(
+            "critical" if effect else "warning",
+            f"no pod of {each.name} is ready{effect}",
+            (
+                f"{each.kind} kube-system/{each.name}: 0 of {each.wanted} pods are ready (kubectl -n kube-system describe pods)",
+                *(_loops(cluster) if each.name == "coredns" else ()),
+            ),
+        )
+
+
+def _loops(cluster: Cluster) -> tuple[str, ...]:
+    """CoreDNS forwards what it does not know to the name servers of its node."""
+    found = [
+        (n.name, n.kubelet.needs) for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.resolver_loop
+    ]
+    if not found:
+        return ()
+    name, needs = found[0]
+    return (
+        f"on {briefly([n for n, __ in found])}, CoreDNS would forward to itself: {needs.resolver} of {name} only names"
+        f" {needs.resolver_loop}; set resolvConf of the kubelet to a file with the real name servers",
+    )
+
+
+@check(
+    "addon.proxy_server_unreachable",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=lambda cluster: next((n for n in cluster.masters if n.controllers and n.controllers.unreached), None),
+    explained_by=(
+        "addon.change_unfinished@any",
+        "host.address_changed@master",
+        "kubelet.endpoint_unreachable@any",
+        "network.blocked@any",
+        "host.balancer_stopped@any",
+    ),
+)
+def _proxy(node: Node, cluster: Cluster) -> Verdict:
+    """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server has changed:
+    services route to pods that no longer exist.
+
+    Repair: `proxy_server`, with consent: sets the server of the kubelets, and restarts its pods.
+    """
+    facts = node.controllers
+    failed = [to for to in facts.unreached if to.how] if facts is not None else []
+    if facts is not None and serving(cluster) and (why := facts.unread.get("workloads" if failed else "proxy")):
+        return CouldNotTell(f"the {'DaemonSet' if failed else 'ConfigMap'} of kube-proxy could not be read: {why}")
+    if facts is None or not failed or not serving(cluster):
+        return Ok()
+    if not any(each.name == "kube-proxy" and each.wanted for each in facts.workloads or ()):
+        return NotApplicable("kube-proxy does not run in this cluster, although its ConfigMap is there")
+    kubelets = dict.fromkeys(n.kubelet.kubeconfig_server for n in cluster.nodes if n.kubelet is not None)
+    right = next((server for server in kubelets if server and facts.proxy_server not in server), "the API server")
+    others = [n for n in cluster.masters if n.controllers is not None and n.controllers.proxy_server]
+    return Found(
+        "critical" if all(n.controllers and n.controllers.unreached for n in others) else "warning",
+        f"kube-proxy cannot reach the API server at {facts.proxy_server}, so services route to pods that no longer exist",
+        (
+            f"{node.name} to {failed[0].at}: {failed[0].how}",
+            f"correct the server in it: kubectl -n kube-system edit configmap kube-proxy ({right})",
+            "then restart its pods: kubectl -n kube-system rollout restart daemonset kube-proxy",
+        ),
+    )
+
+
+@check("addon.repair_unfinished", layer="controllers", on="masters", needs=("host",))
+def _unfinished(node: Node, cluster: Cluster) -> list[Verdict]:
+    """A repair of CoreDNS or kube-proxy was interrupted, for example by a power cut, before it had put their settings back or restarted
+    their pods.
+
+    Repair: `addon_finish`, with consent.
+    """
+    return [
+        Found(
+            "warning",
+            f"{OF_ADDONS[each.name]}, because run {each.run} did not finish its repair",
+            (f"if you have corrected that yourself, remove {each.path} on {node.name}",),
+        )
+        for each in unfinished(node, cluster, OF_ADDONS)
+    ] or [Ok()]
+
+
+def _follower(cluster: Cluster) -> Node | None:
+    """One that can change objects, if there is any."""
+    marked = [master for master in cluster.masters if marks(master)]
+    return next(iter((*serving(cluster), *marked)), None) if marked else None
+
+
+@check("addon.change_unfinished", layer="controllers", on="masters", needs=("host",), reported_by=_follower)
+def _not_followed(node: Node, cluster: Cluster) -> Verdict:
+    """A run has given the control plane another CA or address. ConfigMaps, tokens in Secrets and running pods still have the earlier one.
+
+    Repair: `addon_follow`, with the consent of that change, and `addon.replace_pods` for the pods that it lists.
+    """
+    found = [(master.name, each) for master in cluster.masters for each in marks(master)]
+    if not found or cluster.locked_by is not None or cluster.would("addon_follow"):
+        return Ok()
+    pods = [outdated_pods(each.name) for __, each in found]
+    what = " and ".join(sorted({"address" if scope == "proxy" else "CA" for scope, __ in pods}))
+    who = "pods" if all(before for __, before in pods) else "ConfigMaps and pods"
+    evidence = tuple(
+        f"if you have corrected that yourself, remove {each.path} on {host}" for host, each in found if each.path
+    )
+    return Found("warning", f"{who} may still have the earlier {what} of the API server", evidence)

@@ -1,0 +1,296 @@
+"""Checks of layer apiserver: mostly consequences, told apart so that their cause can be named."""
+
+from __future__ import annotations
+
+import re
+
+from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ...model import Cluster, Node, facts_of
+from ..backoff import backing_off
+from ..causes import NO_STATIC_PODS
+from ..edits.failure import failure_of
+from ..edits.failures import with_reason
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..nodes.gone_hosts import gone_servers
+from ..pods.pod_needs import kubelet_says
+from .health_probes import misdirected
+
+_UNPROVEN = ("refused by policy: ", "could not be tried: ")  # as settle.sh reports it
+# Every client that verifies it rejects it, whichever CA it trusts.
+_OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
+
+
+@check("apiserver.manifest_broken", on="masters", needs=("apiserver",), explained_by=("kubelet.node_reset",))
+def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
+    """The static pod manifest of kube-apiserver is missing, empty or not a Pod.
+
+    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with consent.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    if facts.unit:
+        return NotApplicable(f"kube-apiserver is not a static pod on this node, but the unit {facts.unit}")
+    if facts.manifest is None:
+        return Found(
+            "critical",
+            "the static pod manifest of kube-apiserver is missing, so the kubelet does not start it",
+            (f"{facts.expected}: missing",),
+            settling=False,
+        )
+    if facts.parses:
+        return Ok()
+    found = Found(
+        "critical",
+        "the static pod manifest of kube-apiserver cannot be parsed, so the kubelet does not start it",
+        (f"{facts.manifest.path}: {facts.parse_error}", f"{facts.manifest.size} bytes"),
+    )
+    return with_reason(found, node, cluster, "kube-apiserver", only_own=True)
+
+
+@check("apiserver.flag_rejected", on="masters", needs=("apiserver",), explained_by=("kubelet.manifest_shadowed",))
+def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
+    """kube-apiserver exits immediately because its version does not accept a flag.
+
+    Repair: reported only.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    failure = failure_of(cluster, node, "kube-apiserver")
+    if failure is None or failure.rule is None or failure.rule.check != "flag":
+        return Ok()
+    # The port was opened for the probes; repairing them closes it again.
+    is_for_probes = "port value" in failure.line
+    cause = f"apiserver.probe_misdirected@{node.name}" if is_for_probes and misdirected(facts) else ""
+    return Found("critical", failure.headline, (*failure.evidence, f"restarts: {facts.restarts}"), cause=cause)
+
+
+@check(
+    "apiserver.down",
+    on="masters",
+    needs=("apiserver",),
+    explained_by=(
+        "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.shared_key_damaged",
+        "pki.cert_untrusted",
+        "pki.certs_copied",
+        *NO_STATIC_PODS,
+        "kubelet.upgrade_unfinished",
+        "runtime.image_missing",
+        "runtime.image_damaged",
+        "runtime.container_orphaned",
+        "kubelet.named_file_missing",
+        "pki.other_cert_damaged",
+        "apiserver.manifest_broken",
+        "apiserver.flag_rejected",
+        "apiserver.probe_unauthorized",
+        "apiserver.probe_misdirected",
+        "etcd.quorum_lost@any",
+        "etcd.member_data_lost",
+        "etcd.data_inconsistent",
+        "etcd.data_dir_empty",
+        "etcd.member_removed",
+        "etcd.member_unreachable",
+        "etcd.manifest_broken",
+        "pki.ca_expired",
+        "pki.cert_expired",
+        "pki.cert_unreadable",
+        "pki.cert_not_yet_valid",
+        "kubelet.manifest_shadowed",
+        "apiserver.crash_loop_backoff",
+        "host.service_disabled",
+        "apiserver.encryption_config_missing",
+        "apiserver.encryption_config_invalid",
+        "apiserver.encryption_key_differs",
+        "network.blocked@any",
+        "rbac.bootstrap_object_missing@probes",
+    ),
+)
+def down(node: Node, cluster: Cluster) -> Verdict:
+    """Nothing listens on the port of kube-apiserver. The summary says [why](report.md#why-a-component-does-not-run),
+    or another finding does.
+
+    Repair: repair its cause.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    if facts.listening:
+        return Ok()
+    evidence = [f"nothing listens on port {facts.port}"]
+    if facts.manifest_held:
+        evidence.append(f"an earlier run keeps it from starting: {facts.manifest_held}")
+    if facts.service is not None:
+        evidence.append(facts.service.status)
+    evidence.append("its process is running" if facts.started else "no kube-apiserver process is running")
+    summary = f"kube-apiserver does not answer at {facts.endpoint}"
+    found = Found("critical", summary, (*evidence, *kubelet_says(node, "kube-apiserver")), settling=True)
+    return with_reason(found, node, cluster, "kube-apiserver")
+
+
+@check(
+    "apiserver.not_ready",
+    on="masters",
+    needs=("apiserver",),
+    vital="it is unknown whether clients can use this API server",
+    explained_by=(
+        "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.cert_untrusted",
+        "pki.certs_copied",
+        "etcd.quorum_lost@any",
+        "etcd.no_space@any",
+        "etcd.data_corrupt@any",
+        "etcd.member_data_lost",
+        "etcd.data_inconsistent",
+        "etcd.data_dir_empty",
+        "etcd.member_removed",
+        "etcd.member_unreachable",
+        "etcd.manifest_broken",
+        "pki.ca_expired",
+        "pki.cert_expired",
+        "pki.served_cert_stale",
+        "apiserver.encryption_config_missing",
+        "apiserver.encryption_config_invalid",
+        "apiserver.encryption_key_differs",
+        "apiserver.probe_unauthorized",
+        "apiserver.probe_misdirected",
+        "network.blocked@any",
+        "rbac.bootstrap_object_missing@any",
+        "rbac.bootstrap_rules_missing@any",
+    ),
+)
+def not_ready(node: Node, cluster: Cluster) -> Verdict:
+    """kube-apiserver listens on its port, but does not report that it is ready when it is queried on its own node. (If its
+    certificate cannot be verified there, the result is unknown.)
+
+    Repair: repair its cause.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    if not facts.listening:
+        return NotApplicable("kube-apiserver is not listening")
+    if not facts.asked:
+        return CouldNotTell(facts.ask_error)
+    if facts.readyz == 200:
+        return Ok()
+    where = f"https://{facts.endpoint}/readyz"
+    if facts.at and facts.at != facts.address:
+        where += f" (queried at {facts.at})"
+    if facts.tls_error and not _OUTSIDE_VALIDITY.search(facts.tls_error):
+        return CouldNotTell(
+            f"{where}: {facts.tls_error}; its certificate could not be verified against --client-ca-file, the chain in its "
+            f"own file, the CA of admin.conf or the system's CAs"
+        )
+    if facts.tls_error:
+        summary, evidence = "the certificate that kube-apiserver serves is not valid", f"{where}: {facts.tls_error}"
+    elif facts.readyz in (401, 403):
+        role = "system:public-info-viewer is missing, or could not be read from etcd"
+        who = "anonymous requests are disabled" if facts.readyz == 401 else role
+        summary = f"kube-apiserver rejects health requests ({facts.readyz}): {who}; the kubelet's probes fail, too"
+        evidence = f"{where}: HTTP {facts.readyz}"
+    elif facts.readyz:
+        failed = ", ".join(facts.readyz_failed) or "failed checks not reported"
+        summary, evidence = f"kube-apiserver is not ready: {failed}", f"{where}: HTTP {facts.readyz}"
+    else:
+        summary = "kube-apiserver is listening, but does not answer"
+        evidence = f"{where}: {facts.ask_error or 'no answer'}"
+    return with_reason(Found("critical", summary, (evidence,), settling=True), node, cluster, "kube-apiserver")
+
+
+@check(
+    "apiserver.crash_loop_backoff",
+    on="masters",
+    needs=("apiserver",),
+    explained_by=(
+        "runtime.image_damaged",
+        "runtime.container_orphaned",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.shared_key_damaged",
+        "pki.cert_untrusted",
+        "pki.certs_copied",
+        "etcd.quorum_lost@any",
+        "etcd.member_unreachable",
+        "apiserver.probe_unauthorized",
+        "apiserver.flag_rejected",
+        "kubelet.named_file_missing",
+        "pki.other_cert_damaged",
+        "etcd.member_data_lost",
+        "etcd.data_inconsistent",
+        "etcd.data_dir_empty",
+        "etcd.member_removed",
+        "pki.ca_expired",
+        "pki.cert_expired",
+        "pki.cert_unreadable",
+        "pki.cert_not_yet_valid",
+        "apiserver.encryption_config_missing",
+        "apiserver.encryption_config_invalid",
+        "apiserver.encryption_key_differs",
+        "kubelet.manifest_shadowed",
+        "apiserver.down@own",
+    ),
+)
+def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
+    """kube-apiserver is in CrashLoopBackOff: the kubelet waits up to five minutes before it restarts it.
+
+    Repair: `kubelet_backoff_reset`.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    if facts.unit:
+        return NotApplicable(f"kube-apiserver is started by systemd, not by the kubelet: unit {facts.unit}")
+    waiting = backing_off(facts.now, facts.started, facts.kubelet_started, facts.log_written, facts.restarts)
+    if facts.listening or facts.manifest_held or waiting is None:
+        return Ok()
+    return Found(
+        "warning",
+        f"kube-apiserver is in CrashLoopBackOff: it exited {waiting} s ago and was not restarted",
+        (f"{facts.log_path}: last line {waiting} s ago", f"restarts: {facts.restarts}"),
+        settling=True,
+    )
+
+
+@check(
+    "apiserver.canary_failed",
+    on="masters",
+    needs=("apiserver",),
+    explained_by=(
+        "etcd.no_space@any",
+        "etcd.data_corrupt@any",
+        "apiserver.encryption_mixed_keys@master",
+        "apiserver.encryption_records_unreadable@master",
+        "rbac.bootstrap_object_missing@any",
+    ),
+)
+def canary_failed(node: Node, cluster: Cluster) -> Verdict:
+    """The canary failed at the end of a run: a ConfigMap must be written, read and deleted (if Secrets are encrypted, a
+    Secret as well), and a controller must process a Deployment with no replicas. If an admission webhook, a policy or a
+    quota rejects the write, a Lease is tried; if that is rejected, too, the result is unknown, with the policy's message.
+
+    Repair: reported only.
+    """
+    canary = cluster.canaries.get(node.name, "")
+    if not canary:
+        return NotApplicable("no test write was made")
+    if canary == "ok" or not facts_of(node, ApiserverFacts).listening:
+        return Ok()
+    if canary.startswith(_UNPROVEN):
+        return CouldNotTell(f"no test write succeeded: {canary}")  # what leases and nodes show is judged elsewhere
+    return Found(
+        "critical",
+        "kube-apiserver answers, but the canary through it failed",
+        (f"{facts_of(node, ApiserverFacts).endpoint}: {canary}",),
+    )
+
+
+@check("apiserver.etcd_server_gone", on="masters", needs=("apiserver",))
+def etcd_server_gone(node: Node, cluster: Cluster) -> Verdict:
+    """`--etcd-servers` of kube-apiserver still has a control plane node that will not come back according to the consent `host.gone=HOST`.
+
+    Repair: `apiserver_etcd_servers`: removes it, on one node at a time.
+    """
+    gone = gone_servers(node, cluster)
+    if not gone:
+        return Ok()
+    return Found(
+        "warning",
+        f"kube-apiserver still connects to etcd at {', '.join(gone)}, which will not come back",
+        (f"--etcd-servers={','.join(facts_of(node, ApiserverFacts).etcd_servers)}",),
+    )

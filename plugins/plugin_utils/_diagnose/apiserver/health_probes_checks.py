@@ -1,0 +1,96 @@
+"""Checks of layer apiserver that are about kubelet's probes: a healthy API server that is killed because it rejects them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ..._inspect.apiserver.health_probes import Probe
+from ..._inspect.text.flags import flag_value
+from ..._inspect.text.scalars import integer
+from ...model import Cluster, Node, facts_of
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from .health_probes import aimed_elsewhere, misdirected, unauthorized
+
+__all__: list[str] = []
+
+_ALSO = (
+    "also rejected: kubeadm join (it reads kube-public/cluster-info anonymously) and load balancers that query /readyz"
+)
+
+
+def _facts(node: Node) -> ApiserverFacts | NotApplicable | CouldNotTell:
+    facts = facts_of(node, ApiserverFacts)
+    if facts.unit:
+        return NotApplicable(
+            f"kube-apiserver is not a static pod on this node, but the unit {facts.unit}: it has no probes"
+        )
+    if not facts.parses:
+        return NotApplicable("its manifest cannot be parsed")
+    if facts.authn_error:
+        return CouldNotTell(f"--authentication-config={facts.authn_path}: {facts.authn_error}")
+    return facts
+
+
+def _described(facts: ApiserverFacts, probes: tuple[Probe, ...]) -> Iterator[str]:
+    for p in probes:
+        end = f"the kubelet restarts it {p.seconds} s after its start" if p.kills else "it never becomes ready"
+        yield f"{p.kind} probe {p.url}: {end}"
+    running = f"running for {facts.now - facts.started} s" if facts.started else "not running"
+    yield f"restarts: {facts.restarts}, {running}"
+    yield from facts.probe_events[-3:]
+
+
+@check("apiserver.probe_unauthorized", on="masters", needs=("apiserver",), layer="apiserver")
+def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
+    """Anonymous requests are disabled and the kubelet's probes have no credentials, so the kubelet keeps restarting a
+    healthy kube-apiserver. The evidence names the probes, and after how many seconds they fail.
+
+    Repair: `apiserver_probes`: allows anonymous requests to the health endpoints only (1.32 and newer), or changes the
+    probes to check only whether the port is open (older versions); `kuberevive_anonymous_auth` allows all anonymous
+    requests.
+    """
+    facts = _facts(node)
+    if not isinstance(facts, ApiserverFacts):
+        return facts
+    probes = unauthorized(facts)
+    if not probes:
+        return Ok()
+    if facts.listening and not facts.asked:
+        return CouldNotTell(facts.ask_error)
+    if facts.listening and facts.anonymous:
+        return CouldNotTell(
+            "the running kube-apiserver still accepts anonymous requests: the kubelet has not restarted it with this manifest yet"
+        )
+    why = "--anonymous-auth=false" if not facts.authn_path else f"--authentication-config={facts.authn_path}"
+    response = (f"https://{facts.endpoint}/livez: HTTP 401 without a credential",) if facts.listening else ()
+    return Found(
+        "critical",
+        f"kube-apiserver rejects the kubelet's probes ({why}), so the kubelet keeps restarting it although it is healthy",
+        (*response, *_described(facts, probes), _ALSO),
+    )
+
+
+@check("apiserver.probe_misdirected", on="masters", needs=("apiserver",), layer="apiserver")
+def probe_misdirected(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet's probes use a port or a scheme on which neither kube-apiserver nor another container of its pod answers,
+    for example the insecure port, which was removed in 1.20.
+
+    Repair: `apiserver_probes`.
+    """
+    facts = _facts(node)
+    if not isinstance(facts, ApiserverFacts):
+        return facts
+    probes = misdirected(facts)
+    if not probes:
+        unsure = [p for p in aimed_elsewhere(facts) if p.port not in (*(facts.beside or ()), *facts.open_ports)]
+        if unsure:
+            return CouldNotTell(f"another container of the pod may answer on port {unsure[0].port}")
+        return Ok()
+    insecure = flag_value(facts.flags, "insecure-port")
+    flag = (f"--insecure-port={insecure}: 1.20 and newer accept only 0",) if insecure and integer(insecure) != 0 else ()
+    return Found(
+        "critical",
+        f"the kubelet's probes of kube-apiserver use the wrong port or scheme (it serves https on port {facts.port})",
+        (*_described(facts, probes), *flag),
+    )

@@ -1,0 +1,49 @@
+"""Admission webhooks, and whether their backends answer. Pure."""
+
+from __future__ import annotations
+
+from ..._inspect.apiserver.webhooks import Webhook
+from ...model import Cluster
+from ..rbac.rbac import reporting_master
+
+__all__ = ["answered_again", "hooks", "unanswered", "why_unknown"]
+
+_WHAT = {
+    "webhooks": "admission webhooks",
+    "services": "the services of admission webhooks",
+    "blocked": "the pods that kube-system failed to create",
+}
+
+
+def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
+    """All whose server is a service of the cluster."""
+    node = reporting_master(cluster)
+    return node.rbac.webhooks if node is not None and node.rbac is not None else ()
+
+
+def why_unknown(cluster: Cluster, *more: str) -> str:
+    """Why hooks() says nothing, or these other lists of RbacFacts.unread are unknown; empty: all were read."""
+    node = reporting_master(cluster)
+    if node is not None and node.rbac is not None and node.rbac.source == "api":
+        name = next((name for name in ("webhooks", *more) if name in node.rbac.unread), "")
+        return f"{_WHAT[name]} could not be read: {node.rbac.unread[name]}" if name else ""
+    whys = (m.rbac.why if m.rbac is not None else m.sections.get("rbac", "") for m in cluster.masters)
+    return f"{_WHAT['webhooks']} could not be read: {'; '.join(sorted(set(filter(None, whys)))) or 'no answer'}"
+
+
+def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
+    """Webhooks that reject everything, because their service has no ready pod, or their CA bundle has expired."""
+    return tuple(each for each in hooks(cluster) if each.closed and (each.ready is False or _is_over(each, cluster)))
+
+
+def _is_over(each: Webhook, cluster: Cluster) -> bool:
+    return each.ca_expires is not None and each.ca_expires <= cluster.now
+
+
+def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:
+    """Webhooks that a repair has set to Ignore, and whose servers are back."""
+    return tuple(
+        each
+        for each in hooks(cluster)
+        if each.ignored and not each.closed and each.ready and not _is_over(each, cluster)
+    )

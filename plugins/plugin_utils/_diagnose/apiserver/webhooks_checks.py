@@ -1,0 +1,149 @@
+"""Checks of webhooks and admission policies: if they fail, the API server rejects what the cluster needs to recover."""
+
+from __future__ import annotations
+
+from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ..._inspect.apiserver.webhooks import Blocked
+from ..._inspect.rbac.rbac import RbacFacts
+from ...model import Cluster, Node, facts_of
+from ..engine import CouldNotTell, Found, Ok, Verdict, check
+from ..pki.certificates import age
+from ..rbac.rbac import SHOWN, reporting_master, some
+from .webhooks import answered_again, hooks, unanswered, why_unknown
+
+__all__: list[str] = []
+
+# What the control plane, the network plugin and CoreDNS create again after an outage.
+_NEEDED = frozenset(
+    ("*", "*/*", "pods", "pods/*", "nodes", "leases", "configmaps", "secrets", "endpoints", "endpointslices")
+)
+_RETRY = 75  # seconds: kube-apiserver waits up to 30 for the webhook, and as long again before it repeats the request
+_IGNORE = {
+    "policy": """to ignore it: kubectl patch validatingadmissionpolicy {} -p '{{"spec":{{"failurePolicy":"Ignore"}}}}'""",
+    "webhook": "to ignore it, set failurePolicy: Ignore for {}: kubectl edit validatingwebhookconfigurations,mutatingwebhookconfigurations",
+}
+
+
+@check(
+    "apiserver.webhook_unavailable",
+    layer="rbac",
+    on="masters",
+    needs=("rbac",),
+    reported_by=reporting_master,
+    explained_by=("node.not_ready@any", "addon.not_ready@any"),
+)
+def _unavailable(node: Node, cluster: Cluster) -> Verdict:
+    """An admission webhook does not answer, and the API server rejects every object that it should check (failurePolicy: Fail).
+    Critical if these are pods or other objects that the cluster needs to recover, for example those of Kyverno or Gatekeeper.
+
+    Repair: `webhook_ignore`, with consent: sets the policy to Ignore until the webhook answers again.
+    """
+    dead = unanswered(cluster)
+    if any(each.closed and each.ready is None for each in hooks(cluster)) and not dead:
+        return CouldNotTell(why_unknown(cluster, "services") or "the services of admission webhooks could not be read")
+    if not dead:
+        return _nothing(cluster)
+    blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
+    began = [at for each in dead if (at := each.ca_expires if each.ready else each.since)]
+    waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
+    services = tuple(dict.fromkeys(each.service for each in dead))
+    return Found(
+        "critical" if waiting or any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
+        f"no {some(blocked)} can be created or changed, because the admission webhook of {some(services)} does not answer"
+        + (f", at least since {age(min(began), cluster.now)}" if began else ""),
+        tuple(
+            f"{each.configuration}: {each.name}, failurePolicy: Fail, "
+            + (
+                f"its caBundle expired {each.ca_expires:%Y-%m-%d}"
+                if each.ready
+                else f"no pod of {each.service} is ready"
+            )
+            for each in dead[:SHOWN]
+        )
+        + ((f"kube-system lacks pods of {some(waiting)}",) if waiting else ()),
+        settling=True,
+    )
+
+
+def _nothing(cluster: Cluster, *lists: str) -> Verdict:
+    """Nothing was found: that is ok only if the webhooks and these lists were read."""
+    why = why_unknown(cluster, *lists)
+    return CouldNotTell(why) if why else Ok()
+
+
+def _blocked(node: Node) -> tuple[Blocked, ...]:
+    return facts_of(node, RbacFacts).blocked
+
+
+@check("apiserver.admission_failing", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+def _failing(node: Node, cluster: Cluster) -> Verdict:
+    """Pods of kube-system are not created, because an admission policy fails (its parameters are missing, or an expression is wrong), or
+    a webhook that is outside of the cluster or has ready pods. Critical if a workload has no pod at all.
+
+    Repair: reported only, with the command that sets `failurePolicy: Ignore`: no later run could tell when to set it back.
+    """
+    known = {each.name for each in unanswered(cluster)} | {each.name for each in hooks(cluster) if not each.closed}
+    found = [each for each in _blocked(node) if each.gate == "policy" or each.name not in known]
+    if not found:
+        return _nothing(cluster, "blocked")
+    gates = tuple(dict.fromkeys(f"{each.gate} {each.name}" for each in found))
+    since = age(min((each.since for each in found if each.since), default=None), cluster.now)
+    return Found(
+        "warning" if all(each.pods for each in found) else "critical",
+        f"kube-system lacks pods of {some(tuple(each.workload for each in found))}, because the admission {some(gates)} failed {since}",
+        tuple(dict.fromkeys(_IGNORE[each.gate].format(each.name) for each in found))[:SHOWN],
+        settling=True,
+    )
+
+
+@check("apiserver.conversion_failing", on="masters", needs=("apiserver",))
+def _conversion(node: Node, cluster: Cluster) -> Verdict:
+    """The conversion webhook of a CustomResourceDefinition does not answer: its objects cannot be listed, so the garbage collector waits,
+    and namespaces are not deleted.
+
+    Repair: reported only: a conversion cannot be skipped without changing the objects.
+    """
+    facts = facts_of(node, ApiserverFacts)
+    recent = [each for each in facts.conversions if facts.started and each.at >= max(facts.started, facts.now - _RETRY)]
+    if not recent:
+        return Ok()
+    return Found(
+        "warning",
+        f"{some(tuple(each.kind for each in recent))} cannot be read, because the conversion webhook does not answer",
+        tuple(f"{each.kind}: start the pods behind {each.server or 'its service'}" for each in recent[:SHOWN]),
+        settling=True,
+    )
+
+
+@check("apiserver.webhook_ignored", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+def _ignored(node: Node, cluster: Cluster) -> Verdict:
+    """An admission webhook answers again, and a repair had set its policy to Ignore: what it should reject is accepted.
+
+    Repair: `webhook_restore`: sets its policy to Fail again.
+    """
+    back = answered_again(cluster)
+    if not back:
+        return _nothing(cluster, *(["services"] if any(each.ignored for each in hooks(cluster)) else []))
+    names = tuple(each.name for each in back)
+    return Found(
+        "warning",
+        f"the admission webhooks {some(names)} answer again, but are still ignored",
+        names[:SHOWN],
+    )
+
+
+@check("apiserver.webhook_bypassed", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
+def _bypassed(node: Node, cluster: Cluster) -> Verdict:
+    """A repair has set the policy of an admission webhook to Ignore, and it still does not answer: what it should reject is accepted.
+
+    Repair: reported only: start its pods, and run again.
+    """
+    back = answered_again(cluster)
+    waiting = [each for each in hooks(cluster) if each.ignored and not each.closed and each not in back]
+    if not waiting:
+        return _nothing(cluster)
+    return Found(
+        "warning",
+        f"objects are accepted unchecked, because the admission webhooks {some(tuple(each.name for each in waiting))} are ignored",
+        tuple(f"{each.name}: start the pods of {each.service}, and run again" for each in waiting[:SHOWN]),
+    )

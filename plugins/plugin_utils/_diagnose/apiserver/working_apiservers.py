@@ -1,0 +1,60 @@
+"""Which API servers work. Pure."""
+
+from __future__ import annotations
+
+import re
+
+from ..._inspect.etcd.etcd import EtcdFacts
+from ...model import Cluster, Node, once
+from ..etcd.etcd_servers import asks_others_too
+
+__all__ = ["is_serving", "serving", "waits_for_etcd"]
+
+# Any error of curl but "refused" and "timed out" may be a fault of the certificate that we ask with.
+_NO_PROOF = re.compile(r"curl: \((?!7\)|28\))")
+_STARTING = 60  # seconds; without etcd, kube-apiserver exits after about 20
+
+
+@once
+def serving(cluster: Cluster) -> tuple[Node, ...]:
+    """Control plane nodes with an API server that works."""
+    return tuple(master for master in cluster.masters if master.reachable and is_serving(master, cluster))
+
+
+def is_serving(master: Node, cluster: Cluster) -> bool:
+    """Whether its API server is ready, or may be.
+
+    One that rejects anonymous health requests does so also while etcd is down. It counts as working unless each member
+    that it uses is known to have failed.
+    """
+    api = master.apiserver
+    return api is not None and api.serves and (api.readyz == 200 or not _has_no_etcd(master, cluster))
+
+
+def waits_for_etcd(master: Node, cluster: Cluster) -> bool:
+    """Whether its API server has just started and cannot come up. It listens meanwhile, but answers nobody.
+
+    An older one that is silent may only be overloaded, like its etcd.
+    """
+    api = master.apiserver
+    if api is None or api.readyz or not api.started:
+        return False
+    return 0 <= api.now - api.started < _STARTING and _has_no_etcd(master, cluster)
+
+
+def _has_no_etcd(master: Node, cluster: Cluster) -> bool:
+    uses_own = master.etcd is not None and master.etcd.here and not asks_others_too(master)
+    hosts = (master,) if uses_own else cluster.etcd_hosts
+    members = [host.etcd for host in hosts if host.etcd is None or host.etcd.here]
+    return bool(members) and all(map(_has_failed, members))
+
+
+def _has_failed(member: EtcdFacts | None) -> bool:
+    if member is None:
+        return False
+    if member.listening is False:
+        return True
+    if member.status is not None or member.closed:
+        return member.linearizable is False
+    # A member that has started without a quorum listens, and leaves each question unanswered.
+    return bool(member.asked_with) and not member.linearizable and not _NO_PROOF.search(member.ask_error)

@@ -1,0 +1,233 @@
+"""Names the cause of each finding, by what the checks declare, and puts root causes first.
+
+A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master or etcd host),
+"code@mount" (on the same node, if the missing file belongs on the unmounted disk), "code@probes" (on any node, if the role that lets in
+the kubelet's probes is missing) or "code@own" (on the same node, if the component of that finding fails for a reason of its own).
+The first match wins, so the most direct cause comes first.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import replace
+
+from ..model import LAYERS, Cluster, Finding, Node, Severity, once
+from .edits.failure import RUNTIME, Failure, failure_of
+from .etcd.etcd_membership import places
+from .etcd.etcd_volume import unmounted
+from .rbac.rbac import forbids_probes
+
+__all__ = ["COMPONENTS_OF", "NO_STATIC_PODS", "PLACES", "link", "possible", "raised", "without"]
+
+PLACES = ("any", "master", "mount", "probes", "own")
+# What keeps the whole control plane of a node from starting.
+NO_STATIC_PODS = (
+    "kubelet.down",
+    "kubelet.drop_in_missing",
+    "runtime.down",
+    "runtime.database_corrupted",
+    "host.address_changed",
+    "kubelet.cgroup_driver",
+    "kubelet.resolver_missing",
+)
+
+
+def _kubelet_files(node: Node) -> tuple[str, ...]:
+    kubelet = node.kubelet
+    files = (kubelet.config, kubelet.flags_env, kubelet.kubeconfig, kubelet.client) if kubelet is not None else ()
+    return tuple(each.path for each in files if each is not None)
+
+
+def _etcd_places(node: Node) -> tuple[str, ...]:
+    return places(node.etcd) if node.etcd is not None else ()
+
+
+# Findings that an unmounted disk can explain, and the paths that they concern.
+_BELOW_A_MOUNT: dict[str, Callable[[Node], tuple[str, ...]]] = {
+    "kubelet.config_missing": _kubelet_files,
+    "kubelet.kubeconfig_missing": _kubelet_files,
+    "kubelet.client_cert_empty": _kubelet_files,
+    "etcd.data_dir_empty": _etcd_places,
+    "etcd.member_data_lost": _etcd_places,
+}
+
+# Findings that say that a component does not work.
+COMPONENTS_OF = {
+    "runtime.down": (RUNTIME,),
+    "kubelet.down": ("kubelet",),
+    "kubelet.endpoint_unreachable": ("kubelet",),
+    "etcd.member_unreachable": ("etcd",),
+    "apiserver.down": ("kube-apiserver",),
+    "apiserver.not_ready": ("kube-apiserver",),
+    "controllers.down": ("kube-controller-manager", "kube-scheduler"),
+}
+# They can keep a component from working, but they do not make it reject its configuration. Nor does a finding of another node.
+_CIRCUMSTANCES = frozenset(
+    (
+        *COMPONENTS_OF.keys() - {"kubelet.endpoint_unreachable"},
+        *("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff", "etcd.start_overdue"),
+        *("host.service_disabled", "host.swap_on", "host.disk_full", "host.inodes_exhausted"),
+    )
+)
+
+_OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")  # first words of codes
+
+_OF_PODS = (
+    *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
+    *("etcd.member_unreachable", "apiserver.down", "controllers.down"),
+)
+_LATELY = 600  # seconds
+
+_SEVERITY = {"critical": 0, "warning": 1, "info": 2}
+
+
+def link(
+    findings: tuple[Finding, ...], cluster: Cluster, explained_by: Mapping[str, tuple[str, ...]]
+) -> tuple[Finding, ...]:
+    """The same findings with their causes named, root causes first, then by layer, severity and host.
+
+    explained_by: code of a finding -> what can be its cause.
+    """
+    first = _first(findings, cluster)
+
+    def cause_of(f: Finding) -> str:
+        return f.cause or _cause(f, first, cluster, explained_by.get(f.code, ())) or _failing_disk(f, cluster)
+
+    linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
+    worst = _worst(linked)
+    return tuple(sorted(_with_places(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+
+
+def _failing_disk(finding: Finding, cluster: Cluster) -> str:
+    """A file system that keeps meeting errors, for pods that fail without another cause. ext4 keeps old errors until fsck has run."""
+    if finding.code not in _OF_PODS or (host := cluster.node(finding.host).host) is None:
+        return ""
+    is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks)
+    is_cause = is_failing and not _own_failures(finding.code, finding.host, cluster)
+    return f"host.filesystem_corrupted@{finding.host}" if is_cause else ""
+
+
+def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
+    """The linked findings, each as severe as the worst of its consequences. Repairs are chosen before that, by its own severity."""
+    worst = _worst(findings)
+    return tuple(
+        replace(f, severity=min(f.severity, worst.get(f.id, f.severity), key=_SEVERITY.__getitem__)) for f in findings
+    )
+
+
+def _causes_of(finding: Finding, known: Mapping[str, Finding]) -> list[str]:
+    """Its cause, the cause of that, and so on."""
+    found: list[str] = []
+    while finding.cause in known and finding.cause not in found:
+        found.append(finding.cause)
+        finding = known[finding.cause]
+    return found
+
+
+def _worst(findings: tuple[Finding, ...]) -> dict[str, Severity]:
+    """Of each finding with consequences, the highest severity among them."""
+    known = {f.id: f for f in findings}
+    by_rising_severity = sorted(findings, key=lambda f: -_SEVERITY[f.severity])
+    return {cause: each.severity for each in by_rising_severity for cause in _causes_of(each, known)}
+
+
+def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
+    found = (failure_of(cluster, cluster.node(host), name) for name in COMPONENTS_OF.get(code, ()))
+    return [each for each in found if each is not None and each.is_own]
+
+
+def _with_places(findings: tuple[Finding, ...], cluster: Cluster) -> list[Finding]:
+    """The lines at which a component fails also go to the causes on its node: they are what the operator reads first."""
+    known = {f.id: f for f in findings}
+    lines: dict[str, list[str]] = {}
+    for each in findings:
+        own = [line for failure in _own_failures(each.code, each.host, cluster) for line in failure.lines]
+        for target in (each.id, *_causes_of(each, known)) if own else ():
+            lines.setdefault(target, []).extend(own if known[target].host == each.host else ())
+    return [
+        replace(f, evidence=tuple(dict.fromkeys((*f.evidence, *lines[f.id])))) if f.id in lines else f for f in findings
+    ]
+
+
+def without(
+    gone: Collection[Finding],
+    findings: tuple[Finding, ...],
+    cluster: Cluster,
+    explained_by: Mapping[str, tuple[str, ...]],
+) -> tuple[Finding, ...]:
+    """The other linked findings. Those that lose their cause get the next one, or become root causes."""
+    left = [f for f in findings if f not in gone]
+    lost = {f.id for f in gone} - {f.id for f in left}
+    return link(
+        tuple(replace(f, cause="" if f.cause in lost else f.cause or f.id) for f in left), cluster, explained_by
+    )
+
+
+def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, str, str], str]:
+    """The first finding of each code: on each node, on any, on any master."""
+    masters = {node.name for node in cluster.control_plane}
+    first: dict[tuple[str, str, str], str] = {}
+    for each in findings:
+        first.setdefault((each.code, "same", each.host), each.id)
+        first.setdefault((each.code, "any", ""), each.id)
+        if each.host in masters:
+            first.setdefault((each.code, "master", ""), each.id)
+        if each.code == "host.directory_lost":  # it explains all that a reset of its node would
+            first.setdefault(("kubelet.node_reset", "same", each.host), each.id)
+    return first
+
+
+def possible(causes: tuple[str, ...], *, is_own: bool) -> tuple[str, ...]:
+    """Those of a finding's declared causes that can explain it. is_own: its component fails for a reason of its own."""
+    return tuple(each for each in causes if not is_own or ("@" not in each and each not in _CIRCUMSTANCES))
+
+
+def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
+    for each in possible(causes, is_own=bool(_own_failures(finding.code, finding.host, cluster))):
+        code, __, where = each.partition("@")
+        if where == "own" and not (_own_failures(code, finding.host, cluster) and _is_outage(finding)):
+            continue
+        if where == "probes":
+            if not forbids_probes(cluster):
+                continue
+            where = "any"
+        near = (where, "") if where in ("any", "master") else ("same", finding.host)
+        cause = first.get((code, *near), "")
+        if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):
+            return cause
+    # The only member has started empty, so every object of the API is missing.
+    is_of_api = finding.code.partition(".")[0] in _OF_THE_API
+    return first.get(("etcd.data_not_kept", "master", ""), "") if is_of_api and _runs_empty(cluster) else ""
+
+
+@once
+def _runs_empty(cluster: Cluster) -> bool:
+    members = [m for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.here]
+    return len(members) == 1 and unmounted(members[0]) is not None
+
+
+def _is_outage(finding: Finding) -> bool:
+    """A unit that is only disabled has nothing to do with a component that fails."""
+    return finding.code != "host.service_disabled" or finding.severity == "critical"
+
+
+def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
+    """Whether a file of the finding belongs on a file system that is not mounted on its node."""
+    node = next((n for n in cluster.hosts if n.name == finding.host), None)
+    if node is None or node.host is None:
+        return False
+    mounts = [m.mount.rstrip("/") + "/" for m in node.host.absent_mounts]
+    return any(
+        place and f"{place}/".startswith(mount) for mount in mounts for place in _BELOW_A_MOUNT[finding.code](node)
+    )
+
+
+def _order(finding: Finding, worst: Severity) -> tuple[int, int, int, str, str]:
+    layer = finding.code.partition(".")[0].replace("network", "host")
+    return (
+        1 if finding.cause else 0,
+        min(_SEVERITY[finding.severity], _SEVERITY[worst]),
+        LAYERS.index(layer) if layer in LAYERS else len(LAYERS),
+        finding.code,
+        finding.host,
+    )

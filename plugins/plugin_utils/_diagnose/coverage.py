@@ -1,0 +1,62 @@
+"""Which nodes of the cluster a run has inspected, and which it has not. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..model import Cluster, Node, once
+from .controllers.leases import heartbeats
+from .nodes.node_names import called, plain, same_host
+
+__all__ = ["Coverage", "coverage"]
+
+
+@dataclass(frozen=True)
+class Coverage:
+    """Counted against the hosts of the inventory and the Node objects together."""
+
+    inspected: int
+    skipped: tuple[str, ...]  # hosts that are unreachable, outside --limit or expected down
+    unlisted: tuple[str, ...]  # Node objects that belong to no host, as far as that is known
+    nameless: int  # so many of the skipped hosts match no Node object, so each may be one of the unlisted
+
+    @property
+    def more(self) -> int:
+        """How many nodes the cluster has at least beyond those of the inventory."""
+        return max(0, len(self.unlisted) - self.nameless)
+
+    @property
+    def total(self) -> int:
+        """All nodes."""
+        return self.inspected + len(self.skipped) + self.more
+
+
+@once
+def coverage(cluster: Cluster) -> Coverage:
+    """A Node object belongs to a host by its name, or by an address: the host may have been renamed."""
+    beats = heartbeats(cluster)
+    hosts = (*cluster.hosts, *cluster.unseen)
+    by_address = {address: host.name for host in hosts for address in _addresses(host)}
+    owners: dict[str, set[str]] = {}
+    for there in beats.nodes.values() if beats is not None else ():
+        named = {n.name for n in called(there.name, cluster) if _may_be(n, there.name, cluster)}
+        owners[there.name] = named or {by_address[at] for at in map(plain, there.addresses) if at in by_address}
+    skipped = (*(n.name for n in cluster.hosts if not n.reachable), *(n.name for n in cluster.unseen))
+    return Coverage(
+        inspected=len(hosts) - len(skipped),
+        skipped=skipped,
+        unlisted=tuple(sorted(name for name, found in owners.items() if not found)),
+        nameless=len(set(skipped).difference(*owners.values(), (n.name for n in hosts if n.is_etcd_only))),
+    )
+
+
+def _addresses(host: Node) -> list[str]:
+    own = host.kubelet.addresses if host.kubelet is not None else ()
+    return [plain(each) for each in (host.name, host.login, *(address for __, address in own)) if each]
+
+
+def _may_be(host: Node, name: str, cluster: Cluster) -> bool:
+    """called() ignores domains: node1.east and node1.west are two nodes."""
+    beats = heartbeats(cluster)
+    own = beats.object(host) if beats is not None else None
+    return own is None or own.name == name or same_host(host.name, name)

@@ -1,0 +1,97 @@
+"""Where no message of a component points to a line of its configuration, a recent change does."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import chain
+from typing import NamedTuple
+
+from ...model import Cluster, Finding, Node
+from ..causes import COMPONENTS_OF
+from ..sizes import counted
+from .changes import CHANGED_BEFORE, Difference, changes_of
+from .failure import broken, failure_of
+from .peers import troubled
+
+__all__ = ["with_changes"]
+
+# The layers of each component's findings. A full disk or an expired certificate is not explained by an edit.
+_LAYERS = {
+    "runtime": ("runtime",),
+    "kubelet": ("kubelet", "node"),
+    "etcd": ("etcd",),
+    "kube-apiserver": ("apiserver", "rbac"),
+    "kube-controller-manager": ("controllers",),
+    "kube-scheduler": ("controllers",),
+}
+_FIRST_START = "--initial-cluster"  # a running etcd is past these flags, and the replacement of a member sets them
+_NAMED = 3  # lines in the summary
+
+
+class _Edit(NamedTuple):
+    component: str
+    path: str
+    lines: list[Difference]  # none: there is nothing to compare it with
+
+    def is_in(self, finding: Finding) -> bool:
+        words = (self.path, *(one.key for one in self.lines if one.key.startswith("--")))
+        return any(word in text for word in words for text in (finding.summary, *finding.evidence))
+
+
+def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
+    """On each node with a problem, the root cause also names the lines that were changed last."""
+    if not any(node.history for node in cluster.hosts):
+        return findings
+    roots: dict[str, list[Finding]] = {}
+    for finding in findings:
+        is_of_component = any(_layer(finding) in each for each in _LAYERS.values())
+        if finding.cause in ("", finding.id) and is_of_component and "_cert_" not in finding.code:
+            roots.setdefault(finding.host, []).append(finding)
+    causes = {finding.cause for finding in findings}
+    told: dict[Finding, Finding] = {}
+    for node in map(cluster.node, troubled(cluster, findings)):
+        grave = [f for f in roots.get(node.name, ()) if f.severity == "critical" or f.id in causes] or roots.get(
+            node.name, []
+        )
+        edits = _unexplained(cluster, node)
+        for edit in sorted(edits, key=lambda edit: not any(edit.is_in(finding) for finding in grave)):
+            own = [finding for finding in grave if _layer(finding) in _LAYERS[edit.component]]
+            # An edit may show in another component: etcd on another port stops kube-apiserver. If only its date is known, it
+            # merely explains that its own component does not work.
+            others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
+            about = next(chain(filter(edit.is_in, grave), others), None)
+            if about and about not in told:
+                told[about] = replace(about, summary=f"{about.summary}{CHANGED_BEFORE}{_named(edit)}")
+    return tuple(told.get(finding, finding) for finding in findings)
+
+
+def _layer(finding: Finding) -> str:
+    return finding.code.partition(".")[0]
+
+
+def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
+    """The edits to which no message points: those of broken components first, then the newest.
+
+    A file that is lost as a whole has findings of its own.
+    """
+    down = broken(cluster, node)
+    failures = filter(None, (failure_of(cluster, node, name) for name in down))
+    named = {(place.file, place.line) for failure in failures for place in failure.places[:1]}
+    found = []
+    for name in _LAYERS:
+        changes = changes_of(cluster, node, name)
+        for file in (f for f in changes.files if f.path in changes.recent and f.state == "ok" and f.form != "other"):
+            lines = [one for __, one in changes.suspects if one.file == file.path]
+            lines = [one for one in lines if name in down or not one.key.startswith(_FIRST_START)]
+            is_new = bool(lines) and named.isdisjoint((one.file, one.line) for one in lines)
+            if is_new or (name in down and changes.best(file.path) is None and file.path not in dict(named)):
+                found.append(((name not in down, not lines, -file.changed), _Edit(name, file.path, lines)))
+    return [edit for __, edit in sorted(found, key=lambda each: each[0])]
+
+
+def _named(edit: _Edit) -> str:
+    words = list(
+        dict.fromkeys(f"{d.key or 'text'} ({'removed at ' * (d.new is None)}line {d.line})" for d in edit.lines)
+    )
+    rest = f" and {counted(words[_NAMED:], 'more line')}" if words[_NAMED:] else ""
+    return f"{', '.join(words[:_NAMED])}{rest} in {edit.path}" if words else edit.path

@@ -1,0 +1,157 @@
+"""Why a component of a node does not work: its last fatal message, how it ended, and which lines of its files that is about. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+
+from ..._inspect.edits.ending import Run
+from ..._inspect.edits.history import ConfigFile
+from ..._inspect.excerpt import excerpt
+from ..._inspect.text.scalars import boolean
+from ...model import Cluster, Node, once
+from .changes import changes_of, files_of
+from .components import COMPONENTS, RUNTIME, Seen, broken, seen_of
+from .config_lines import Place, places_in, syntax_error
+from .failure_conditions import EXAMINATIONS, Case, Result
+from .failure_places import named_places
+from .failure_rules import Rule, cleaned, match
+from .last_words import LastWords, last_words
+
+__all__ = ["COMPONENTS", "RUNTIME", "Failure", "Place", "Rule", "broken", "failure_of"]
+
+
+@dataclass(frozen=True)
+class Failure:
+    """Why one component does not work."""
+
+    component: str
+    message: str = ""  # its last fatal message, without time and source location; empty: it left none
+    ended: str = ""  # "exit code 1", "killed for lack of memory"; empty: unknown
+    rule: Rule | None = None
+    places: tuple[Place, ...] = ()  # the most likely first; only if is_own
+    line: str = ""  # the message as it was logged
+    subject: str = ""  # "kube-apiserver exits"
+    cause: str = ""  # in words; empty: it is unknown, or what it last said no longer holds
+    is_own: bool = (
+        False  # it fails like this again, however long one waits, and however healthy the other components are
+    )
+
+    @property
+    def headline(self) -> str:
+        """The summary of a finding; empty if there is no cause."""
+        return f"{self.subject}: {self.cause}" if self.cause else ""
+
+    @property
+    def lines(self) -> tuple[str, ...]:
+        """The places, as evidence."""
+        return tuple(
+            f"{p.file}{f':{p.line}' * bool(p.line)}{f': {p.key}' * bool(p.key)}{f'={p.value}' * bool(p.value)}"
+            for p in self.places
+        )
+
+    @property
+    def evidence(self) -> tuple[str, ...]:
+        """The message, how it ended, the places and the advice."""
+        ended = f"it ended: {self.ended}" if self.ended else ""
+        advice = self.rule.advice if self.rule is not None and self.is_own else ""
+        return tuple(filter(None, (self.line, ended, *self.lines, advice)))
+
+
+def failure_of(cluster: Cluster, node: Node, component: str) -> Failure | None:
+    """None: it works, or was not inspected."""
+    is_of_cluster = cluster.node(node.name) is node
+    return _kept(cluster, node.name, component) if is_of_cluster else _failure(cluster, node, component)
+
+
+@once
+def _kept(cluster: Cluster, host: str, component: str) -> Failure | None:
+    return _failure(cluster, cluster.node(host), component)
+
+
+def _failure(cluster: Cluster, node: Node, component: str) -> Failure | None:
+    seen = seen_of(cluster, node, component)
+    if seen is None:
+        return None
+    files = files_of(node, component) or ((seen.file,) if seen.file else ())
+    if found := _by_manifest(node, component, seen, files):
+        return found
+    said = last_words(node, component, seen, files)
+    failure = Failure(
+        component,
+        cleaned(said.line),
+        said.ended,
+        line=excerpt(said.line.partition(',"stacktrace"')[0]),
+        subject=f"{seen.name} {said.verb}",
+    )
+    # --check has assumed a repair there, after which no log was read.
+    is_current = said.is_current and not any(host == node.name for __, host in cluster.predicted)
+    return _explained(failure, cluster, node, seen, said, files) if is_current else failure
+
+
+def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile, ...]) -> Failure | None:
+    """What is wrong with a manifest whatever any log says."""
+    manifest = next((file for file in files if file.form == "manifest"), None)
+    if manifest is None:
+        return None
+    if not seen.runs and (error := syntax_error(manifest)):
+        place, why = error
+        subject, cause = f"{seen.name} is not started", f"{_where(place, files)} cannot be parsed: {why}"
+        return Failure(component, why, places=(place,), subject=subject, cause=cause, is_own=True)
+    shared = [place for place in places_in(manifest) if place.key == "hostNetwork"]
+    has_container = any(run.began and not run.ended for run in seen.ending.runs[:1]) and not seen.runs
+    if (boolean(shared[-1].value) is False if shared else has_container) and places_in(manifest):
+        places = tuple(shared[-1:]) or (Place(manifest.path, 0, "hostNetwork"),)
+        cause = f"{_where(places[0], files)} is not true, so it has a network of its own"
+        return Failure(component, cause, places=places, subject=f"{seen.name} is cut off", cause=cause, is_own=True)
+    if component == "etcd" and node.etcd is not None and node.etcd.data_unmounted:
+        places = tuple(place for place in places_in(manifest) if place.key == "--data-dir")[-1:]
+        where = _where(places[0], files) if places else "--data-dir"
+        cause = f"{where} names {node.etcd.data_flag}, which is in none of the pod's volumes"
+        return Failure(component, cause, places=places, subject="etcd does not use its data", cause=cause, is_own=True)
+    return None
+
+
+def _explained(
+    failure: Failure, cluster: Cluster, node: Node, seen: Seen, said: LastWords, files: tuple[ConfigFile, ...]
+) -> Failure:
+    found = match(said.line) or match(said.ended)
+    if found and said.is_of_kubelet and found.rule.check == "server":  # a registry or a network plugin
+        found = None
+    rule, groups = (found.rule, found.groups) if found else (None, {})
+    subject = groups.get("subject", "")
+    changed = {(each.file, each.line) for __, each in changes_of(cluster, node, failure.component).suspects}
+    places = named_places(files, failure.message, subject, rule.about if rule else "", changed)
+    is_edited = any((place.file, place.line) in changed for place in places)
+    case = Case(
+        cluster, node, failure.component, seen, said.run or Run(), files, failure.message, subject, places, is_edited
+    )
+    result = EXAMINATIONS[rule.check](case) if rule else Result(bool(places) and said.run is not None, places)
+    places = result.places if result.is_own else ()
+    cause = _cause(rule, {**groups, **result.words}, failure.message or _if_abnormal(said), places, files)
+    return replace(failure, rule=rule, places=places, cause=cause, is_own=result.is_own)
+
+
+def _if_abnormal(said: LastWords) -> str:
+    return said.ended if said.run is not None and (said.run.signal or said.run.code) else ""
+
+
+def _cause(
+    rule: Rule | None, words: dict[str, str], message: str, places: tuple[Place, ...], files: tuple[ConfigFile, ...]
+) -> str:
+    """The rule's if all its names have values, else the message. A place is only named if no other is as likely."""
+    is_clear = len(places) == 1 or len({place.key for place in places}) == 1 or bool(places and words.get("what"))
+    where = _where(places[0], files) if is_clear else ""
+    words = {**words, "message": message, "place": where, "value": places[0].value if is_clear else ""}
+    template = rule.cause if rule is not None else "{message}"
+    if not all(words.get(name) for name in re.findall(r"{(\w+)}", template)):
+        template = "{message}"
+    text = template.format_map(words)
+    return f"{text}; see {where}" if text and where and "{place}" not in template else text
+
+
+def _where(place: Place, files: tuple[ConfigFile, ...]) -> str:
+    is_manifest = any(file.path == place.file and file.form == "manifest" for file in files)
+    name = "its manifest" if is_manifest else place.file
+    at = f"line {place.line} of {name}" if place.line else f"in {name}" if place.key else name
+    return f"{place.key} ({at})" if place.key else at

@@ -1,0 +1,180 @@
+"""What is examined on the node before a rule is believed: its column "check". A log may be older than a repair. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+
+from ..._inspect.edits.ending import Run
+from ..._inspect.edits.history import ConfigFile
+from ...model import Cluster, Node
+from .components import Seen, server_has_run_since
+from .config_lines import Place, places_in, syntax_error
+
+__all__ = ["EXAMINATIONS", "Case", "Result"]
+
+
+@dataclass(frozen=True)
+class Case:
+    """A message of a component, and all that is known around it."""
+
+    cluster: Cluster
+    node: Node
+    component: str
+    seen: Seen
+    run: Run
+    files: tuple[ConfigFile, ...]
+    message: str
+    subject: str
+    places: tuple[Place, ...]  # that the message names
+    is_edited: bool  # one of them has changed lately
+
+
+@dataclass(frozen=True)
+class Result:
+    """Whether the component will fail like this again however healthy the others are, and at which lines."""
+
+    is_own: bool
+    places: tuple[Place, ...] = ()
+    words: Mapping[str, str] = field(default_factory=dict)  # for the rule's cause
+
+
+def _nothing(case: Case) -> Result:
+    return Result(False)
+
+
+def _setting(case: Case) -> Result:
+    return Result(True, case.places)
+
+
+def _syntax(case: Case) -> Result:
+    """Our parser's line is preferred: containerd names none, and Go's YAML often the one before."""
+    named = [file for file in case.files if file.path in case.message]
+    for file in named or case.files:
+        if error := syntax_error(file):
+            return Result(True, (error[0],), {"why": error[1]})
+    at = re.search(r"\b(?:line|row) (\d+)", case.message)
+    read = [file for file in named if file.text]
+    places = (Place(read[0].path, int(at[1]), ""),) if read and at else case.places
+    return Result(bool(places), places)
+
+
+def _absent_path(case: Case) -> Result:
+    paths = case.seen.ending.paths
+    named = (place for file in case.files for place in places_in(file) if place.key == "EnvironmentFile")
+    absent = [p for p in named if p.value not in paths and not _line(case, p).partition("=")[2].startswith("-")]
+    return Result(True, tuple(reversed(absent)) if paths else case.places)
+
+
+def _line(case: Case, place: Place) -> str:
+    return next(file.text for file in case.files if file.path == place.file).split("\n")[place.line - 1]
+
+
+def _mounts(case: Case) -> list[tuple[Place, Place]]:
+    """Of a pod: where each volume is in the container, and where on the host."""
+    places = {p.key: p for file in case.files if file.form == "manifest" for p in places_in(file)}
+    every = (p for file in case.files if file.form == "manifest" for p in places_in(file))
+    inner = ((p, re.fullmatch(r"volumeMounts\.([^.]+)\.mountPath", p.key)) for p in every)
+    return [(p, outer) for p, name in inner if name and (outer := places.get(f"volumes.{name[1]}.hostPath.path"))]
+
+
+def _holds(directory: Place, path: str) -> bool:
+    return f"{path}/".startswith(directory.value.rstrip("/") + "/")
+
+
+def _file(case: Case) -> Result:
+    path, paths, mounts = case.subject, case.seen.ending.paths, _mounts(case)
+    if not case.places or not paths:
+        return Result(False)
+    missing = {"what": f"{path}, which does not exist"}
+    if not case.seen.is_pod:
+        return Result(path not in paths, case.places, missing)
+    inner, outer = max((m for m in mounts if _holds(m[0], path)), key=lambda m: len(m[0].value), default=(None, None))
+    if inner is not None and outer is not None:
+        on_host = outer.value.rstrip("/") + path[len(inner.value.rstrip("/")) :]
+        if on_host == path:
+            return Result(path not in paths, case.places, missing)
+        what = f"{path}, which its volume (line {outer.line}) looks for at {on_host} on the host"
+        return Result(on_host not in paths, (outer, *case.places) if path in paths else case.places, {"what": what})
+    if path not in paths:
+        return Result(True, case.places, missing)
+    if elsewhere := [at for at, source in mounts if _holds(source, path)]:
+        what = f"{elsewhere[0].value} as the place of the volume that contains {path}"
+        return Result(True, (elsewhere[0], *case.places), {"what": what})
+    return Result(True, case.places, {"what": "a file that is on the host, but in none of the pod's volumes"})
+
+
+def _access(case: Case) -> Result:
+    every = (place for file in case.files for place in places_in(file))
+    users = tuple(p for p in every if re.search(r"(?:runAsUser|^User)$", p.key) and p.value not in ("0", "root"))
+    # The owner of etcd's data has a check and a repair of its own.
+    is_data = case.component == "etcd" and case.node.etcd is not None and bool(case.node.etcd.blocked.data)
+    return Result(bool(users) and not is_data, users)
+
+
+def _port(case: Case) -> Result:
+    etcd = case.node.etcd if case.component == "etcd" else None
+    holder = etcd.blocked.port if etcd is not None else case.seen.ending.port_holder
+    is_itself = case.seen.runs and holder.startswith(f"{case.component[:15]} ")  # the kernel cuts the names
+    return Result(True, case.places, {"holder": holder}) if holder and not is_itself else Result(False)
+
+
+def _lock(case: Case) -> Result:
+    holder = case.node.etcd.blocked.lock if case.node.etcd is not None else ""
+    return Result(bool(holder), (), {"holder": holder})
+
+
+def _address(case: Case) -> Result:
+    own = {address for __, address in case.node.kubelet.addresses} if case.node.kubelet is not None else set()
+    return Result(bool(own) and case.subject not in own, case.places)
+
+
+def _socket(case: Case) -> Result:
+    """A runtime that is down explains itself."""
+    runtime, others = case.node.runtime, case.cluster.nodes
+    if runtime is None or not case.places or case.subject in case.seen.ending.paths:
+        return Result(False)
+    is_usual = any(n.runtime and n.runtime.socket_there and n.runtime.socket.endswith(case.subject) for n in others)
+    return Result(not is_usual and not runtime.shim and runtime.active in ("active", ""), case.places)
+
+
+def _server(case: Case) -> Result:
+    words = {"server": "etcd" if case.component == "kube-apiserver" else "the API server"}
+    if case.component == "etcd":
+        return Result(False, (), {"server": "its peer"})
+    if case.component == "kubelet":
+        # Workers share one address, so another one is a mistake. The kubelet of a control plane node may use its own API server.
+        servers = {n.name: n.kubelet.kubeconfig_server for n in case.cluster.workers if n.kubelet is not None}
+        own = servers.pop(case.node.name, "")
+        is_odd = bool(own and servers) and own not in servers.values()
+        return Result(is_odd or case.is_edited, case.places, words)
+    moment = case.seen.cut_off_at or case.run.ended
+    return Result(server_has_run_since(case.cluster, case.node, case.component, moment), case.places, words)
+
+
+def _memory(case: Case) -> Result:
+    return Result(bool(case.places), case.places)
+
+
+def _probe(case: Case) -> Result:
+    """A probe that was not edited fails because something else does, and repairs stop containers, too."""
+    return Result(case.is_edited, case.places)
+
+
+EXAMINATIONS: dict[str, Callable[[Case], Result]] = {
+    "nothing": _nothing,  # it is not about the configuration
+    "flag": _setting,  # the program rejects its command line
+    "setting": _setting,
+    "syntax": _syntax,
+    "absent_path": _absent_path,
+    "file": _file,
+    "access": _access,
+    "port": _port,
+    "lock": _lock,
+    "address": _address,
+    "socket": _socket,
+    "server": _server,
+    "memory": _memory,
+    "probe": _probe,
+}

@@ -1,0 +1,85 @@
+"""The table of known failures (failure_rules.yml), and which of its rules a log line matches. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, lru_cache
+from pathlib import Path
+
+from ..._inspect.excerpt import excerpt
+from ..._inspect.text.yaml_text import load_yaml
+from ..log_lines import tidy
+
+__all__ = ["Match", "Rule", "cleaned", "last_is", "match", "rules"]
+
+# What a program puts around its message, and what grpc and Go put into it.
+_WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.*|< (?P<lines>.*))$')
+_ZAP_ERROR = re.compile(r'^(?:discovery failed|listener failed) error="(.*)"$')
+_NOISE = re.compile(
+    r"^(?:Error: |panic: |fatal error: |containerd: |\S+\.service: |failed to run Kubelet: |Operation for .*?\. Error: )+"
+    r"|, path: &TypeMeta\S*|\[core\] (?:\[[^]]*\] ?)?|, BalancerAttributes: \{[^}]*\}[^}]*\}[^}]*\} ?"
+    r'|, please check config file| in scheme "[^"]*"| \(UniqueName: .*\(UID: ?(?:"\w+")?\) '
+    r"|failed to load kubelet config file, path: \S+ error: "
+)
+_HEADLINE = 400  # characters
+
+
+@dataclass(frozen=True)
+class Rule:
+    """One known way to fail. The table explains the fields."""
+
+    name: str
+    pattern: str
+    check: str
+    cause: str
+    advice: str
+    sample: str
+    about: str = ""
+
+
+@dataclass(frozen=True)
+class Match:
+    """A rule, and the groups of its pattern."""
+
+    rule: Rule
+    groups: Mapping[str, str]
+
+
+@cache
+def rules() -> tuple[Rule, ...]:
+    """In the order in which they are tried."""
+    return tuple(Rule(**row) for row in load_yaml(Path(__file__).with_suffix(".yml").read_text(encoding="utf-8")))
+
+
+@lru_cache(maxsize=1024)
+def match(line: str) -> Match | None:
+    """The first rule for a line as its program wrote it."""
+    text = _unescaped(line)
+    for rule in rules():
+        if found := re.search(rule.pattern, text):
+            return Match(rule, {name: value for name, value in found.groupdict().items() if value is not None})
+    return None
+
+
+def last_is(name: str, log: Sequence[str]) -> Match | None:
+    """The match of the last line, if it is by the rule of that name."""
+    found = match(log[-1]) if log else None
+    return found if found is not None and found.rule.name == name else None
+
+
+def cleaned(line: str) -> str:
+    """Only its message."""
+    text = tidy(line).strip()
+    if wrapped := _WRAPPED.match(text):
+        error = wrapped["error"] or wrapped["lines"] or ""
+        is_plain = wrapped["what"] in ("command failed", "Error syncing pod, skipping")
+        text = error if is_plain else f"{wrapped['what']}: {error}"
+    text = _unescaped(_ZAP_ERROR.sub(r"\1", text))
+    return excerpt(" ".join(_NOISE.sub("", text).split()), _HEADLINE)
+
+
+def _unescaped(text: str) -> str:
+    """An error within an error has its quotes escaped once for each level."""
+    return re.sub(r'\\+"', '"', text)

@@ -1,0 +1,29 @@
+"""Puts the reason why a component does not work into the finding that says that it does not."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ...model import Cluster, Node
+from ..engine import Found
+from .failure import failure_of
+
+__all__ = ["with_reason"]
+
+
+def with_reason(found: Found, node: Node, cluster: Cluster, *components: str, only_own: bool = False) -> Found:
+    """The same finding if no reason is known. only_own: also if the reason is not in the component's own configuration."""
+    failures = [
+        each
+        for each in (failure_of(cluster, node, name) for name in components)
+        if each is not None and each.cause and (each.is_own or not only_own)
+    ]
+    if not failures:
+        return found
+    failures.sort(key=lambda each: not each.is_own)
+    return replace(
+        found,
+        summary="; ".join(each.headline for each in failures),
+        evidence=tuple(dict.fromkeys((*(line for each in failures for line in each.evidence), *found.evidence))),
+        settling=found.settling and not failures[0].is_own,
+    )

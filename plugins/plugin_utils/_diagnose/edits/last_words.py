@@ -1,0 +1,145 @@
+"""Of all that a component, systemd and the kubelet have logged, the line that says why it does not work. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ..._inspect.edits.ending import Run
+from ..._inspect.edits.history import ConfigFile
+from ...model import Node
+from .components import Seen
+from .config_lines import places_in
+from .failure_rules import match
+
+__all__ = ["LastWords", "last_words"]
+
+# The forms in which Go, klog, zap, logrus, the two runtimes and systemd announce the end.
+_FATAL = re.compile(
+    r'^(?:F\d{4} |Error: |panic: |fatal error: |containerd: |failed to start daemon|unable to configure )|"command failed"'
+    r'|failed to run Kubelet|"level":"(?:fatal|panic)"|level=fatal| C \| |Failed at step |Refusing\.$'
+    r"|Failed to load environment files"
+)
+_ROUTINE = re.compile(r'^I\d{4} |"level":"info"|level=info')
+# It also logs that it waits before the next attempt, and that it cannot tell the API server.
+_KUBELET_GIVES_UP = re.compile(
+    r"process manifest file|Error syncing pod(?!.*CrashLoopBackOff)|MountVolume|admission denied"
+)
+_AFTER_A_REQUEST = (0, 137, 143)  # exit codes: it obeyed SIGTERM, was killed when it did not, or had no handler
+_STARTING = 60  # seconds in which a process exits if it cannot start
+_OF_A_REBOOT = "Unknown"  # containerd's reason for a container that it no longer finds
+
+
+@dataclass(frozen=True)
+class LastWords:
+    """line and ended are empty if they are unknown."""
+
+    line: str = ""
+    ended: str = ""
+    verb: str = "exits"
+    run: Run | None = None
+    is_of_kubelet: bool = False  # the line is about the pod, and not from it
+    is_current: bool = True  # something still tries to start it, and none of its files has changed since
+
+
+def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFile]) -> LastWords:
+    """Of its last run that has ended; the kubelet's if it has made no container of the present manifest."""
+    if seen.cut_off:
+        return LastWords(seen.cut_off, verb="is cut off")
+    run = _last_run(seen)
+    is_current = not seen.is_stopped and (run is None or not _is_outdated(run, seen, files))
+    has_run = run is not None and is_current and bool(run.words or run.ended)
+    if seen.is_pod and not seen.runs and not has_run and (refusal := _of_kubelet(node, component)):
+        return LastWords(refusal, verb="is not started", is_of_kubelet=True, is_current=not seen.is_stopped)
+    if seen.is_pod and node.kubelet is not None and not node.kubelet.running:
+        is_current = False
+    own = _from_log(seen, is_current)
+    if run is None or (seen.runs and own.line and not _is_recurring(run)):
+        return own
+    is_crash = bool(run.code or run.signal) and run.code not in _AFTER_A_REQUEST and run.reason != _OF_A_REBOOT
+    line = _reason(run.words, has_crashed=is_crash and not run.signal)
+    is_refused = bool(line) and not seen.is_pod and (run.code is None or bool(run.reason))
+    verb = "is not started" if is_refused else "exits" if line else "ends"
+    return LastWords(line, _ended(run, seen), verb, run, is_current=is_current and run.reason != "stopped")
+
+
+def _last_run(seen: Seen) -> Run | None:
+    """The newest that has ended, unless a later one has lasted. Of another runtime's container, only the words are known."""
+    runs = seen.ending.runs
+    if runs and seen.runs and not runs[0].ended and seen.ending.now - runs[0].began > _STARTING:
+        return None
+    return next((each for each in runs if each.ended or (seen.is_pod and each.words and not seen.runs)), None)
+
+
+def _from_log(seen: Seen, is_current: bool) -> LastWords:
+    """Without a run that has ended. What a running process logs only counts if a rule knows it."""
+    if not seen.runs:
+        return LastWords(_reason(seen.log, has_crashed=False) or _known(seen.log[-1:]), is_current=is_current)
+    log = [line for line in seen.log if not _KUBELET_GIVES_UP.search(line)]  # of a pod, not of the kubelet
+    return LastWords(_known(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
+
+
+def _is_recurring(run: Run) -> bool:
+    return bool(run.code) and run.reason != _OF_A_REBOOT and run.code not in _AFTER_A_REQUEST
+
+
+def _known(log: Sequence[str], checks: Sequence[str] = ()) -> str:
+    """The newest line for which there is a rule, with one of these checks."""
+    found = ((line, match(line)) for line in reversed(log))
+    return next((line for line, each in found if each and (not checks or each.rule.check in checks)), "")
+
+
+def _reason(words: Sequence[str], has_crashed: bool) -> str:
+    """The last fatal line. Some programs just log an error, or print a sentence, and exit."""
+    words = _joined([line for line in words if not _ROUTINE.search(line)])
+    line = next((line for line in reversed(words) if _FATAL.search(line)), words[-1] if words and has_crashed else "")
+    if (found := match(line)) and found.rule.name == "waited_in_vain":  # an earlier line says for what
+        return _known(words, ("server",)) or line
+    return line
+
+
+def _joined(words: Sequence[str]) -> list[str]:
+    """klog writes a message of several lines as err=<, and the indented lines after it."""
+    found: list[str] = []
+    for line in words:
+        if found and line[:1].isspace():
+            found[-1] += "" if line.strip() == ">" else f" {line.strip()}"
+        else:
+            found.append(line)
+    return found
+
+
+def _of_kubelet(node: Node, component: str) -> str:
+    errors = node.kubelet.needs.errors if node.kubelet is not None else ()
+    about = re.compile(rf'\b{component}-[^/"]+"|/{component}\.\w+"')
+    return next((line for line in reversed(errors) if about.search(line) and _KUBELET_GIVES_UP.search(line)), "")
+
+
+def _is_outdated(run: Run, seen: Seen, files: Sequence[ConfigFile]) -> bool:
+    """The kubelet stops a container after its manifest has changed, so that file is compared with the start."""
+    if seen.is_pod and 0 < run.ended < seen.since:
+        return True
+    manifests = {file.path for file in files if file.form == "manifest"}
+    volumes = {place.value for file in files for place in places_in(file) if place.key.endswith(".hostPath.path")}
+    return any(
+        (each.is_file or path in volumes) and 0 < (run.began if path in manifests else run.ended) < each.changed
+        for path, each in seen.ending.paths.items()
+    )
+
+
+def _ended(run: Run, seen: Seen) -> str:
+    if run.reason in ("OOMKilled", "oom-kill"):
+        return "killed for lack of memory"
+    if run.reason in ("timeout", "watchdog"):
+        return f"killed by systemd ({run.reason})"
+    if run.signal:
+        return f"killed by the signal {run.signal}"
+    if run.code is None or run.reason == _OF_A_REBOOT:
+        return ""
+    if run.reason == "control":
+        return f"a command of its unit failed, exit code {run.code}"
+    # Once, it may have been a person or a repair.
+    if seen.is_pod and sum(each.code in _AFTER_A_REQUEST for each in seen.ending.runs) > 1:
+        return f"stopped by the kubelet, exit code {run.code}"
+    return f"exit code {run.code}" + (f" ({run.reason})" if run.reason.isupper() else "")

@@ -1,0 +1,94 @@
+"""A mirror pod, or the command of a container, written as the manifest that it was made from. Pure."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..._inspect.edits.mirror_pods import MirrorPod
+from ..._inspect.text.yaml_text import dump_yaml, load_yaml
+from .config_diff import parsed
+from .setting_lines import Line, said_in
+
+__all__ = ["is_unknown_to_mirror", "manifest_of", "with_command"]
+
+# What the API server fills in where a manifest says nothing.
+_DEFAULTS: dict[str, tuple[object, ...]] = {
+    "dnsPolicy": ("ClusterFirst",),
+    "failureThreshold": (3,),
+    "imagePullPolicy": ("IfNotPresent",),
+    "periodSeconds": (10,),
+    "priority": (2000000000, 2000001000),
+    "protocol": ("TCP",),
+    "restartPolicy": ("Always",),
+    "scheme": ("HTTP",),
+    "successThreshold": (1,),
+    "terminationGracePeriodSeconds": (30,),
+    "timeoutSeconds": (1,),
+}
+# Fields of a pod that stored.sh does not read.
+_UNREAD = frozenset(
+    (
+        *("affinity", "appArmorProfile", "automountServiceAccountToken", "creationTimestamp", "dnsConfig", "emptyDir"),
+        *("enableServiceLinks", "envFrom", "grpc", "hostAliases", "httpHeaders", "lifecycle", "preemptionPolicy"),
+        *("schedulerName", "seLinuxOptions", "status", "sysctls", "terminationMessagePath", "terminationMessagePolicy"),
+        *("tolerations", "valueFrom"),
+    )
+)
+_Path = tuple[str, ...]
+
+
+def is_unknown_to_mirror(line: Line) -> bool:
+    """Whether the mirror pod cannot tell if the manifest had this line."""
+    return not _UNREAD.isdisjoint(line.path) or line.value in ("{}", "[]", "null")
+
+
+def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
+    """In the style of the manifest's present text: keys in its order, and only the defaults that it spells out."""
+    stored = load_yaml(pod.text)
+    notes = {k: v for k, v in stored["metadata"]["annotations"].items() if not k.startswith("kubernetes.io/config.")}
+    meta = {**stored["metadata"], "name": component, "annotations": notes, "creationTimestamp": None}
+    written: dict[_Path, set[str]] = {}
+    for line in said_in(text, "manifest"):
+        written.setdefault(tuple(filter(None, line.path)), set()).add(line.value)
+    whole = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": stored["spec"]}
+    return dump_yaml(_like(whole, parsed(text), (), written))
+
+
+def _like(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> Any:
+    """own: the same part of the present manifest, if that is known. None: the manifest need not have said it."""
+    if isinstance(value, list):
+        return [_like(item, _same_item(item, own, n), path, written) or item for n, item in enumerate(value)]
+    if not isinstance(value, dict):
+        if not value:  # protobuf has no way to leave these out
+            return value if str(value).lower() in written.get(path, ()) and value is not None else None
+        is_default = path[-1] == "hostPort" or value in _DEFAULTS.get(path[-1], ())
+        return None if is_default and path not in written else value
+    if value.keys() & {"quantity", "intVal"}:
+        return value.get("quantity") or value.get("strVal") or value["intVal"]
+    present = own if isinstance(own, dict) else {}
+    in_its_order = (key for key in present if key in value)
+    keys = [next(in_its_order) if key in present else key for key in sorted(value)]
+    found = {key: _like(value[key], present.get(key), (*path, key), written) for key in keys}
+    return {key: each for key, each in found.items() if each is not None} or None
+
+
+def _same_item(item: Any, own: Any, number: int) -> Any:
+    items = own if isinstance(own, list) else []
+    named = [
+        each
+        for each in items
+        if isinstance(each, dict) and isinstance(item, dict) and each.get("name") == item.get("name")
+    ]
+    return next(iter(named or items[number : number + 1]), None)
+
+
+def with_command(text: str, command: tuple[str, ...]) -> str:
+    """The manifest with these flags in place of its own; empty if they are not one list of flags in it."""
+    flags = [line for line in said_in(text, "manifest") if line.flag]
+    if not command[1:] or not all(word.startswith("--") for word in command[1:]) or len({f.path for f in flags}) != 1:
+        return ""
+    numbers = {line.number for line in flags}
+    rows = [row for number, row in enumerate(text.split("\n"), 1) if number not in numbers]
+    words = dump_yaml(list(command[1:])).splitlines()
+    rows[flags[0].number - 1 : flags[0].number - 1] = [flags[0].lead + word.removeprefix("- ") for word in words]
+    return "\n".join(rows)

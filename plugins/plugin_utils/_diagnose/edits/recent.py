@@ -1,0 +1,29 @@
+"""Which files of a component changed shortly before it broke. Pure."""
+
+from __future__ import annotations
+
+from ..._inspect.edits.history import History
+
+__all__ = ["DAY", "is_recent", "last_good_start", "recent_files"]
+
+DAY = 86400
+_MONTH = 30 * DAY
+_SETUP = 30  # seconds after the kubelet's first start in which an installer still writes files
+
+
+def last_good_start(history: History, component: str) -> int:
+    """When it last started and then worked; 0: unknown."""
+    pods = history.stored.pods.get(component, ()) if history.stored else ()
+    return max((pod.ready for pod in pods), default=history.runs.get(component, (0, 0))[0])
+
+
+def is_recent(history: History, component: str, at: int) -> bool:
+    """Within a day, or at any time since its last good start: most files only take effect at the next one."""
+    since = last_good_start(history, component) or history.now - _MONTH
+    return at > history.set_up + _SETUP and at >= min(since, history.now - DAY)
+
+
+def recent_files(history: History, component: str) -> tuple[str, ...]:
+    """Paths of those that are there."""
+    files = history.files.get(component, ())
+    return tuple(f.path for f in files if f.state != "missing" and is_recent(history, component, f.changed))

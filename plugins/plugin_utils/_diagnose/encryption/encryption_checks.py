@@ -1,0 +1,233 @@
+"""Checks of encryption at rest: what each master's apiserver is configured to read, compared with the records in etcd."""
+
+from __future__ import annotations
+
+from ..._inspect.encryption.encryption import EncryptionProof
+from ...model import Cluster, Node
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..file_problems import FILE_PROBLEMS
+from .encryption import JITTER, encryption_of, holders, meaning, rules_at, truth, unfinished, unknown
+
+__all__: list[str] = []
+
+_SHOWN = 10
+
+
+@check("apiserver.encryption_config_missing", on="masters", needs=("apiserver",))
+def missing(node: Node, cluster: Cluster) -> Verdict:
+    """The file that `--encryption-provider-config` names is missing.
+
+    Repair: `encryption_config_sync`.
+    """
+    facts = encryption_of(node)
+    if facts is None:
+        return NotApplicable("its API server does not encrypt data")
+    if facts.file is None:
+        return CouldNotTell(f"no hostPath in the manifest contains {facts.path}")
+    if facts.file.state not in ("missing", "dangling"):
+        return Ok()
+    summary = f"{facts.file.path} {FILE_PROBLEMS[facts.file.state]}: kube-apiserver cannot start without it"
+    return Found("critical", summary, (f"--encryption-provider-config={facts.path}",))
+
+
+@check("apiserver.encryption_config_invalid", on="masters", needs=("apiserver",))
+def invalid(node: Node, cluster: Cluster) -> Verdict | list[Verdict]:
+    """kube-apiserver does not accept the encryption configuration; the reason names the line. Also reported: two keys with the
+    same name, and a resource that does not occur in etcd.
+
+    Repair: `encryption_config_sync`.
+    """
+    facts = encryption_of(node)
+    if facts is None or facts.file is None:
+        return NotApplicable("there is no encryption configuration")
+    if facts.file.state in ("missing", "dangling"):
+        return NotApplicable("the encryption configuration is missing")
+    if facts.withheld and not rules_at(node, cluster):
+        return CouldNotTell(facts.withheld)
+    why = facts.problem or ("" if facts.file.state == "ok" else f"it is {facts.file.state}")
+    if not why:
+        return [_two_of_one_name(node, cluster), _nothing_of(node, cluster)]
+    summary = f"kube-apiserver does not accept {facts.file.path}: {why}"
+    evidence = f"{facts.file.size} bytes, mode {facts.file.mode}"
+    return Found("critical", summary, (evidence,))
+
+
+def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
+    """A misspelt resource is silently ignored by an API server, and its objects are stored in plain text."""
+    proof = cluster.encryption
+    if proof is None or proof.why:
+        return Ok()
+    named = [name for rule in rules_at(node, cluster) for name in rule.resources if "*" not in name]
+    none = [name for name in named if name not in proof.seen]
+    if not none:
+        return Ok()
+    summary = f"{', '.join(none)} should be encrypted, but etcd contains none: check the name of the resource and its API group"
+    return Found("info", summary, (f"etcd on {proof.read_at} was searched for {', '.join(none)}",))
+
+
+def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
+    """An API server accepts that and tries both, but a record only has its key's name. Our own rewrite causes this."""
+    facts, proof = encryption_of(node), cluster.encryption
+    if (
+        facts is None
+        or facts.file is None
+        or any(c.union and c.host == node.name for c in (proof.candidates if proof else ()))
+    ):
+        return Ok()
+    for rule in rules_at(node, cluster):
+        names = [f"{p.kind} key {k.name}" for p in rule.providers for k in p.keys]
+        twice = sorted({name for name in names if names.count(name) > 1})
+        if twice:
+            summary = f"{facts.file.path} has two keys with the same name, and records in etcd refer to keys by name: {', '.join(twice)}"
+            return Found("warning", summary, (f"{' '.join(rule.resources)}: {', '.join(names)}",))
+    return Ok()
+
+
+@check("apiserver.encryption_config_exposed", on="masters", needs=("apiserver",))
+def exposed(node: Node, cluster: Cluster) -> Verdict:
+    """Users other than root can read the file with the encryption keys.
+
+    Repair: reported only.
+    """
+    facts = encryption_of(node)
+    if facts is None or facts.file is None or not facts.file.mode:
+        return NotApplicable("there is no encryption configuration")
+    if not int(facts.file.mode, 8) & 0o077 and facts.file.owner.split(":")[0] == "root":
+        return Ok()
+    access = f"mode {facts.file.mode}, owner {facts.file.owner}"
+    return Found(
+        "warning", f"{facts.file.path} contains encryption keys, and users other than root can read it: {access}"
+    )
+
+
+@check("apiserver.encryption_key_differs", on="masters", needs=("apiserver",))
+def differs(node: Node, cluster: Cluster) -> Verdict:
+    """The encryption configuration of a control plane node is not the one that decrypts the records in etcd. Every known key is
+    tried on them. Configurations are compared by content, keys by fingerprint.
+
+    Repair: `encryption_config_sync`; refused unless at least three records prove a single configuration.
+    """
+    configured = {m.name: encryption_of(m) for m in cluster.masters if m.apiserver is not None and m.apiserver.present}
+    if all(f is None for f in configured.values()):
+        return NotApplicable("no API server encrypts data")
+    if unfinished(cluster.encryption):
+        return NotApplicable("it differs because of an unfinished rewrite of the records")
+    readable = {n: rules for n, f in configured.items() if (rules := rules_at(cluster.node(n), cluster)) or f is None}
+    if node.name not in readable:
+        return NotApplicable("its configuration could not be read")
+    groups: dict[tuple[str, ...], list[str]] = {}
+    for name, rules in readable.items():
+        groups.setdefault(meaning(rules), []).append(name)
+    own, found = meaning(readable[node.name]), truth(cluster)
+    evidence = tuple(f"{', '.join(names)}: {'; '.join(lines) or 'no encryption'}" for lines, names in groups.items())
+    if found.candidate is not None:
+        if own == meaning(found.candidate.rules):
+            return Ok()
+        where = f"{found.candidate.path} of {found.candidate.host}"
+        summary = f"the encryption configuration of {node.name} does not decrypt the records in etcd; {where} does"
+        return Found("critical", summary, (*evidence, *_counted(cluster.encryption)))
+    most = max(groups, key=lambda g: len(groups[g]))
+    if own == most:
+        return Ok() if cluster.encryption is not None and not cluster.encryption.why else CouldNotTell(found.why)
+    summary = f"the encryption configuration of {node.name} differs from that of {', '.join(groups[most])}"
+    if found.mixed:
+        return Found("critical", summary, evidence)
+    return Found("critical", f"{summary}; {found.why}", evidence)
+
+
+@check(
+    "apiserver.encryption_config_not_loaded",
+    on="masters",
+    needs=("apiserver",),
+    explained_by=("apiserver.encryption_key_differs",),
+)
+def not_loaded(node: Node, cluster: Cluster) -> Verdict:
+    """The encryption configuration was modified after kube-apiserver started, and kube-apiserver does not reload it
+    automatically. The content may be the same.
+
+    Repair: `encryption_config_sync`; with consent if the file is proven to be the right one.
+    """
+    facts = encryption_of(node)
+    if facts is None or facts.file is None or facts.file.state != "ok" or facts.problem or not _api_started(node):
+        return NotApplicable("no running API server has loaded an encryption configuration")
+    if unfinished(cluster.encryption):
+        return NotApplicable("the unfinished rewrite of the records restarts it")
+    if facts.reloads or facts.file.mtime <= _api_started(node) + JITTER:
+        return Ok()
+    late = facts.file.mtime - _api_started(node)
+    return Found(
+        "warning",
+        f"kube-apiserver on {node.name} has not loaded {facts.file.path} since it was last modified",
+        (f"modified {late} s after the process started; it is unknown whether the content changed",),
+    )
+
+
+def _api_started(node: Node) -> int:
+    return node.apiserver.started if node.apiserver is not None else 0
+
+
+def _first(cluster: Cluster) -> Node | None:
+    return next((m for m in cluster.masters if m.reachable and m.apiserver is not None), None)
+
+
+@check(
+    "apiserver.encryption_mixed_keys",
+    on="masters",
+    needs=("apiserver",),
+    reported_by=_first,
+    explained_by=("apiserver.encryption_key_differs@master",),
+)
+def mixed(node: Node, cluster: Cluster) -> Verdict:
+    """Records in etcd were encrypted with several keys, and no configuration contains all of them.
+
+    Repair: `encryption_rewrite`, with consent.
+    """
+    proof = cluster.encryption
+    if proof is None:
+        return NotApplicable("nothing is encrypted, or the records in etcd were not read")
+    if proof.why:
+        return CouldNotTell(f"the records in etcd could not be read: {proof.why}")
+    found = truth(cluster)
+    if not found.mixed:
+        return Ok()
+    return Found("critical", found.why, _counted(proof))
+
+
+@check("apiserver.encryption_records_unreadable", on="masters", needs=("apiserver",), reported_by=_first)
+def unreadable(node: Node, cluster: Cluster) -> Verdict:
+    """No key on any control plane node decrypts some records in etcd. They are listed by name and never changed.
+
+    Repair: reported only.
+    """
+    proof = cluster.encryption
+    if proof is None:
+        return NotApplicable("nothing is encrypted, or the records in etcd were not read")
+    if proof.why:
+        return CouldNotTell(f"the records in etcd could not be read: {proof.why}")
+    bad = proof.closed_count + proof.unparsable_count
+    if not bad:
+        return Ok()
+    unread = unknown(proof)
+    if unread and proof.closed_count:
+        return CouldNotTell(
+            f"none of the keys that were read decrypts {proof.closed_count} records, and not all keys were read: {unread}"
+        )
+    named = [*proof.closed, *(f"{name} (unknown format, or cut off)" for name in proof.unparsable)][:_SHOWN]
+    more = (f"and {bad - len(named)} more",) if bad > len(named) else ()
+    summary = (
+        f"{bad} records in etcd cannot be decrypted with any key on any control plane node; if a backup contains an older "
+        "encryption configuration, copy it next to the current one and run the diagnosis again"
+    )
+    return Found("critical", summary, (*named, *more))
+
+
+def _counted(proof: EncryptionProof | None) -> tuple[str, ...]:
+    """How many records each key decrypts, and where it is known."""
+    if proof is None:
+        return ()
+    lines = [
+        f"{o.provider} {o.key_name} (sha256 {o.fingerprint[:12]}) decrypts {o.count} records of {o.resource}; found in "
+        f"{', '.join(holders(proof, o.fingerprint))}"
+        for o in proof.opened
+    ]
+    return (*lines, *(f"kms {line}, not checked" for line in proof.kms))

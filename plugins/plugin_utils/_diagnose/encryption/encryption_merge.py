@@ -1,0 +1,162 @@
+"""Merges the encryption configurations of masters that wrote with different keys: one with all keys, one with the final key. Pure.
+
+These documents contain keys: they are only kept in the memory of one worker process, and never printed.
+"""
+
+from __future__ import annotations
+
+import base64
+import copy
+import hashlib
+import os
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from typing import Any
+
+from ..._inspect.encryption.encryption import Candidate, KeyRecords
+from ..._inspect.text.yaml_text import dump_yaml
+from .encryption_records import Record, fits_by_padding, opener, opens, read
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography.hazmat.primitives.ciphers import Cipher
+    from cryptography.hazmat.primitives.ciphers.algorithms import AES
+    from cryptography.hazmat.primitives.ciphers.modes import CBC
+    from cryptography.hazmat.primitives.padding import PKCS7
+
+__all__ = ["MARK", "RecordIndex", "WriteKey", "base_of", "final_config", "keeper", "rewritten", "transition_config"]
+
+# The first line of the configuration with the keys of all masters that is used while records are rewritten.
+MARK = b"# kuberevive: keys of all masters, until every record is rewritten under the first one"
+
+WriteKey = tuple[str, str, str]  # provider, name and fingerprint of the key that encrypts new records
+
+
+class RecordIndex:
+    """Which key decrypts which record: names, and the full records whose padding is valid with another key, too."""
+
+    def __init__(self, keys: Mapping[tuple[str, str], bytes]) -> None:
+        """keys: (provider, fingerprint) -> key."""
+        self._keys = keys
+        self._names: dict[tuple[str, str, str, str], list[str]] = {}  # (resource, provider, key's name, fingerprint)
+        self._passing: list[tuple[Record, str, tuple[str, ...]]] = []  # record, its key's fingerprint, the others'
+
+    def add(self, resource: str, records: Iterable[Record]) -> None:
+        """Add these records, except those that no key decrypts. Raises ValueError if the end of an aescbc record was not read."""
+        for record in records:
+            try:
+                own = opener(record, self._keys)
+            except ValueError:  # truncated: it is not changed, and reported as unreadable
+                continue
+            if not own:
+                continue
+            self._names.setdefault((resource, record.provider, record.key_name, own), []).append(record.name)
+            others = self._passed_by(record, own)
+            if others:
+                self._passing.append((record, own, others))
+
+    def _passed_by(self, record: Record, own: str) -> tuple[str, ...]:
+        if record.provider != "aescbc":  # the others have a MAC
+            return ()
+        rivals = [(f, key) for (kind, f), key in self._keys.items() if kind == "aescbc" and f != own]
+        return tuple(f for f, key in rivals if fits_by_padding(record, key))
+
+    @property
+    def opened(self) -> tuple[KeyRecords, ...]:
+        """How many records of each resource each key decrypts."""
+        return tuple(KeyRecords(*mark, len(names)) for mark, names in self._names.items())
+
+    def not_under(self, keep: WriteKey) -> list[tuple[str, str]]:
+        """(resource, name in etcd) of all records that are encrypted with another key."""
+        return [(mark[0], name) for mark, names in self._names.items() if mark[1:] != keep for name in names]
+
+    def accidents(self, keep: WriteKey) -> list[tuple[Record, str]]:
+        """Records under another key, with its fingerprint, that an API server with all keys would decrypt with a wrong one."""
+        if keep[0] != "aescbc":
+            return []
+        tried = {keep, *(mark[1:] for mark in self._names)}
+        return [
+            (record, own)
+            for record, own, others in self._passing
+            if (record.provider, record.key_name, own) != keep
+            and any((record.provider, record.key_name, other) in tried for other in others)
+        ]
+
+
+def base_of(candidates: Iterable[Candidate], opened: Iterable[KeyRecords]) -> Candidate | None:
+    """The configuration whose first key is kept: that of an interrupted run, else the one whose first key decrypts most records."""
+    current = [c for c in candidates if c.current and c.rules and keeper(c)]
+    unions = [c for c in current if c.union]
+    if unions:
+        return unions[0]
+    counts: dict[WriteKey | None, int] = {}
+    for each in opened:
+        mark = (each.provider, each.key_name, each.fingerprint)
+        counts[mark] = counts.get(mark, 0) + each.count
+    return max(current, key=lambda c: counts.get(keeper(c), 0), default=None)
+
+
+def keeper(candidate: Candidate) -> WriteKey | None:
+    """The key that encrypts new records; None: they are not encrypted, or encrypted by a KMS plugin."""
+    first = candidate.rules[0].providers[0]
+    return (first.kind, first.keys[0].name, first.keys[0].fingerprint) if first.keys else None
+
+
+def transition_config(
+    base: Mapping[str, Any], opened: Iterable[KeyRecords], keys: Mapping[tuple[str, str], bytes]
+) -> bytes:
+    """The base with all other keys that decrypt records, directly after the provider that encrypts new ones."""
+    document = copy.deepcopy(dict(base))
+    for rule in document["resources"]:
+        behind = 1
+        for each in opened:
+            if _has(rule, each) or not ("*" in each.resource or each.resource in rule["resources"]):
+                continue
+            secret = base64.b64encode(keys[each.provider, each.fingerprint]).decode()
+            rule["providers"].insert(behind, {each.provider: {"keys": [{"name": each.key_name, "secret": secret}]}})
+            behind += 1
+    return MARK + b"\n" + dump_yaml(document).encode()
+
+
+def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
+    """The base with only the final key."""
+    document = copy.deepcopy(dict(base))
+    for rule in document["resources"]:
+        kept = []
+        for provider in rule["providers"]:
+            ((kind, content),) = provider.items()
+            if "keys" in (content or {}):
+                content["keys"] = [k for k in content["keys"] if (kind, k["name"], _print(k["secret"])) == keep]
+                if not content["keys"]:
+                    continue
+            kept.append({kind: content})
+        rule["providers"] = kept
+    return dump_yaml(document).encode()
+
+
+def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) -> bytes:
+    """A complete aescbc record, re-encrypted with the other key. Raises ValueError if the first key does not decrypt it."""
+    record = read(name, value)
+    if record.provider != "aescbc" or not opens(record, key):
+        raise ValueError(f"{name} changed after it was read")
+    vector, body = record.body[:16], record.body[16:]
+    padded = Cipher(AES(key), CBC(vector)).decryptor().update(body)
+    unpadder = PKCS7(128).unpadder()
+    plain = unpadder.update(padded) + unpadder.finalize()
+    vector = os.urandom(16)
+    padder = PKCS7(128).padder()
+    again = Cipher(AES(keep), CBC(vector)).encryptor().update(padder.update(plain) + padder.finalize())
+    return b"k8s:enc:aescbc:v1:%s:" % keep_name.encode() + vector + again
+
+
+def _has(rule: Mapping[str, Any], opened: KeyRecords) -> bool:
+    return any(
+        key["name"] == opened.key_name and _print(key["secret"]) == opened.fingerprint
+        for provider in rule["providers"]
+        for kind, content in provider.items()
+        if kind == opened.provider
+        for key in (content or {}).get("keys") or []
+    )
+
+
+def _print(secret: str) -> str:
+    return hashlib.sha256(base64.b64decode(secret)).hexdigest()

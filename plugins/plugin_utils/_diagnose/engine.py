@@ -1,0 +1,288 @@
+"""The engine of checks: every check runs for every node it concerns, alone, and no crash hides another check."""
+
+from __future__ import annotations
+
+import importlib
+import re
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+
+from .._inspect.distributions import foreign
+from ..model import LAYERS, Cluster, Finding, Node, Outcome, Severity, once
+from .causes import link
+from .edits.changed import with_changes
+from .node_gates import is_gone
+from .nodes.gone_hosts import joining
+from .runbooks import refs_of
+from .unanswered import explained
+
+__all__ = [
+    "CHECKS",
+    "CouldNotTell",
+    "Found",
+    "NotApplicable",
+    "Ok",
+    "Verdict",
+    "causes",
+    "check",
+    "judge",
+    "layers_of",
+    "load",
+]
+
+
+@dataclass(frozen=True)
+class Ok:
+    """Checked, and nothing is wrong."""
+
+
+@dataclass(frozen=True)
+class NotApplicable:
+    """This node has no such thing."""
+
+    why: str = ""
+
+
+@dataclass(frozen=True)
+class CouldNotTell:
+    """The facts are inconclusive; never treat this as ok."""
+
+    why: str
+    vital: str = ""  # as of Check, for one that is only vital in this situation
+
+
+@dataclass(frozen=True)
+class _NotRun(CouldNotTell):
+    """The check lacked its facts, or failed: no finding about the cluster explains that."""
+
+
+@dataclass(frozen=True)
+class Found:
+    """Something is wrong. See model.Finding for the fields; _repair chooses the repair."""
+
+    severity: Severity
+    summary: str
+    evidence: tuple[str, ...] = ()
+    settling: bool = False
+    code: str = ""  # only if one check tells several codes apart
+    # "<code>@<host>", only if the check itself knows better than the table of causes; its own: none of them is its cause.
+    cause: str = ""
+    about: str = ""
+
+
+Verdict = Ok | NotApplicable | CouldNotTell | Found
+CheckFunction = Callable[[Node, Cluster], "Verdict | Iterable[Verdict]"]
+
+
+@dataclass(frozen=True)
+class Check:
+    """A check with what it needs."""
+
+    code: str
+    function: CheckFunction
+    on: str  # see _concerned
+    needs: tuple[str, ...] = field(default_factory=tuple)  # layers of the node that must have been read
+    of: str = ""  # its layer, if its code does not start with one
+    # Why the cluster cannot be called healthy while this is not answered; empty: the cluster serves whatever the answer is.
+    vital: str = ""
+    covered_by: str = ""  # code of another vital check whose ok of the same node answers this one as well
+    # For cluster-wide checks: the one node that reports. If it returns None, every node does.
+    reported_by: Callable[[Cluster], Node | None] | None = None
+    unseen: bool = False  # needs only other nodes' facts, so it also runs for hosts outside --limit
+    explained_by: tuple[str, ...] = ()  # what can be the cause of its finding (see causes.py)
+    also: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # other codes that it reports -> their causes
+
+    @property
+    def layer(self) -> str:
+        """The layer it belongs to: the first word of its code."""
+        return self.of or self.code.partition(".")[0]
+
+
+# The files <subject>/<name>_checks.py. Within a layer, findings are reported in this order.
+_ORDER = """
+    addons.addons network.addresses apiserver.apiserver pods.canary runtime.cgroup_driver network.connections
+    controllers.controllers controllers.controllers_restarting encryption.encryption network.endpoint etcd.etcd
+    etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential
+    kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
+    pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
+    nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks
+"""
+_MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
+CHECKS: list[Check] = []
+# The wording of every check and parser; prefixed with the host if that is not the one being checked.
+_TOOL = re.compile(r"(?:([\w.-]+): )?there is no ([a-z0-9]+) on (?:the|this) node")
+
+
+def check(
+    code: str,
+    *,
+    on: str = "all",
+    needs: Iterable[str],
+    layer: str = "",
+    vital: str = "",
+    covered_by: str = "",
+    reported_by: Callable[[Cluster], Node | None] | None = None,
+    unseen: bool = False,
+    explained_by: tuple[str, ...] = (),
+    also: Mapping[str, tuple[str, ...]] | None = None,
+) -> Callable[[CheckFunction], CheckFunction]:
+    """Register a check. needs: layers that must be known of the node, else the answer is "could not tell".
+
+    The rest: see Check.
+    """
+
+    def register(function: CheckFunction) -> CheckFunction:
+        how = (on, tuple(needs), layer, vital, covered_by, reported_by, unseen, explained_by, also or {})
+        CHECKS.append(Check(code, function, *how))
+        return function
+
+    return register
+
+
+def load() -> None:
+    """Import every file of checks (idempotent)."""
+    for module in _MODULES:
+        importlib.import_module(module)
+
+
+def causes() -> dict[str, tuple[str, ...]]:
+    """Code of each finding -> what can be its cause, the nearest first."""
+    load()
+    return {code: by for each in CHECKS for code, by in ((each.code, each.explained_by), *each.also.items())}
+
+
+def layers_of() -> dict[str, str]:
+    """Code of each finding -> the layer of its check."""
+    load()
+    return {code: each.layer for each in CHECKS for code in (each.code, *each.also)}
+
+
+def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
+    """Every finding, root cause first, and every check's outcome for every node."""
+    load()
+    wanted = set(layers)
+    findings: list[Finding] = []
+    outcomes: list[Outcome] = []
+    names = {node.name for node in cluster.hosts}
+    for node in cluster.hosts:
+        if not node.reachable:
+            findings.append(_unreachable(node, cluster))
+        elif node.distribution:
+            findings.append(_foreign(node))
+    for each in sorted((c for c in CHECKS if c.layer in wanted), key=_rank):
+        for node in _concerned(cluster, each.on, each.unseen):
+            for verdict in _run(each, node, cluster):
+                outcomes.append(_outcome(each, node, verdict, names))
+                if isinstance(verdict, Found):
+                    findings.append(_finding(each, node, verdict))
+    linked = with_changes(link(tuple(findings), cluster, causes()), cluster)
+    return linked, explained(_uncovered(outcomes), findings, cluster, layers_of())
+
+
+def _rank(each: Check) -> tuple[int, int]:
+    """Sort checks by their layer, and then by the place of their file in _ORDER."""
+    module = each.function.__module__
+    return LAYERS.index(each.layer), _MODULES.index(module) if module in _MODULES else len(_MODULES)
+
+
+def _uncovered(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
+    """The outcomes; one that another check covers is no longer vital."""
+    cover = {each.code: each.covered_by for each in CHECKS}
+    covering = set(cover.values())
+    ok = {(o.code, o.host) for o in outcomes if o.state == "ok" and o.code in covering}
+    return tuple(replace(o, vital="") if o.vital and (cover[o.code], o.host) in ok else o for o in outcomes)
+
+
+@once
+def _concerned(cluster: Cluster, on: str, unseen: bool) -> tuple[Node, ...]:
+    """The machines that such a check is for."""
+    members = tuple(n for n in cluster.etcd_only if cluster.is_etcd_host(n))
+    nodes = {
+        "all": (*cluster.nodes, *(n for n in cluster.unseen if unseen and not n.is_etcd_only)),  # nodes of Kubernetes
+        "masters": cluster.masters,
+        "workers": cluster.workers,
+        "control_plane": cluster.control_plane,
+        "kubelets": (*cluster.nodes, *(n for n in members if "kubelet" in n.runs)),
+        "machines": (*cluster.nodes, *members),
+        "hosts": cluster.hosts,  # also those that turn out to belong to something else
+    }[on]
+    return tuple(node for node in nodes if node.reachable and not node.distribution)
+
+
+def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    for layer in each.needs:
+        if getattr(node, layer) is None or node.sections.get(layer, "ok") != "ok":
+            yield _NotRun(f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}")
+            return
+    try:
+        reporter = each.reported_by(cluster) if each.reported_by is not None else None
+        if reporter is not None and reporter.name != node.name:
+            yield NotApplicable("reported by another control plane node")
+            return
+        verdicts = each.function(node, cluster)
+        if isinstance(verdicts, Ok | NotApplicable | CouldNotTell | Found):
+            yield verdicts
+        else:
+            yield from list(verdicts)
+    except Exception as error:  # one check's mistake must not hide the other checks
+        yield _NotRun(f"the check itself failed: {type(error).__name__}: {error}")
+
+
+def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outcome:
+    if isinstance(verdict, Found):
+        return Outcome(verdict.code or each.code, node.name, "found")
+    if isinstance(verdict, CouldNotTell):
+        tools = _TOOL.findall(verdict.why)
+        lacks = " and ".join(dict.fromkeys(tool for __, tool in tools))
+        on = tuple(dict.fromkeys(host if host in names else node.name for host, __ in tools))
+        vital, has_run = verdict.vital or each.vital, not isinstance(verdict, _NotRun)
+        return Outcome(each.code, node.name, "could_not_tell", verdict.why, vital, lacks, on, has_run=has_run)
+    if isinstance(verdict, NotApplicable):
+        return Outcome(each.code, node.name, "not_applicable", verdict.why)
+    return Outcome(each.code, node.name, "ok")
+
+
+def _finding(each: Check, node: Node, found: Found) -> Finding:
+    return Finding(
+        code=found.code or each.code,
+        host=node.name,
+        severity=found.severity,
+        summary=found.summary,
+        evidence=found.evidence,
+        cause=found.cause,
+        refs=refs_of(found.code or each.code, each.layer),
+        settling=found.settling,
+        about=found.about,
+    )
+
+
+def _unreachable(node: Node, cluster: Cluster) -> Finding:
+    """The host cannot be reached over SSH, the login has no root rights, it is not a Kubernetes node, or its answer is unusable.
+    The evidence gives the reason.
+
+    Repair: the other nodes are repaired as far as the etcd quorum allows. A machine without a kubelet gets `node_rebuild`, with consent.
+    """
+    more = joining(cluster) if is_gone(node, cluster) else (_GONE.format(node=node),)
+    return Finding(
+        code="host.unreachable",
+        host=node.name,
+        severity="critical",
+        summary=f"{node.name} {_BARE if node.is_bare else _UNREACHABLE}",
+        evidence=(node.why, *(more if node in cluster.control_plane and not node.is_bare else ())),
+        refs=refs_of("host.unreachable", "host"),
+    )
+
+
+_UNREACHABLE = "is unreachable over SSH: its state is unknown, and it will not be changed"
+_BARE = "has nothing of Kubernetes: it was installed again, or is another machine"
+_GONE = "if its machine will never come back, allow host.gone={node.name}: its etcd member is removed"
+
+
+def _foreign(node: Node) -> Finding:
+    """The node belongs to another distribution: k3s, RKE2, MicroK8s, Canonical Kubernetes, k0s, kind, Talos, OpenShift, EKS, GKE
+    or AKS.
+
+    Repair: reported only, with the tools of that distribution; no node is changed.
+    """
+    code = "host.distribution"
+    return Finding(code, node.name, "critical", foreign(node.distribution), refs=refs_of(code, "host"))

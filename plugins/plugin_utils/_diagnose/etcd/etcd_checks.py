@@ -1,0 +1,408 @@
+"""Checks of layer etcd: members judged by their data on disk first, by their responses second."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timezone
+
+from ..._inspect.etcd.etcd import EtcdFacts
+from ...model import Cluster, Node, facts_of
+from ..backoff import etcd_overdue
+from ..causes import NO_STATIC_PODS
+from ..edits.failures import with_reason
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..file_problems import FILE_PROBLEMS
+from ..pods.pod_needs import kubelet_says
+from . import etcd_membership as view
+from .etcd_log import is_denied, obstacle
+from .etcd_servers import asks_others_too
+from .rolled_back import older_than_others
+
+__all__: list[str] = []
+
+_REPLACE = "etcd_member_replace"
+_ENOUGH = 5000  # fsyncs; the boot of a node makes many slow ones
+_HARMFUL = 0.01  # of them
+_MANY = 10  # changes of leader; a reboot or an upgrade of all members makes a few
+
+
+def _was_kubeadms(node: Node) -> bool:
+    """Whether kubeadm has made certificates for a local etcd, and an API server that is down names no other."""
+    api = node.apiserver
+    is_local = (
+        api is not None and not api.serves and set(api.etcd_servers) <= {"https://127.0.0.1:2379", "https://[::1]:2379"}
+    )
+    return is_local and node.pki is not None and (cert := node.pki.cert("etcd-peer")) is not None and cert.state == "ok"
+
+
+@check("etcd.manifest_broken", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
+def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
+    """The static pod manifest of etcd is missing, empty or not a Pod.
+
+    Repair: `manifest_restore`: recreates it from another control plane node, from a backup or with kubeadm; never
+    without the data of the member.
+    """
+    facts = facts_of(node, EtcdFacts)
+    if facts.unit:
+        return NotApplicable(f"etcd is not a static pod on this node, but the unit {facts.unit}")
+    if facts.manifest is None:
+        others = [n.name for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.here]
+        if not others and not _was_kubeadms(node):
+            return NotApplicable("etcd does not run on this node")
+        if why := view.has_no_member(node, cluster):
+            return NotApplicable(f"etcd does not run on this node: {why}")
+        if node.apiserver is None:
+            return CouldNotTell("there is no etcd manifest, and the etcd servers of kube-apiserver could not be read")
+        summary = f"{node.name} has no etcd manifest in {facts.manifests_dir or 'its manifests directory'}"
+        return Found("critical", summary, (f"control plane nodes that have one: {', '.join(others) or 'none'}",))
+    path = facts.manifest.path
+    if not facts.manifest.usable:
+        problem = FILE_PROBLEMS.get(facts.manifest.state, f"is {facts.manifest.state}")
+        return Found(
+            "critical", f"{path} {problem}, so etcd cannot be started", (f"{path}: {facts.manifest.size} bytes",)
+        )
+    if not facts.parses:
+        found = Found("critical", f"{path} is not a valid Pod, so etcd cannot be started", (path,))
+        return with_reason(found, node, cluster, "etcd", only_own=True)
+    missing = [
+        flag for flag, value in (("--name", facts.name), ("--initial-cluster", facts.initial_cluster)) if not value
+    ]
+    if missing:
+        return Found("warning", f"{path} lacks {' and '.join(missing)}", (path,))
+    return Ok()
+
+
+@check("etcd.unit_damaged", on="control_plane", needs=("etcd",))
+def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
+    """The file with the settings of an etcd that runs as a unit is empty, such as `/etc/etcd.env`.
+
+    Repair: `unit_restore`, if the run has a backup. The files of other members have their own names and certificates.
+    """
+    facts = facts_of(node, EtcdFacts)
+    if not facts.unit:
+        return NotApplicable("etcd does not run as a unit on this node")
+    if facts.parses or not facts.empty_files:
+        return Ok()
+    summary = f"{' and '.join(facts.empty_files)} is empty, so etcd does not know its name, its data and its peers"
+    return Found("critical", summary, (f"restore it from a backup, then restart {facts.unit}.service",))
+
+
+@check(
+    "etcd.member_data_lost",
+    on="control_plane",
+    needs=("etcd",),
+    vital="it is unknown whether the etcd data on this node is usable",
+    explained_by=("kubelet.node_reset", "host.mount_missing@mount", "etcd.data_corrupt@any"),
+    also={"etcd.data_dir_empty": ("kubelet.node_reset", "host.mount_missing@mount"), "etcd.member_removed": ()},
+)
+def member_data(node: Node, cluster: Cluster) -> Verdict:
+    """The data directory of an etcd member is empty or unusable, or was rolled back: its disk was restored from a snapshot or backup.
+    Also if that happened to the other members, so that this one has changes that the quorum lacks.
+
+    Repair: `etcd_member_replace`: verifies the quorum, then removes the member and adds it again; with consent if it
+    may have changes that the others lack.
+
+    `etcd.data_dir_empty`: The same on the first control plane node, whose manifest would start a new, empty cluster.
+
+    Repair: `etcd_member_replace`; it never starts as a new cluster.
+
+    `etcd.member_removed`: The member was removed from the etcd cluster.
+
+    Repair: `etcd_member_replace`.
+    """
+    facts = facts_of(node, EtcdFacts)
+    seen = view.condition(node, cluster)
+    if seen.state == "none":
+        return NotApplicable("etcd does not run on this node")
+    if seen.state == "unknown":
+        return CouldNotTell("; ".join(seen.evidence))
+    if seen.state == "good":
+        return Ok()
+    first = view.is_first(facts)
+    if seen.state == "rogue":
+        return _found(
+            "etcd.data_dir_empty",
+            f"etcd on {node.name} started as a new, empty cluster next to the real one",
+            seen,
+            first,
+        )
+    if seen.state == "removed":
+        return _found(
+            "etcd.member_removed", f"the etcd member of {node.name} was removed from the cluster", seen, first
+        )
+    if seen.has_more:
+        text = f"the etcd quorum was rolled back: {node.name} has changes that the other members lack"
+        keep = f"to continue with its data instead, copy {facts.data_dir}/member/snap/db to another place, and use restore-etcd.yml"
+        return _found("etcd.member_data_lost", text, replace(seen, evidence=(*seen.evidence, keep)), first)
+    if seen.state == "unusable" and seen.is_rolled_back:
+        text = f"the etcd data of {node.name} was rolled back: it lacks changes that this member had stored"
+        also = older_than_others(node, cluster)
+        return _found("etcd.member_data_lost", text, replace(seen, evidence=(*seen.evidence, *also)), first)
+    if seen.state == "unusable":
+        return _found("etcd.member_data_lost", f"the etcd data of {node.name} is unusable", seen, first)
+    if first:
+        source = "unit" if facts.unit else "manifest"
+        text = f"the etcd data directory of {node.name} is empty, and its {source} would start a new, empty cluster"
+        return _found("etcd.data_dir_empty", text, seen, first)
+    return _found("etcd.member_data_lost", f"the etcd member of {node.name} has lost its data", seen, first)
+
+
+def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
+    facts = facts_of(seen.node, EtcdFacts)
+    manifest = (
+        f"--initial-cluster={','.join(facts.initial_cluster)} --initial-cluster-state={facts.initial_state or '(absent)'}",
+    )
+    return Found("critical", summary, seen.evidence + (manifest if first else ()), code=code)
+
+
+@check(
+    "etcd.start_unsafe",
+    on="control_plane",
+    needs=("etcd",),
+    explained_by=("kubelet.node_reset", "etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
+)
+def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet would start etcd with such a data directory before the member is replaced: as a new cluster, or filled by a
+    surviving member that would then form a quorum with it.
+
+    Repair: `etcd_hold`, even if the member cannot be replaced yet: moves the manifest away until then; for a systemd unit,
+    a drop-in prevents the start.
+    """
+    facts = facts_of(node, EtcdFacts)
+    seen = view.condition(node, cluster)
+    if seen.state not in view.LOST:
+        return NotApplicable("its etcd can be started safely")
+    api = f"unit {facts.apiserver_unit}" if facts.apiserver_unit else facts.apiserver_manifest
+    if asks_others_too(node):
+        api = ""  # it is as healthy as they are
+    if facts.manifest_held and (facts.apiserver_held or not api):
+        return NotApplicable("it is already kept from starting")
+    who = "systemd" if facts.unit else "the kubelet"
+    evidence = tuple(path for path in (facts.source, api) if path)
+    also = " and kube-apiserver" if api else ""
+    summary = f"{who} on {node.name} would start etcd{also} before the member is replaced"
+    return Found("warning", summary, evidence)
+
+
+@check(
+    "etcd.replacement_unfinished",
+    on="control_plane",
+    needs=("etcd",),
+    explained_by=("etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
+)
+def replacement_unfinished(node: Node, cluster: Cluster) -> Verdict:
+    """An earlier replacement of the etcd member was interrupted.
+
+    Repair: `etcd_release` or `etcd_member_replace`.
+    """
+    facts = facts_of(node, EtcdFacts)
+    held = tuple(path for path in (facts.manifest_held, facts.apiserver_held) if path)
+    if not held and not facts.readd:
+        return Ok()
+    if facts.readd or not facts.manifest_held:
+        summary = f"the replacement of the etcd member of {node.name} was started, but not finished"
+    else:
+        summary = f"an earlier run keeps etcd on {node.name} from starting until its member is replaced, which is not done yet"
+    evidence = (*held, *((f"new member {facts.readd}",) if facts.readd else ()))
+    return Found("critical", summary, evidence)
+
+
+@check("etcd.data_owner_wrong", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
+def data_owner(node: Node, cluster: Cluster) -> Verdict:
+    """etcd does not start, because its data belongs to another user than the one it runs as, for example after a backup was copied back.
+
+    Repair: `etcd_data_owner`: gives the data directory back to that user, with the mode 0700.
+    """
+    facts = facts_of(node, EtcdFacts)
+    if view.condition(node, cluster).state != "good" or facts.status is not None:
+        return NotApplicable("this node has no etcd member that does not start although it has its data")
+    said = obstacle(facts)
+    if not is_denied(said) or not facts.blocked.data:
+        return Ok()
+    summary = f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
+    return Found("critical", summary, (said, *facts.blocked.data[:5]))
+
+
+@check(
+    "etcd.member_unreachable",
+    on="control_plane",
+    needs=("etcd",),
+    vital="it is unknown whether this etcd member answers; if it does not, it is missing from the quorum",
+    explained_by=(
+        "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_missing",
+        "pki.cert_untrusted",
+        "etcd.member_data_lost",
+        "etcd.data_dir_empty",
+        "etcd.member_removed",
+        "etcd.data_owner_wrong",
+        "kubelet.named_file_missing",
+        "pki.certs_copied",
+        "etcd.start_overdue",
+        "pki.ca_expired",
+        "pki.cert_expired",
+        "pki.cert_unreadable",
+        "pki.cert_not_yet_valid",
+        *NO_STATIC_PODS,
+        "runtime.image_missing",
+        "runtime.image_damaged",
+        "runtime.container_orphaned",
+        "host.disk_full",
+        "kubelet.manifest_shadowed",
+        "etcd.learner_stuck",
+        "etcd.replacement_unfinished",
+        "etcd.quorum_lost@any",
+        "etcd.data_corrupt@any",
+        "etcd.data_inconsistent@any",
+        "etcd.manifest_broken@any",
+        "pki.ca_missing@any",
+        "pki.ca_differs@any",
+        "pki.cert_untrusted@any",
+        "pki.certs_copied@any",
+        "runtime.image_missing@any",
+        "runtime.image_damaged@master",
+        "pki.ca_expired@master",
+        "pki.cert_expired@master",
+        "kubelet.down@master",
+        "kubelet.drop_in_missing@master",
+        "host.service_disabled",
+        "network.blocked@any",
+    ),
+)
+def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
+    """An etcd member has its data, but does not answer. The summary says [why](report.md#why-a-component-does-not-run),
+    or another finding does.
+
+    Repair: repair its cause.
+    """
+    facts = facts_of(node, EtcdFacts)
+    seen = view.condition(node, cluster)
+    if seen.state != "good":
+        return NotApplicable("this node has no etcd member that could answer")
+    if not facts.asked_with:
+        return _not_asked(node, cluster, facts)
+    if facts.linearizable:
+        return Ok()
+    if facts.closed and facts.linearizable is None:
+        return CouldNotTell(f"{facts.endpoint} answers, but {facts.closed}")
+    if facts.status is None and "unable to get issuer certificate" in facts.ask_error:
+        return CouldNotTell(
+            f"{facts.endpoint}: its CA is an intermediate CA, which curl on this node does not trust without the root CA"
+        )
+    evidence = tuple(line for line in (f"{facts.endpoint}: {facts.ask_error}", *seen.evidence) if line)
+    voters = sum(not each.learner for each in facts.known_members)
+    if voters > len(cluster.etcd_hosts):
+        evidence += (
+            f"it lists {voters} voting members, more than the inventory has; a quorum needs {voters // 2 + 1}",
+        )
+    if facts.status is not None or facts.gateway_off:
+        errors = ", ".join(facts.status.errors) if facts.status is not None else ""
+        summary = f"etcd on {node.name} is running, but does not reach a quorum"
+        return Found("critical", summary, (*evidence, errors) if errors else evidence, settling=True)
+    summary = f"etcd on {node.name} does not answer, although it has its data"
+    evidence = tuple(filter(None, (obstacle(facts), *evidence, *kubelet_says(node, "etcd"))))
+    return with_reason(Found("critical", summary, evidence, settling=True), node, cluster, "etcd")
+
+
+def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
+    """Of a member that could not be queried. One that exits because of its own configuration needs no query."""
+    silent = Found("critical", f"etcd on {node.name} does not answer, although it has its data")
+    if (found := with_reason(silent, node, cluster, "etcd", only_own=True)) is not silent:
+        return found
+    if facts.manifest is not None and facts.parses and "--listen-client-urls" not in facts.manifest.content:
+        return CouldNotTell("its manifest has no --listen-client-urls, at which the member could be queried")
+    return CouldNotTell("there is no curl on this node to query the member with")
+
+
+@check("etcd.start_overdue", on="control_plane", needs=("etcd",))
+def start_overdue(node: Node, cluster: Cluster) -> Verdict:
+    """A running kubelet has not started etcd, because a kube-apiserver that kept running without etcd does not answer the
+    kubelet's requests.
+
+    Repair: `kubelet_start`: stops that kube-apiserver, so that the kubelet starts both.
+    """
+    if view.condition(node, cluster).state != "good":
+        return NotApplicable("this node has no etcd member that should be running")
+    if facts_of(node, EtcdFacts).listening:
+        return Ok()
+    api = node.apiserver
+    if api is None or node.kubelet is None:
+        return CouldNotTell("the kubelet and kube-apiserver could not be inspected")
+    if not etcd_overdue(node):
+        return Ok()
+    since = api.now - api.kubelet_started
+    return Found(
+        "warning",
+        f"the kubelet has not started etcd for {since} s: kube-apiserver still runs without etcd and does not answer the kubelet",
+        (
+            f"the kubelet started {since} s ago, kube-apiserver {api.now - api.started} s ago",
+            f"{facts_of(node, EtcdFacts).endpoint}: {facts_of(node, EtcdFacts).ask_error}",
+        ),
+        settling=True,
+    )
+
+
+@check("etcd.disk_slow", on="control_plane", needs=("etcd",))
+def disk_slow(node: Node, cluster: Cluster) -> Verdict:
+    """The disk of an etcd member is too slow: more than 1 % of the writes to its log (WAL) or its database took longer than half a
+    second. Leaders change, requests time out, and controllers lose their leader election.
+
+    Repair: reported only. etcd needs a fast disk (SSD) that it shares with nothing else.
+    """
+    facts = facts_of(node, EtcdFacts)
+    seen = facts.fsyncs
+    if seen is None:
+        return NotApplicable("no metrics of an etcd member were read")
+    counted = ((seen.slow, seen.count), (seen.slow_commits, seen.commits))
+    share = max((slow / count for slow, count in counted if count >= _ENOUGH), default=0)
+    if share <= _HARMFUL:
+        return Ok()
+    return Found(
+        "warning",
+        f"the disk of etcd on {node.name} is too slow: {share:.0%} of its writes took longer than half a second",
+        (
+            f"{facts.wal_dir}: {seen.slow} of {seen.count} fsyncs took longer than 0.512 s (99th percentile: {seen.p99} s)",
+            f"{facts.data_dir}: {seen.slow_commits} of {seen.commits} commits of the database took that long",
+            f"leader changes since etcd started: {seen.leader_changes}",
+        ),
+    )
+
+
+def _least_stable(cluster: Cluster) -> Node | None:
+    """The master whose etcd has seen the most leader changes per hour: each member counts them since its own start."""
+    rates = {n.name: rate for n in cluster.etcd_hosts if (rate := _changes_an_hour(n, cluster)) is not None}
+    return cluster.node(max(rates, key=lambda name: rates[name])) if rates else None
+
+
+def _changes_an_hour(node: Node, cluster: Cluster) -> float | None:
+    seen = node.etcd.fsyncs if node.etcd is not None else None
+    if seen is None or not seen.started:
+        return None
+    return seen.leader_changes / max(1.0, (cluster.now.timestamp() - seen.started) / 3600)
+
+
+@check(
+    "etcd.leader_unstable",
+    on="control_plane",
+    needs=("etcd",),
+    reported_by=_least_stable,
+    explained_by=("etcd.disk_slow@any",),
+)
+def leader_unstable(node: Node, cluster: Cluster) -> Verdict:
+    """The etcd members elect a new leader too often: more than once an hour since etcd was started, and at least ten times.
+    Requests time out meanwhile. Usually a disk or the network is too slow, or a member has too little CPU.
+
+    Repair: reported only.
+    """
+    seen, rate = facts_of(node, EtcdFacts).fsyncs, _changes_an_hour(node, cluster)
+    if seen is None or rate is None:
+        return NotApplicable("no metrics of an etcd member were read")
+    if seen.leader_changes < _MANY or rate <= 1:
+        return Ok()
+    since = f"{datetime.fromtimestamp(seen.started, timezone.utc):%Y-%m-%d %H:%M} UTC"
+    return Found(
+        "warning",
+        f"etcd has changed its leader {seen.leader_changes} times since {since}",
+        (f"counted by the member on {node.name} since it was started: {rate:.1f} times an hour",),
+    )

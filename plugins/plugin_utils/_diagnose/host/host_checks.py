@@ -1,0 +1,366 @@
+"""Checks of layer host: what the machine itself must provide before Kubernetes can run on it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import datetime, timezone
+
+from ..._inspect.excerpt import excerpt
+from ..._inspect.host.host import Disk, Freeable, HostFacts, MissingMount
+from ..._inspect.text.flags import flag_values
+from ...model import Cluster, Node, facts_of, once
+from ..edits.failure_rules import last_is
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..node_gates import _vital, clock_problem, is_critical, is_low, lacks_inodes, usual_skew
+from ..sizes import human
+from .file_systems import FSCK, stopped_by_corruption
+from .units import TIME_UNITS, unit_problems
+
+__all__: list[str] = []
+
+MIB = 1024 * 1024
+
+
+def _one(verdicts: Iterable[Verdict]) -> Verdict:
+    """A node has one finding per code: the worst severity, every sentence and all evidence."""
+    found = sorted((v for v in verdicts if isinstance(v, Found)), key=lambda v: v.severity != "critical")
+    if not found:
+        return Ok()
+    evidence = tuple(line for v in found for line in v.evidence)
+    return replace(found[0], summary="; ".join(v.summary for v in found), evidence=evidence)
+
+
+@check(
+    "host.disk_full",
+    on="machines",
+    needs=("host",),
+    vital="it is unknown whether a disk is full; a full disk stops the kubelet, etcd and all repairs",
+)
+def _disk_full(node: Node, cluster: Cluster) -> Verdict:
+    """A file system that Kubernetes writes to is full or almost full.
+
+    Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data, and no
+    images while the API server is down.
+    """
+    host = facts_of(node, HostFacts)
+    return _one(_full(host)) if host.disks else CouldNotTell("df did not answer")
+
+
+def _full(host: HostFacts) -> Iterator[Verdict]:
+    for disk in host.disks:
+        if disk.read_only or not (is_critical(disk) or is_low(disk)):
+            continue
+        critical = is_critical(disk)
+        yield Found(
+            "critical" if critical else "warning",
+            f"{disk.mount} is {_used(disk)} full: {human(disk.free)} of {human(disk.size)} left",
+            (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *_room(host, disk)),
+        )
+
+
+@check(
+    "host.inodes_exhausted",
+    on="machines",
+    needs=("host",),
+    vital="it is unknown whether a disk has free inodes; without them, no file can be created",
+)
+def _inodes(node: Node, cluster: Cluster) -> Verdict:
+    """A file system that Kubernetes writes to has no free inodes, although it may have free space.
+
+    Repair: `disk_space`.
+    """
+    host = facts_of(node, HostFacts)
+    return _one(_crowded(host)) if host.disks else CouldNotTell("df did not answer")
+
+
+def _crowded(host: HostFacts) -> Iterator[Verdict]:
+    for disk in host.disks:
+        if disk.read_only or not lacks_inodes(disk):
+            continue
+        crowded_directories = tuple(f"{c.files} files in {c.path}" for c in host.crowded_directories)
+        yield Found(
+            "critical",
+            f"{disk.mount} has no inodes left: {disk.inodes_free} of {disk.inodes} are free",
+            (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *crowded_directories),
+        )
+
+
+def _first(cluster: Cluster) -> Node | None:
+    return next((n for n in cluster.masters if n.host is not None), None)
+
+
+@check("host.run_in_progress", needs=("host",), reported_by=_first)
+def _other_run(node: Node, cluster: Cluster) -> Verdict:
+    """Another run is repairing the cluster, so its state is changing. No node is changed until that run has ended.
+
+    Repair: reported only. The lock of a run that was killed expires within minutes; `-e kuberevive_break_lock=RUN` removes it now.
+    """
+    other = cluster.locked_by
+    if other is None:
+        return Ok()
+    how = f"if it was killed: its lock expires in {other.left} s, and {other.break_option} removes it now"
+    return Found("warning", other.sentence, (how,))
+
+
+@check("host.clock_wrong", on="machines", needs=("host",))
+def _clock(node: Node, cluster: Cluster) -> Verdict:
+    """The clock of the node differs from that of the Ansible controller.
+
+    Repair: reported only. Until the clock is right, no certificate is signed on this node or for it; on a running cluster, a
+    wrong clock on a control plane node stops the renewal on all of them.
+    """
+    if node.clock_skew is None:
+        return CouldNotTell("the probe returned no time")
+    why = clock_problem(node, cluster)
+    if not why:
+        return Ok()
+    states = [
+        f"{u.name}: {u.active}" for u in facts_of(node, HostFacts).units if u.name in TIME_UNITS and u.load == "loaded"
+    ]
+    return Found(
+        "critical",
+        f"{why}; no certificate is signed on this node or for it until its clock is right",
+        (
+            f"difference to the controller: {node.clock_skew:+.1f} s; median of all nodes: {usual_skew(cluster)[0]:+.1f} s",
+            *states,
+        ),
+    )
+
+
+@check("host.swap_on", on="kubelets", needs=("host",))
+def _swap(node: Node, cluster: Cluster) -> Verdict:
+    """Swap is on, or will be after the next boot, and the kubelet does not start with it. Not reported if the kubelet is
+    healthy with swap on.
+
+    Repair: `swap_off`: disables swap and comments out its line in fstab.
+    """
+    host = facts_of(node, HostFacts)
+    if not host.fail_swap_on:
+        return NotApplicable("the kubelet is configured to run with swap (failSwapOn: false)")
+    if host.active_swaps and node.kubelet is not None and node.kubelet.healthy:
+        return NotApplicable("the kubelet is healthy with swap on")
+    later = tuple(f"/etc/fstab has a swap line for {name}" for name in host.fstab_swaps)
+    later += tuple(f"systemd unit {name} is loaded" for name in host.swap_units)
+    unknown = _swap_unknown(node, cluster)
+    if unknown and (host.active_swaps or later):
+        return CouldNotTell(unknown)
+    if host.active_swaps:
+        now = tuple(f"{s.name}: {s.kind}, {human(s.size)}, {human(s.used)} used" for s in host.active_swaps)
+        names = ", ".join(host.swaps)
+        summary = f"swap is on ({names}), and the kubelet does not start with it"
+        return Found("critical", summary, (*now, *later))
+    if host.fstab_swaps or host.swap_units:
+        summary = "swap is off, but will be on again after the next boot, and the kubelet does not start with it"
+        return Found("warning", summary, later)
+    return (
+        Ok()
+        if host.units_known
+        else CouldNotTell("systemctl did not answer, so it is unknown whether a unit enables swap")
+    )
+
+
+def _swap_unknown(node: Node, cluster: Cluster) -> str:
+    """Why it is unknown whether kubelet tolerates swap: it was not read, or its configuration is lost, and neither it nor similar
+    nodes show it.
+    """
+    kubelet = node.kubelet
+    if kubelet is None and node.sections.get("kubelet"):
+        return f"it is unknown whether the kubelet is healthy with swap on: {node.sections['kubelet']}"
+    if kubelet is None or not kubelet.config_named or kubelet.config_kind_ok or kubelet.fail_swap_known:
+        return ""
+    if any(last_is("swap_on", (line,)) for line in kubelet.log_tail):
+        return ""
+    if _none_takes_swap(cluster):
+        return ""  # its configuration comes from one of them
+    return "the kubelet's configuration is missing, so it is unknown whether it allows swap"
+
+
+@once
+def _none_takes_swap(cluster: Cluster) -> bool:
+    """Whether every configuration of a kubelet that could be read, and there is one, refuses swap."""
+    peers = [n.kubelet for n in cluster.nodes if n.kubelet and n.kubelet.config_kind_ok]
+    return bool(peers) and all(peer.fail_swap_on for peer in peers)
+
+
+@check("host.ip_forward_off", needs=("host",))
+def _forwarding(node: Node, cluster: Cluster) -> Verdict:
+    """IPv4 forwarding is off, often set by a hardening script: pods of this node cannot reach other nodes or services.
+
+    Repair: `ip_forward`: enables it persistently.
+    """
+    forwards = facts_of(node, HostFacts).ip_forward
+    if forwards is None:
+        return NotApplicable("the kernel has no IPv4")
+    if forwards or not _uses_ipv4(cluster):
+        return Ok()
+    summary = f"IPv4 forwarding is off on {node.name}, so its pods reach neither other nodes nor services"
+    return Found("critical", summary, ("net.ipv4.ip_forward = 0",))
+
+
+@check("host.ipv6_forward_off", needs=("host",))
+def _ipv6_forwarding(node: Node, cluster: Cluster) -> Verdict:
+    """IPv6 forwarding is off, although the services of the cluster have IPv6 addresses.
+
+    Repair: reported only, because a node that forwards ignores router advertisements, and may lose its default route.
+    """
+    if not _has_ipv6_services(cluster):
+        return NotApplicable("services have no IPv6 addresses")
+    if facts_of(node, HostFacts).ipv6_forward is not False:
+        return Ok()
+    how = "turn it on: sysctl -w net.ipv6.conf.all.forwarding=1; with router advertisements, first set accept_ra of the interface to 2"
+    return Found("critical", f"IPv6 forwarding is off on {node.name}, so its pods only reach others by IPv4", (how,))
+
+
+@once
+def _has_ipv6_services(cluster: Cluster) -> bool:
+    flags = (flag_values(n.apiserver.flags) for n in cluster.masters if n.apiserver is not None)
+    return any(":" in each.get("service-cluster-ip-range", "") for each in flags)
+
+
+@check("host.bridge_unfiltered", needs=("host",))
+def _bridge(node: Node, cluster: Cluster) -> Verdict:
+    """Pods are connected by a bridge, but the kernel does not pass its packets to iptables, usually because the module
+    br_netfilter was not loaded at boot: pods cannot use a service whose pod is on the same node.
+
+    Repair: `bridge_netfilter`: loads the module and enables it persistently.
+    """
+    bridge = facts_of(node, HostFacts).unfiltered_bridge
+    if not bridge:
+        return Ok()
+    summary = f"iptables does not see the traffic between pods of {node.name}, so services fail if their pods are on the same node"
+    return Found("warning", summary, (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",))
+
+
+@once
+def _uses_ipv4(cluster: Cluster) -> bool:
+    """Whether control plane nodes have IPv4 addresses, or any node forwards IPv4: then pods use it, too."""
+    addresses = [url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls]
+    addresses += [n.apiserver.address for n in cluster.masters if n.apiserver is not None]
+    return any(re.search(r"\d+\.\d+\.\d+\.\d+", each) for each in addresses) or any(
+        n.host is not None and n.host.ip_forward for n in cluster.nodes
+    )
+
+
+@check(
+    "host.readonly_root",
+    on="machines",
+    needs=("host",),
+    vital="it is unknown whether a disk is mounted read-only; if it is, nothing can be written to it",
+)
+def _read_only(node: Node, cluster: Cluster) -> Verdict:
+    """The kernel has mounted a file system read-only, usually after a disk error.
+
+    Repair: reported only; the node is not changed.
+    """
+    host = facts_of(node, HostFacts)
+    return _one(_locked(host)) if host.disks else CouldNotTell("df did not answer")
+
+
+def _locked(host: HostFacts) -> Iterator[Verdict]:
+    for disk in host.disks:
+        if not disk.read_only or disk.mount in host.fstab_read_only:
+            continue
+        device = disk.device.rsplit("/", 1)[-1]
+        errors = tuple(line for line in host.kernel_errors if device in line)[-5:]
+        yield Found(
+            "critical",
+            f"{disk.mount} is mounted read-only, so this node cannot be repaired: check the disk, run fsck and reboot",
+            (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *errors),
+        )
+
+
+@check("host.filesystem_corrupted", on="machines", needs=("host",), explained_by=("host.readonly_root",))
+def _corrupted(node: Node, cluster: Cluster) -> Verdict:
+    """A file system is corrupted, usually by a power loss on a disk that acknowledges writes too early. Critical if the kubelet, the
+    container runtime or etcd exits because of it, or pods do not start; a warning if only ext4 has recorded errors.
+
+    Repair: reported only: it needs fsck, which cannot run on a mounted file system.
+    """
+    damaged = [disk for disk in facts_of(node, HostFacts).disks if disk.errors]
+    stopped = stopped_by_corruption(node)
+    if not damaged and not stopped:
+        return Ok()
+    which = " and ".join(disk.mount for disk in damaged)
+    evidence = (
+        *(
+            f"{d.device}: {d.errors} errors, the last at {datetime.fromtimestamp(d.last_error, timezone.utc):%F %T} UTC"
+            for d in damaged
+        ),
+        *(f"{name}: {excerpt(line)}" for name, line in stopped.items()),
+    )
+    what = f"the file system on {which}" if which else "a file system"
+    return Found("critical" if stopped else "warning", f"{what} is corrupted: {FSCK}", evidence)
+
+
+@check("host.mount_missing", on="machines", needs=("host",))
+def _mounts(node: Node, cluster: Cluster) -> Verdict:
+    """A file system in /etc/fstab is not mounted. For directories with data of Kubernetes, mount units, datasets and the last
+    mount point of the file systems are checked, too.
+
+    Repair: reported only; files below the mount point are not changed, and etcd is kept from starting on the empty directory.
+    """
+    host = facts_of(node, HostFacts)
+    return _one(_absent(host)) if host.disks else CouldNotTell("df did not answer")
+
+
+def _absent(host: HostFacts) -> Iterator[Verdict]:
+    for mount in host.absent_mounts:
+        vital = _vital(host, mount.mount)
+        consequence = "the data of this node is not there, so the node is not changed" if vital else ""
+        yield Found(
+            "critical" if vital else "warning",
+            _unmounted(mount) + (f"; {consequence}" if consequence else ""),
+            (f"{mount.source}: {mount.device} on {mount.mount} type {mount.fstype or 'unknown'}",),
+        )
+
+
+def _unmounted(mount: MissingMount) -> str:
+    if mount.source == "/etc/fstab":
+        return f"{mount.mount} is in /etc/fstab, but not mounted"
+    return f"{mount.mount} is not mounted; according to {mount.source}, {mount.device} should be mounted there"
+
+
+@check(
+    "host.service_disabled",
+    on="machines",
+    needs=("host",),
+    explained_by=(
+        *("kubelet.node_reset", "host.unit_damaged", "kubelet.down@own"),
+        *("etcd.member_unreachable@own", "apiserver.down@own", "controllers.down@own"),
+    ),
+)
+def _services(node: Node, cluster: Cluster) -> Verdict:
+    """The unit of the kubelet, of the container runtime or of a control plane component is disabled or stopped, or systemd no
+    longer restarts it.
+
+    Repair: `service_start`; a masked unit is not changed.
+    """
+    if not facts_of(node, HostFacts).units_known:
+        return CouldNotTell("systemctl did not answer")
+    return _one(
+        Found("critical" if p.is_outage else "warning", p.summary, (p.unit.status,)) for p in unit_problems(node)
+    )
+
+
+def _used(disk: Disk) -> str:
+    return f"{100 - disk.free * 100 / disk.size:.0f} %"
+
+
+def _room(host: HostFacts, disk: Disk) -> tuple[str, ...]:
+    lines = [
+        f"can be freed: {f.files} files of kind {f.rung}, {human(f.size)}"
+        if f.rung != "unfinished"
+        else "can be freed: unknown, because the search took too long"
+        for f in _freeable(host, disk)
+    ]
+    # Another file system below this one would be named with its own disk.
+    below = [d.mount for d in host.disks if d.mount != disk.mount and d.mount.startswith(disk.mount)]
+    big = [e for e in host.large_files if e.path.startswith(disk.mount) and not e.path.startswith(tuple(below))]
+    lines += [f"{human(e.size)} in {e.path}" for e in big[:8]]
+    return tuple(lines)
+
+
+def _freeable(host: HostFacts, disk: Disk) -> list[Freeable]:
+    return [f for f in host.freeable if f.mount == disk.mount]

@@ -1,0 +1,76 @@
+"""The systemd units that a node needs. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from ..._inspect.host.host import HostFacts, Unit
+from ..._inspect.host.units import held_by
+from ...model import Node, facts_of
+
+__all__ = ["TIME_UNITS", "UnitProblem", "failed_time_units", "plane_units", "startable", "unit_problems"]
+
+TIME_UNITS = ("chronyd", "chrony", "systemd-timesyncd", "ntpd", "ntp", "ntpsec")
+
+
+@dataclass(frozen=True)
+class UnitProblem:
+    """A unit that does not run, or would not run after a reboot."""
+
+    unit: Unit
+    is_outage: bool  # a component is down because of it
+    summary: str
+
+
+def startable(node: Node) -> bool:
+    """Whether any unit with a problem may be started: a masked one was masked on purpose."""
+    return any(not each.unit.masked for each in unit_problems(node))
+
+
+def unit_problems(node: Node) -> Iterator[UnitProblem]:
+    """Those of the kubelet, the container runtime, time synchronization and the control plane."""
+    host = facts_of(node, HostFacts)
+    for name in ("kubelet", host.runtime_unit):
+        unit = host.unit(name) if name else None
+        if unit is not None and unit.load != "not-found" and (problem := _problem(unit)):
+            yield problem
+    for unit in failed_time_units(host):
+        yield UnitProblem(unit, False, f"{unit.name} has failed, so the clock is not synchronized")
+    for unit in plane_units(node):  # nothing but systemd starts them
+        if problem := _problem(unit):
+            yield problem
+        elif unit.active in ("inactive", "failed"):
+            yield UnitProblem(unit, True, f"{unit.name} is stopped and will not be restarted")
+
+
+def failed_time_units(host: HostFacts) -> tuple[Unit, ...]:
+    """None if another one is active: starting a second one could stop it."""
+    units = [unit for name in TIME_UNITS if (unit := host.unit(name)) is not None]
+    return () if any(unit.active == "active" for unit in units) else tuple(u for u in units if u.active == "failed")
+
+
+def plane_units(node: Node) -> tuple[Unit, ...]:
+    """What only systemd starts here; without those that an unfinished repair keeps from starting."""
+    host = facts_of(node, HostFacts)
+    names = [
+        n for n in host.plane_units if node.is_master or ("etcd" in node.groups and node.etcd and n == node.etcd.unit)
+    ]
+    # A disabled one may be left from before a network plugin took its place. The registry is that of sealos.
+    helpers = ("kube-proxy", *(("registry", "image-cri-shim") if host.unit("image-cri-shim") else ()))
+    names += [name for name in helpers if (unit := host.unit(name)) is not None and unit.enabled == "enabled"]
+    return tuple(unit for unit in map(host.unit, names) if unit is not None and not held_by(unit))
+
+
+def _problem(unit: Unit) -> UnitProblem | None:
+    running = unit.active == "active"
+    if unit.masked:
+        summary = f"{unit.name} is masked and is therefore not changed (to allow it: systemctl unmask {unit.name})"
+        return UnitProblem(unit, not running, summary)
+    if unit.enabled == "disabled":
+        summary = f"{unit.name} is disabled: it " + ("will not start" if running else "did not start") + " at boot"
+        return UnitProblem(unit, not running, summary)
+    if unit.name == "kubelet" and unit.given_up:  # the runtime's own layer says why it failed, and starts it
+        summary = f"{unit.name} failed too often, and systemd no longer restarts it"
+        return UnitProblem(unit, True, summary)
+    return None

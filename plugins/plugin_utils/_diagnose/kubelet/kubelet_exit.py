@@ -1,0 +1,67 @@
+"""Why a kubelet exits right after its start, according to its log and its files. Pure."""
+
+from __future__ import annotations
+
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Node, facts_of
+from ..edits.failure_rules import Match, cleaned, last_is
+from ..nodes.node_names import is_renamed
+from .kubelet_config import lost_settings
+from .kubelet_flags_file import has_cut_flags, has_damaged_flags
+
+__all__ = ["needed_to_start", "rejected_driver", "rejected_flag", "rejected_setting", "rejects_cgroup"]
+
+
+def _exits_on(kubelet: KubeletFacts, rule: str) -> Match | None:
+    return None if kubelet.healthy else last_is(rule, kubelet.log_tail)
+
+
+def rejected_driver(kubelet: KubeletFacts) -> tuple[str, str]:
+    """The kubelet's cgroup driver and Docker's, if it last exited because they differ; else two empty strings."""
+    found = _exits_on(kubelet, "cgroup_driver_differs")
+    return (found.groups["own"], found.groups["other"]) if found else ("", "")
+
+
+def rejected_flag(kubelet: KubeletFacts) -> str:
+    """The flag that caused its last exit, without its dashes; empty: something else did, it runs, or it may be half of a flag."""
+    return "" if has_cut_flags(kubelet) else _unknown_flag(kubelet)
+
+
+def _unknown_flag(kubelet: KubeletFacts) -> str:
+    found = _exits_on(kubelet, "flag_unknown")
+    flag = found.groups["subject"] if found else ""
+    return flag[2:] if flag.startswith("--") else ""
+
+
+def rejected_setting(kubelet: KubeletFacts) -> str:
+    """The configuration error that keeps crashing it, as logged; empty: something else does, or it was stopped."""
+    is_rejected = kubelet.active == "activating" and _exits_on(kubelet, "feature_gate")
+    return cleaned(kubelet.log_tail[-1]) if is_rejected else ""
+
+
+def rejects_cgroup(kubelet: KubeletFacts) -> bool:
+    """Whether it last exited because the machine uses cgroup v1."""
+    return _exits_on(kubelet, "cgroup_v1") is not None
+
+
+def needed_to_start(node: Node, cluster: Cluster) -> list[str]:
+    """The kinds of repair without which this kubelet would not start, or not with all that it had."""
+    kubelet = facts_of(node, KubeletFacts)
+    kinds = ["kubelet_flags"] if rejected_flag(kubelet) else []
+    driver = rejected_driver(kubelet)[1]
+    if has_damaged_flags(node, cluster) and (driver or is_renamed(kubelet) or (_unknown_flag(kubelet) and not kinds)):
+        kinds.append("kubelet_flags_file")  # it may have had the driver, the name, or the rest of that flag
+        driver = ""
+    kinds += ["kubelet_cgroup"] if rejects_cgroup(kubelet) or driver else []
+    cert = kubelet.client
+    if kubelet.config_named and (not kubelet.config_kind_ok or lost_settings(node, cluster)):
+        kinds.append("kubelet_config")
+    if kubelet.kubeconfig_problem:
+        kinds.append("kubelet_kubeconfig")
+    if (kubelet.kubeconfig_problem or kubelet.kubeconfig_cert) and (
+        cert is None or cert.state != "ok" or cert.key_state not in ("ok", "unknown") or cert.expired(cluster.now)
+    ):
+        kinds.append("kubelet_credential")
+    if any(c.problem for c in kubelet.checkpoints):
+        kinds.append("kubelet_checkpoint")
+    return kinds

@@ -1,0 +1,97 @@
+"""Checks of layer kubelet: whether its version accepts the flags and the machine that it is started with."""
+
+from __future__ import annotations
+
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.rbac.rbac_defaults import minor_of
+from ...model import Cluster, Node, facts_of
+from ..controllers.leases import kubelet_version
+from ..engine import Found, NotApplicable, Ok, Verdict, check
+from ..rbac.rbac import reporting_master
+from .kubelet_exit import rejected_flag, rejects_cgroup
+
+__all__: list[str] = []
+
+
+@check("kubelet.cgroup_outdated", needs=("kubelet",), explained_by=("kubelet.drop_in_missing",))
+def _cgroup(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet exits immediately because the machine uses cgroup v1, which version 1.35 and newer only accept if configured
+    to. Usually the kubelet was upgraded.
+
+    Repair: `kubelet_cgroup`, with consent: sets `failCgroupV1: false`. A future version will not support it, so preferably boot the
+    machine with cgroup v2 (`systemd.unified_cgroup_hierarchy=1`).
+    """
+    kubelet = facts_of(node, KubeletFacts)
+    if not rejects_cgroup(kubelet):
+        return Ok()
+    summary = f"the kubelet exits immediately, because version {kubelet.version or 'unknown'} does not accept cgroup v1"
+    return Found("critical", summary, (kubelet.log_tail[-1],))
+
+
+@check("kubelet.flag_rejected", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet exits immediately because its version does not have one of its flags any more, usually after an upgrade.
+
+    Repair: `kubelet_flags`: removes it, if it has no effect any more; otherwise reported only.
+    """
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.healthy:
+        return Ok()
+    flag = rejected_flag(kubelet)
+    if not flag:
+        return NotApplicable("the last log line of the kubelet is about something else")
+    summary = f"the kubelet exits immediately, because version {kubelet.version or 'unknown'} has no flag --{flag}"
+    return Found("critical", summary, (kubelet.log_tail[-1],))
+
+
+@check("kubelet.version_too_new", needs=("kubelet",))
+def _too_new(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet has a higher minor version than kube-apiserver, which Kubernetes does not support. Usually its package was upgraded
+    with the rest of the machine.
+
+    Repair: reported only: install the earlier version, and hold the packages.
+    """
+    master, own = reporting_master(cluster), kubelet_version(node, cluster)
+    api = master.rbac.version if master is not None and master.rbac is not None else ""
+    ours, theirs = minor_of(own), minor_of(api)
+    if master is None or ours is None or theirs is None:
+        return NotApplicable("the versions of the kubelet and of a running API server are not both known")
+    if ours <= theirs:
+        return Ok()
+    return Found(
+        "warning",
+        f"the kubelet of {node.name} ({own}) is newer than kube-apiserver on {master.name} ({api}), which is not supported",
+        (
+            f"upgrade the control plane, or install kubelet 1.{theirs} and hold it: apt-mark hold kubelet, or dnf versionlock add kubelet",
+        ),
+    )
+
+
+@check(
+    "kubelet.drop_in_missing",
+    needs=("kubelet",),
+    explained_by=("host.unit_damaged",),
+    also={"kubelet.restart_unsafe": ("host.unit_damaged",)},
+)
+def _drop_in(node: Node, cluster: Cluster) -> Verdict:
+    """kubeadm has set up the node, but systemd starts the kubelet without a kubeconfig: the drop-in 10-kubeadm.conf is missing, edited or
+    overridden, for example because the package kubeadm was removed.
+
+    Repair: reported only: install the package kubeadm again.
+
+    `kubelet.restart_unsafe`: The drop-in was lost after the kubelet started. At its next start, it would stop all pods.
+
+    Repair: reported only; repairs that restart the kubelet are refused, except those of a lost etcd member.
+    """
+    when = facts_of(node, KubeletFacts).standalone
+    if not when:
+        return Ok()
+    advice = (
+        "systemctl cat kubelet should show kubelet.service.d/10-kubeadm.conf as on the other nodes, and no later ExecStart",
+        "install the package kubeadm again, in the version of the cluster; then: systemctl daemon-reload; systemctl restart kubelet",
+    )
+    if when == "next":
+        summary = f"the unit of the kubelet on {node.name} has lost its flags, so it would leave the cluster at its next start"
+        return Found("warning", summary, advice, code="kubelet.restart_unsafe")
+    summary = f"the kubelet of {node.name} is started without --kubeconfig, so it does not join the cluster"
+    return Found("critical", summary, advice)

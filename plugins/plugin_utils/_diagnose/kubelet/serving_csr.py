@@ -1,0 +1,294 @@
+"""Whether a kubelet's request for a serving certificate asks for what is that node's own, and for nothing else. Pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import re
+from collections.abc import Collection, Iterable
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+
+from ..._inspect.controllers.controllers import NodeObject
+from ..._inspect.kubelet.csr import SIGNER, ServingRequest
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Node, once
+from ..controllers.leases import heartbeats
+from ..nodes.node_names import may_be_taken, plain, reported_names, same_host
+from ..witnesses import witnesses
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography import x509
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
+    from cryptography.x509.oid import NameOID
+
+__all__ = ["Expected", "approval", "expected", "newest_right", "objection", "requests_of", "waiting", "waiting_of"]
+
+_WAITS = timedelta(minutes=13)  # kubelet waits a quarter of an hour, and then asks again
+_APART = timedelta(seconds=5)  # clocks that are right
+_MUST = frozenset(("digital signature", "server auth"))
+_MAY = _MUST | {"key encipherment"}
+_EXTENSION_REQUEST = "1.2.840.113549.1.9.14"
+_CURVES = ("secp256r1", "secp384r1", "secp521r1")
+# Of containers, tunnels and services (kube-ipvs0 has every service's address): other machines are reached there as well.
+_VIRTUAL = re.compile(
+    r"^(lo|kube-|nodelocaldns|dummy|docker|cni|br-|veth|flannel|cali|tunl|vxlan|weave|cilium|lxc|virbr)"
+)
+_SERVICE = re.compile(r"^(localhost|kubernetes)(\.|$)|\.(svc|cluster\.local)(\.|$)")
+
+
+@dataclass(frozen=True)
+class Expected:
+    """What a node may ask for."""
+
+    node: str  # as the cluster calls it
+    names: tuple[str, ...]
+    addresses: tuple[str, ...]
+
+
+def expected(node: Node, cluster: Cluster) -> Expected | str:
+    """What was seen on the node and another source confirms, minus what is also another's; or why that is unknown."""
+    kubelet = node.kubelet
+    if not node.reachable or kubelet is None:
+        return f"{node.name} could not be inspected, so its addresses are unknown"
+    names = reported_names(node)
+    if len(names) != 1:
+        return f"the name of this node is ambiguous: {', '.join(kubelet.name_sources) or 'none was found'}"
+    if why := may_be_taken(node, names[0], cluster):
+        return f"it uses the node name {names[0]}, and {why}"
+    own = _addresses(kubelet)
+    foreign = {*_of_others(own, node, names[0], cluster), *map(plain, kubelet.floating)}
+    seen = [a for a in own if a not in foreign]
+    if not seen:
+        return "its addresses could not be read on the node (with ip addr)"
+    known = _witnessed(node, names[0], cluster)
+    networks = [each for m in cluster.masters if m.apiserver is not None for each in m.apiserver.service_networks]
+    addresses = [a for a in seen if a in known and not any(ipaddress.ip_address(a) in network for network in networks)]
+    if not addresses:
+        return f"none of its addresses ({', '.join(seen)}) is in its Node object, its previous serving certificate or ansible_host"
+    return Expected(names[0], _names(node, kubelet, names[0], known, cluster), tuple(addresses))
+
+
+def _names(node: Node, kubelet: KubeletFacts, name: str, known: Collection[str], cluster: Cluster) -> tuple[str, ...]:
+    """Its name, and its host name if that is the same one with a domain, or was in its certificate before."""
+    alike = same_host(kubelet.hostname, name) or kubelet.hostname in known
+    names = (name, kubelet.hostname) if alike else (name,)
+    foreign = _of_others(names, node, name, cluster)
+    return tuple(n for n in dict.fromkeys(names) if n and n not in foreign and not _SERVICE.search(n))
+
+
+def _addresses(kubelet: KubeletFacts) -> list[str]:
+    found = []
+    for interface, text in kubelet.addresses:
+        try:
+            address = ipaddress.ip_address(text)
+        except ValueError:
+            continue
+        special = address.is_loopback or address.is_link_local or address.is_multicast or address.is_unspecified
+        if not special and not _VIRTUAL.match(interface):
+            found.append(str(address))
+    return found
+
+
+def _witnessed(node: Node, name: str, cluster: Cluster) -> frozenset[str]:
+    """Names and addresses that the cluster, the CA or the operator knows as this node's; its own interfaces confirm nothing."""
+    kubelet, beats = node.kubelet, heartbeats(cluster)
+    there = beats.nodes.get(name) if beats is not None else None
+    known = {node.login, *(there.addresses if there is not None else ())}
+    old = kubelet.serving if kubelet is not None else None
+    if old is not None and old.signed_by and old.common_name == f"system:node:{name}":
+        known |= {san.partition(":")[2] for san in old.sans}
+    return frozenset(filter(None, (plain(each) for each in known)))
+
+
+def _of_others(candidates: Iterable[str], node: Node, name: str, cluster: Cluster) -> set[str]:
+    """Those that are names and addresses of other nodes, or of what all clients know as the API server."""
+    holders, endpoints, api = _holders(cluster), _endpoints(cluster), _api_names(cluster)
+    own: set[str] = set()
+    if node.is_master:  # its API server's certificate has its own name and address as well
+        beats = heartbeats(cluster)
+        there = beats.nodes.get(name) if beats is not None else None
+        own = _of_object(node, there, endpoints) if there is not None else set()
+        own = own or {plain(node.login)} - endpoints
+        own |= {name, node.kubelet.hostname if node.kubelet is not None else ""}
+    mine = {("object", name), ("host", node.name)}
+    return {w for w in candidates if holders.get(w, mine) - mine or (w in api and w not in own)}
+
+
+@once
+def _holders(cluster: Cluster) -> dict[str, set[tuple[str, str]]]:
+    """Every name and address of a node: the Node objects and hosts that have it."""
+    found: dict[str, set[tuple[str, str]]] = {}
+    beats = heartbeats(cluster)
+    for there in beats.nodes.values() if beats is not None else ():
+        for address in there.addresses:
+            found.setdefault(plain(address), set()).add(("object", there.name))
+    for node in cluster.nodes:
+        kubelet, api = node.kubelet, node.apiserver
+        candidates = (kubelet.node_name, kubelet.hostname, *_addresses(kubelet)) if kubelet is not None else ()
+        for candidate in (*candidates, *((plain(api.address),) if api is not None else ())):
+            found.setdefault(candidate, set()).add(("host", node.name))
+    return found
+
+
+def _of_object(master: Node, there: NodeObject, endpoints: Collection[str]) -> set[str]:
+    """Its Node object's addresses. Of what all clients know as the API server (it may be a virtual IP that was there when the
+    kubelet started) only the one that its own API server advertises or the operator logs in at.
+    """
+    advertised = {plain(master.apiserver.address) if master.apiserver is not None else "", plain(master.login)}
+    return {a for a in map(plain, there.addresses) if a not in endpoints or a in advertised}
+
+
+@once
+def _endpoints(cluster: Cluster) -> frozenset[str]:
+    """Where kubelets and administrators look for the API server."""
+    return frozenset(host for node in cluster.nodes for host in _servers(node))
+
+
+@once
+def _api_names(cluster: Cluster) -> frozenset[str]:
+    """The same, and what the certificates of API servers are for."""
+    return _endpoints(cluster) | {san for node in cluster.nodes for san in _certified(node)}
+
+
+def _servers(node: Node) -> set[str]:
+    admin = node.pki.cert("admin.conf") if node.pki is not None else None
+    servers = (node.kubelet.kubeconfig_server if node.kubelet is not None else "", admin.server if admin else "")
+    return {plain(re.sub(r"^https?://\[?|\]?(:\d+)?(/.*)?$", "", server)) for server in servers}
+
+
+def _certified(master: Node) -> set[str]:
+    """What the certificate of its API server is for: the endpoint, the first service address, names that clients trust."""
+    cert = master.pki.cert("apiserver") if master.pki is not None else None
+    return {plain(san.partition(":")[2]) for san in (cert.sans if cert is not None else ())}
+
+
+def waiting(cluster: Cluster) -> tuple[ServingRequest, ...] | None:
+    """What the first master that could be asked reports; None: none could."""
+    advertised = (m.controllers.requests for m in witnesses(cluster) if m.controllers is not None)
+    return next((requests for requests in advertised if requests is not None), None)
+
+
+@once
+def _by_user(cluster: Cluster) -> dict[str, list[ServingRequest]]:
+    found: dict[str, list[ServingRequest]] = {}
+    for request in waiting(cluster) or ():
+        found.setdefault(request.username, []).append(request)
+    return found
+
+
+def waiting_of(name: str, cluster: Cluster) -> tuple[ServingRequest, ...]:
+    """This node's requests in it, newest first."""
+    return requests_of(name, _by_user(cluster).get(f"system:node:{name}", ()))
+
+
+def requests_of(name: str, requests: Iterable[ServingRequest]) -> tuple[ServingRequest, ...]:
+    """This node's requests, newest first."""
+    own = [r for r in requests if r.username == f"system:node:{name}"]
+    return tuple(sorted(own, key=lambda r: (str(r.created), r.name), reverse=True))
+
+
+def newest_right(
+    requests: Iterable[ServingRequest], expects: Expected, began: datetime | None, now: datetime, seen: Collection[str]
+) -> ServingRequest | None:
+    """The newest that may be approved, if the kubelet that began then still waits for it: it forgets the keys of older ones."""
+    found = next((r for r in requests_of(expects.node, requests) if not objection(r, expects)), None)
+    if found is None or found.name in seen or found.created is None or now - found.created > _WAITS:
+        return None
+    return found if began is None or found.created >= began - _APART else None
+
+
+def approval(line: str, api: str, run: str) -> dict[str, Any]:
+    """The object of that line as it was judged, its resourceVersion with it, and the one thing that is new: approved."""
+    judged, __ = json.JSONDecoder().raw_decode(line)
+    meta = {key: value for key, value in judged["metadata"].items() if key != "managedFields"}
+    condition = {
+        "type": "Approved",
+        "status": "True",
+        "reason": "KubereviveApprove",
+        "message": f"contains only the subject, names and addresses of this node (kuberevive {run})",
+    }
+    return {
+        "apiVersion": f"certificates.k8s.io/{api}",
+        "kind": "CertificateSigningRequest",
+        "metadata": meta,
+        "spec": judged["spec"],
+        "status": {"conditions": [condition]},
+    }
+
+
+def objection(request: ServingRequest, expects: Expected) -> str:
+    """Why it must not be approved, in one clause; empty: it asks for what is the node's own, and nothing else."""
+    return _asker(request, expects) or _content(request.pem, expects)
+
+
+def _asker(request: ServingRequest, expects: Expected) -> str:
+    if request.signer != SIGNER:
+        return f"it requests the signer {request.signer or '(none)'}"
+    if request.username != f"system:node:{expects.node}":
+        return f"it was made by {request.username or 'an unknown user'}, not by system:node:{expects.node}"
+    if "system:nodes" not in request.groups:
+        return "its user is not in the group system:nodes"
+    usages = frozenset(request.usages)
+    if not usages >= _MUST or usages - _MAY:
+        return f"it requests the usages {', '.join(request.usages) or 'none'}"
+    return ""
+
+
+def _content(pem: str, expects: Expected) -> str:
+    if pem.count("-----BEGIN ") != 1:
+        return "it does not contain exactly one request"
+    try:
+        csr = x509.load_pem_x509_csr(pem.encode())
+        if not csr.is_signature_valid:
+            return "it is not signed with its own key"
+        return _key(csr) or _subject(csr, expects) or _extensions(csr, expects)
+    except (ValueError, TypeError, UnsupportedAlgorithm, x509.DuplicateExtension) as error:
+        return f"it cannot be read: {type(error).__name__}"
+
+
+def _key(csr: x509.CertificateSigningRequest) -> str:
+    key = csr.public_key()
+    if isinstance(key, ec.EllipticCurvePublicKey):
+        return "" if key.curve.name in _CURVES else f"its key uses the curve {key.curve.name}"
+    if isinstance(key, rsa.RSAPublicKey):
+        return "" if 2048 <= key.key_size <= 8192 else f"its RSA key has {key.key_size} bits"
+    return "" if isinstance(key, ed25519.Ed25519PublicKey) else "its key has a type that kubelets do not use"
+
+
+def _subject(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
+    have = [(attribute.oid, attribute.value) for attribute in csr.subject]
+    want = {(NameOID.ORGANIZATION_NAME, "system:nodes"), (NameOID.COMMON_NAME, f"system:node:{expects.node}")}
+    if len(have) != len(want) or set(have) != want:
+        return f"its subject is {csr.subject.rfc4514_string() or 'empty'}"
+    return ""
+
+
+def _extensions(csr: x509.CertificateSigningRequest, expects: Expected) -> str:
+    if any(attribute.oid.dotted_string != _EXTENSION_REQUEST for attribute in csr.attributes):
+        return "it has an attribute that kubelets do not send"
+    for extension in csr.extensions:
+        if not isinstance(extension.value, x509.SubjectAlternativeName):
+            return f"it requests an additional extension: {extension.oid.dotted_string}"
+    try:
+        names = list(csr.extensions.get_extension_for_class(x509.SubjectAlternativeName).value)
+    except x509.ExtensionNotFound:
+        names = []
+    if not names:
+        return "it contains no name and no address"
+    return next((why for why in (_foreign(name, expects) for name in names) if why), "")
+
+
+def _foreign(name: x509.GeneralName, expects: Expected) -> str:
+    if isinstance(name, x509.DNSName):
+        return "" if name.value in expects.names else f"{name.value[:80]!r} is not a name of this node"
+    if isinstance(name, x509.IPAddress):
+        return (
+            ""
+            if str(name.value) in expects.addresses
+            else f"{name.value} is not confirmed as an address of this node only"
+        )
+    return "it contains a name that is neither a host name nor an address"

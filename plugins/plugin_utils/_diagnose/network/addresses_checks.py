@@ -1,0 +1,91 @@
+"""Checks of nodes that have another IP address than before, and of what still names the old one."""
+
+from __future__ import annotations
+
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Node, facts_of
+from ..engine import Found, NotApplicable, Ok, Verdict, check
+from ..node_gates import briefly
+from .lost_addresses import (
+    MOVE_ALL,
+    OF_PODS,
+    former,
+    home,
+    is_listed_at_old,
+    likely_address,
+    lost,
+    marked,
+    move_consent,
+    named_in,
+    outdated,
+)
+
+__all__: list[str] = []
+
+
+@check("host.address_changed", layer="kubelet", needs=("kubelet",))
+def _address(node: Node, cluster: Cluster) -> Verdict:
+    """The node no longer has an IP address that etcd, kube-apiserver or the kubelet are configured with, for example because DHCP
+    gave it another one: they cannot start. Also if somebody has replaced it in the settings, but not in the certificates or on the other
+    nodes. The data of etcd is not affected.
+
+    Repair: `host_address`, with consent: adds the old address again until the next boot, if no other machine has it. Or
+    `address_move`, with consent: moves the node to its new address.
+    """
+    kubelet = facts_of(node, KubeletFacts)
+    if not kubelet.addresses or kubelet.addresses_cut:
+        return NotApplicable("the addresses of the node could not be listed")
+    old = former(node, cluster)
+    if not old:
+        return Ok()
+    new = likely_address(node, old[0])
+    if not lost(node):
+        summary = f"{node.name} has moved from {old[0]} to {new or 'another address'}, and the move is unfinished"
+        return Found("critical", summary, tuple(named_in(old[0], node, cluster)))
+    now = briefly([f"{address} on {name}" for name, address in kubelet.addresses if not name.startswith(OF_PODS)])
+    move = f". If the old address is gone for good, allow {move_consent(node, new or 'NEW_ADDRESS')}"
+    move += f", or {MOVE_ALL} for all nodes" if sum(bool(lost(each)) for each in cluster.nodes) > 1 else ""
+    return Found(
+        "critical",
+        f"{node.name} no longer has the address {' and '.join(old)}, which its components use; it has {now}",
+        tuple(line for each in old for line in (*named_in(each, node, cluster), _way_back(each, node) + move)),
+    )
+
+
+def _way_back(old: str, node: Node) -> str:
+    """The temporary fix, and where to configure the address for the next boot."""
+    place = home(old, node)
+    if place is None:
+        return (
+            f"no interface has an address in the network of {old}: check cables, VLANs and the names of the interfaces"
+        )
+    where = f"{place.interface} ({place.tool})" if place.tool else place.interface
+    command = f"ip address add {old}/32 dev {place.interface}"
+    lasting = f"reserve it on the DHCP server, or configure {where} with it instead of {place.now}"
+    return f"give it back until the next boot: {command}; to keep it, {lasting}"
+
+
+@check("kubelet.address_outdated", needs=("kubelet",), explained_by=("host.address_changed",))
+def _outdated(node: Node, cluster: Cluster) -> Verdict:
+    """A run has moved a control plane node to its new address, and a kubeconfig, `/etc/hosts` or kube-apiserver of this node still has
+    the old one.
+
+    Repair: `address_follow`.
+    """
+    found = outdated(node, cluster)
+    if not found:
+        return Ok()
+    evidence = tuple(f"{old} has become {new}" for old, new in found.items())
+    return Found("critical", f"{node.name} still connects to {briefly(list(found))}, which has moved", evidence)
+
+
+@check("etcd.address_outdated", on="masters", needs=("etcd",))
+def _listed(node: Node, cluster: Cluster) -> Verdict:
+    """A run has moved the files of a control plane node to its new address, and the other etcd members still call the old one.
+
+    Repair: `address_members`.
+    """
+    if not is_listed_at_old(node, cluster):
+        return Ok()
+    evidence = tuple(f"{old} has become {new}" for old, new in marked(node).items())
+    return Found("critical", f"the list of etcd's members does not have the new address of {node.name} yet", evidence)

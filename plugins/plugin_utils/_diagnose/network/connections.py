@@ -1,0 +1,169 @@
+"""Who cannot connect to whom, by what the nodes themselves tried, and whose connection it is. Pure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from ..._inspect.host.units import Unit
+from ..._inspect.kubelet.static_pods import StaticPod
+from ..._inspect.network.connections import KUBELET_PORT, Unreached
+from ..._inspect.text.flags import flag_values
+from ...model import Cluster, Node, once
+from ..apiserver.working_apiservers import serving
+from ..controllers.leases import heartbeats
+from ..nodes.node_names import holds, plain
+
+__all__ = [
+    "BALANCER_UNITS",
+    "FIREWALL_UNITS",
+    "Failed",
+    "balancer_pods",
+    "blocked",
+    "dead_endpoints",
+    "kubelets_tried",
+    "stopped_balancers",
+]
+
+BALANCER_UNITS = ("keepalived", "haproxy", "kube-vip", "kube-lb")
+_BALANCER_PODS = (*BALANCER_UNITS, "nginx-proxy", "lvscare")
+FIREWALL_UNITS = ("firewalld", "ufw", "nftables", "iptables", "netfilter-persistent")
+_STARTED = 60  # seconds; a server that started later may not have been listening yet
+
+
+@dataclass(frozen=True)
+class Failed:
+    """A connection that a node could not make."""
+
+    by: str  # inventory name
+    to: Unreached
+
+    @property
+    def line(self) -> str:
+        """As evidence."""
+        return f"{self.by} to {self.to.at}: {self.to.how}"
+
+
+@once
+def blocked(cluster: Cluster) -> dict[str, tuple[Failed, ...]]:
+    """Connections to etcd and kube-apiserver that fail, although these listen: by the host on which they do."""
+    found: dict[str, list[Failed]] = {}
+    for by, to in _failed(cluster):
+        target = _host_of(to.address, cluster)
+        if to.how and target is not None and target is not by and _should_answer(target, to):
+            found.setdefault(target.name, []).append(Failed(by.name, to))
+    return {name: tuple(dict.fromkeys(failed)) for name, failed in found.items()}
+
+
+@once
+def kubelets_tried(cluster: Cluster) -> dict[str, Failed | None]:
+    """By host, the failure of a control plane node's connection to its kubelet: None if it could."""
+    found: dict[str, Failed | None] = {}
+    for by in cluster.masters:
+        facts = by.controllers if by.reachable else None
+        failed = {to.address: to for to in facts.kubelets_unreached} if facts is not None else {}
+        for address in facts.kubelets if facts is not None else ():
+            target, to = _host_of(address, cluster), failed.get(address)
+            if target is not None and target is not by and not found.get(target.name):
+                found[target.name] = Failed(by.name, to) if to is not None and _kubelet_listens(target, to) else None
+    return found
+
+
+@once
+def dead_endpoints(cluster: Cluster) -> dict[str, Failed]:
+    """By host: the address of the API server in its kubelet's kubeconfig does not answer, and belongs to no control plane node
+    (a load balancer or virtual IP), although API servers are ready. A kubelet that renews its lease has found another way: a name may
+    have several addresses.
+    """
+    if not serving(cluster):
+        return {}
+    masters = [n for n in cluster.masters if n.apiserver is not None]
+    beats = heartbeats(cluster)
+    found = {}
+    for node in cluster.nodes:
+        pulse = beats.node(node) if beats is not None else None
+        if pulse is not None and pulse.fresh:
+            continue
+        for to in node.kubelet.unreached if node.kubelet is not None and node.reachable else ():
+            own = node.is_master and to.address.startswith("127.") and not _binds_elsewhere(node)
+            if to.how and not own and _host_of(to.address, cluster) not in masters:
+                found[node.name] = Failed(node.name, to)
+    return found
+
+
+def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:
+    """Units of load balancers and virtual IPs that do not run on this node, while the endpoint that they may be for is dead to all,
+    or is this node's own. One that is disabled may be left from before the cluster got another load balancer.
+    """
+    failed = dead_endpoints(cluster).get(node.name)
+    is_needed = failed.to.address.startswith("127.") if failed else False
+    units = node.host.units if node.host is not None and (is_needed or _dead_to_all(cluster)) else ()
+    return tuple(
+        u
+        for u in units
+        if u.name in BALANCER_UNITS
+        and u.load == "loaded"
+        and u.active in ("inactive", "failed")
+        and u.enabled != "disabled"
+        and not u.masked
+    )
+
+
+def balancer_pods(node: Node) -> list[StaticPod]:
+    """Its static pods that stand before the API servers."""
+    pods = node.kubelet.pods if node.kubelet is not None else ()
+    return [pod for pod in pods if any(name in pod.pod or name in pod.path for name in _BALANCER_PODS)]
+
+
+def _binds_elsewhere(node: Node) -> bool:
+    """Whether its API server leaves the loopback address to a load balancer."""
+    bound = flag_values(node.apiserver.flags).get("bind-address", "") if node.apiserver is not None else ""
+    return bound not in ("", "0.0.0.0", "::", "127.0.0.1")
+
+
+@once
+def _dead_to_all(cluster: Cluster) -> bool:
+    """Whether an endpoint does not answer any node whose kubelet uses it."""
+    dead = dead_endpoints(cluster)
+    users = [(n.name, n.kubelet.kubeconfig_server) for n in cluster.nodes if n.kubelet is not None]
+    return bool(
+        {server for name, server in users if name in dead} - {server for name, server in users if name not in dead}
+    )
+
+
+def _failed(cluster: Cluster) -> list[tuple[Node, Unreached]]:
+    """Each node's failed attempts."""
+    facts = [(n, f) for n in cluster.hosts if n.reachable for f in (n.kubelet, n.etcd) if f is not None]
+    return [(node, to) for node, each in facts for to in each.unreached]
+
+
+def _host_of(address: str, cluster: Cluster) -> Node | None:
+    """The node that has the address; not one that only holds it as a virtual IP."""
+    return next((n for n in cluster.hosts if n.login == plain(address) or holds(n, address)), None)
+
+
+def _kubelet_listens(node: Node, to: Unreached) -> bool:
+    """Whether the kubelet of that node listens on that port, and did when the connection was tried."""
+    kubelet = node.kubelet
+    if kubelet is None or not kubelet.healthy or not kubelet.serving_at.endswith(f":{KUBELET_PORT}"):
+        return False
+    lately = kubelet.active_for is None or kubelet.active_for < _STARTED
+    return bool(to.how) and not (to.how == "refused" and lately)
+
+
+def _should_answer(node: Node, to: Unreached) -> bool:
+    """Whether a component of that node listens on that port, and did when the connection was tried. For an etcd member that a run has
+    stopped, the kernel answers that it refuses the connection, unless the port is blocked.
+    """
+    api, etcd, runtime = node.apiserver, node.etcd, node.runtime
+    if api is not None and api.port == to.port:
+        began, listens = api.started, api.listening
+    elif etcd is not None and any(url.rstrip("/").endswith(f":{to.port}") for url in etcd.peer_urls):
+        if etcd.manifest_held:
+            return to.how != "refused"
+        container = runtime.container("etcd") if runtime is not None else None
+        began, listens = container.created if container is not None else 0, etcd.listening is True
+    else:
+        return False
+    seen = node.seen("etcd")  # with the API server, and with the connections of a control plane node
+    lately = not began or seen is None or seen.timestamp() - began < _STARTED
+    return listens and not (to.how == "refused" and lately)

@@ -1,0 +1,85 @@
+"""Checks of the network between the nodes: firewalls, load balancers and virtual IPs."""
+
+from __future__ import annotations
+
+from ..._inspect.host.host import HostFacts
+from ...model import Cluster, Node, facts_of, once
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from .connections import FIREWALL_UNITS, blocked, dead_endpoints, kubelets_tried, stopped_balancers
+
+__all__: list[str] = []
+
+
+@check("network.blocked", layer="host", on="control_plane", needs=("host",))
+def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
+    """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen, or would if the etcd member
+    were not held: usually a firewall that was turned on again by a reboot.
+
+    Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
+    """
+    failed = blocked(cluster).get(node.name, ())
+    if failed and cluster.would("firewall_open"):
+        return NotApplicable("its ports would be open")
+    if not failed:
+        untried = _untried(cluster)
+        return (
+            CouldNotTell(f"{untried}: there is no curl on this node to connect to the others with") if untried else Ok()
+        )
+    ports = ", ".join(str(port) for port in sorted({each.to.port for each in failed}))
+    names = ", ".join(dict.fromkeys(each.by for each in failed))
+    return Found(
+        "critical",
+        f"{names} cannot connect to port {ports} of {node.name}, although the node is up: a firewall, or the network between them",
+        (*(each.line for each in failed), *_tools(node)),
+    )
+
+
+def _tools(node: Node) -> tuple[str, ...]:
+    active = [u.name for u in facts_of(node, HostFacts).units if u.name in FIREWALL_UNITS and u.active == "active"]
+    if not active:
+        return (f"no firewall unit is active on {node.name}; to find the rule: iptables -S INPUT; nft list ruleset",)
+    return tuple(f"{name} is active on {node.name}" for name in active)
+
+
+@once
+def _untried(cluster: Cluster) -> str:
+    """The first control plane node that lacks a connection to another member of etcd, and has no tool to try one."""
+    facts = ((n.name, n.etcd) for n in cluster.etcd_hosts if n.etcd is not None)
+    return next((name for name, etcd in facts if any(not to.how for to in etcd.unreached)), "")
+
+
+@check("network.kubelet_blocked", layer="host", needs=("host",), explained_by=("network.blocked",))
+def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
+    """The control plane cannot connect to the kubelet of this node, although the node is Ready: `kubectl logs`, `exec` and
+    `port-forward` fail, and metrics are missing. The first control plane node that answers tries it, with at most 50 other nodes.
+
+    Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
+    """
+    tried = kubelets_tried(cluster)
+    if node.name not in tried:
+        return NotApplicable("no control plane node tried to connect to the kubelet of this node")
+    failed = tried[node.name]
+    if failed is None:
+        return Ok()
+    if cluster.would("firewall_open"):
+        return NotApplicable("its port would be open")
+    summary = f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, although it is Ready"
+    return Found("warning", summary, (failed.line, *_tools(node)))
+
+
+@check("host.balancer_stopped", needs=("host",))
+def _balancer_stopped(node: Node, cluster: Cluster) -> Verdict:
+    """keepalived, haproxy, kube-lb or kube-vip (as a unit) does not run on this node, and the address of the API server in the kubelets'
+    kubeconfigs does not answer.
+
+    Repair: `service_start`; a masked unit is not changed.
+    """
+    if not dead_endpoints(cluster):
+        return NotApplicable("the API server's address in the kubelets' kubeconfigs answers, or no API server is ready")
+    stopped = stopped_balancers(node, cluster)
+    if not stopped:
+        return Ok()
+    failed = next(iter(dead_endpoints(cluster).values()))
+    names = " and ".join(unit.name for unit in stopped)
+    summary = f"{names} does not run on {node.name}, and the API server's address {failed.to.at} does not answer"
+    return Found("critical", summary, tuple(unit.status for unit in stopped))

@@ -1,0 +1,116 @@
+"""Whether each node finds the API servers where its kubeconfig says, and whether that answers."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.network.connections import Unreached
+from ...model import Cluster, Node, facts_of, once
+from ..apiserver.working_apiservers import serving
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..node_gates import briefly
+from .connections import BALANCER_UNITS, balancer_pods, dead_endpoints
+
+__all__: list[str] = []
+
+
+@check("kubelet.endpoint_unresolved", needs=("kubelet",))
+def _unresolved(node: Node, cluster: Cluster) -> Verdict:
+    """The API server's name in the kubelet's kubeconfig cannot be resolved on the node, for example because its line in
+    `/etc/hosts` was lost.
+
+    Repair: `hosts_entry`: adds the line that the other nodes have.
+    """
+    endpoint = facts_of(node, KubeletFacts).endpoint
+    if endpoint is None:
+        return NotApplicable("the kubelet's kubeconfig has an address, or names could not be resolved")
+    if endpoint.address:
+        return Ok()
+    if endpoint.source == "timeout":
+        return CouldNotTell(f"{endpoint.name} is not in /etc/hosts, and DNS did not answer within 5 s")
+    others = tuple(
+        f"{n.name}: {n.kubelet.endpoint.address} (from {n.kubelet.endpoint.source})"
+        for n in cluster.nodes
+        if n.kubelet is not None and n.kubelet.endpoint is not None and n.kubelet.endpoint.address
+    )
+    summary = f"{endpoint.name}, the name of the API server, cannot be resolved on {node.name}"
+    return Found("critical", summary, others[:5] or ("no other kubelet uses this name",))
+
+
+@check(
+    "kubelet.endpoint_unreachable",
+    needs=("kubelet",),
+    explained_by=(
+        "host.address_changed",
+        "kubelet.address_outdated",
+        "host.address_changed@master",
+        "host.balancer_stopped",
+        "kubelet.manifest_broken",
+        "host.balancer_stopped@any",
+        "host.unreachable@master",
+    ),
+)
+def _unreachable(node: Node, cluster: Cluster) -> Verdict:
+    """The address of the API server in the kubelet's kubeconfig, a load balancer or virtual IP, does not answer, although API
+    servers are ready.
+
+    Repair: repair its cause, or the load balancer, if it is not on a node; the report says how one API server can take its place
+    meanwhile.
+    """
+    failed = dead_endpoints(cluster).get(node.name)
+    if failed is None:
+        untried = [to for to in facts_of(node, KubeletFacts).unreached if not to.how]
+        return CouldNotTell("there is no curl on this node to connect to the API server with") if untried else Ok()
+    ready = tuple(
+        f"kube-apiserver is ready at {n.apiserver.endpoint} ({n.name})" for n in serving(cluster) if n.apiserver
+    )
+    summary = f"{node.name} cannot connect to {failed.to.at}, where its kubelet expects the API server"
+    evidence = (failed.line, *_bridge(node, failed.to, cluster), *ready)
+    return Found("critical", summary, evidence, settling=_has_balancer(cluster))
+
+
+def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
+    """What should answer there, and how one API server can take its place for a while."""
+    if to.address.startswith("127."):  # no other address may take the place of localhost
+        yield from _local_balancer(node, cluster)
+        return
+    if hosts := _with_kube_vip(cluster):
+        yield f"kube-vip is a static pod on {briefly(hosts)}: read its log in /var/log/pods"
+    master = next((n for n in serving(cluster) if n.apiserver and n.apiserver.port == to.port), None)
+    if master is None:
+        return
+    address, endpoint = facts_of(master, ApiserverFacts).address, facts_of(node, KubeletFacts).endpoint
+    if endpoint is not None:
+        yield f"until it is repaired, put this first into /etc/hosts of each node: {address} {endpoint.name}"
+    elif to.how != "refused":  # otherwise a machine has the address
+        interfaces = master.kubelet.addresses if master.kubelet is not None else ()
+        device = next((name for name, own in interfaces if own == address), "INTERFACE")
+        yield (
+            f"if it is a virtual IP that no machine holds, run this on {master.name} only, and remove it before its owner starts:"
+            f" ip address add {to.address} dev {device}"
+        )
+
+
+def _local_balancer(node: Node, cluster: Cluster) -> Iterator[str]:
+    other = next((n for n in cluster.nodes if n.is_master == node.is_master and balancer_pods(n)), None)
+    if own := balancer_pods(node):
+        yield f"its load balancer is the static pod in {own[0].path}: read its log in /var/log/pods"
+    elif other is not None:
+        yield f"the manifest of its load balancer is missing: copy {balancer_pods(other)[0].path} from {other.name}"
+    else:
+        yield "a load balancer on this node should answer there"
+
+
+@once
+def _with_kube_vip(cluster: Cluster) -> list[str]:
+    return [n.name for n in cluster.masters if n.kubelet and any("kube-vip" in pod.pod for pod in n.kubelet.pods)]
+
+
+@once
+def _has_balancer(cluster: Cluster) -> bool:
+    """One on the nodes: it only takes its address after an election, or after an API server has become ready."""
+    units = (unit for n in cluster.nodes if n.host is not None for unit in n.host.units)
+    is_active = any(unit.name in BALANCER_UNITS and unit.active == "active" for unit in units)
+    return is_active or any(map(balancer_pods, cluster.nodes))

@@ -1,0 +1,259 @@
+"""Addresses that a node does not have any more although its components use them: what names them, and where they belong. Pure."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+from ..._inspect.pods.pod_needs import ListensAt
+from ..._inspect.text.flags import initial_members
+from ...model import Cluster, Node, once
+from ..controllers.leases import heartbeats
+from ..etcd.etcd_servers import hosts_of
+from ..node_gates import briefly
+from ..nodes.node_names import holds, plain, reported_names, same_host
+from ..unfinished import MOVED, marks
+
+__all__ = [
+    "MOVE_ALL",
+    "OF_PODS",
+    "Home",
+    "clients_of",
+    "flags_with",
+    "former",
+    "holder",
+    "home",
+    "is_listed_at_old",
+    "likely_address",
+    "lost",
+    "marked",
+    "move_begun",
+    "move_consent",
+    "moved_url",
+    "moves",
+    "moves_to",
+    "named_in",
+    "outdated",
+]
+
+_MOVE = "host.address_move=HOST:ADDRESS"
+MOVE_ALL = "host.addresses_move"
+OF_PODS = ("cni", "cbr", "docker", "flannel", "cali", "tunl", "vxlan", "cilium")  # interfaces of the pods' network
+
+
+@dataclass(frozen=True)
+class Home:
+    """The interface that a lost address belongs to: it has another one of the same network."""
+
+    interface: str
+    now: str  # the address that it has instead
+    tool: str  # what configures it at boot, or empty
+
+
+def lost(node: Node) -> tuple[ListensAt, ...]:
+    """The addresses that components are configured to use, and the node does not have; none if its addresses could not be listed."""
+    kubelet = node.kubelet
+    if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
+        return ()
+    there = {plain(address) for __, address in kubelet.addresses}
+    answers = node.etcd is not None and node.etcd.linearizable
+    used = [each for each in kubelet.needs.listens_at if not (answers and each.component == "etcd")]
+    return tuple(each for each in used if each.address not in there)
+
+
+def former(node: Node, cluster: Cluster) -> list[str]:
+    """The addresses that the node had before. Of one that was replaced in its settings by hand, only a certificate may still tell."""
+    if gone := lost(node):
+        return list(dict.fromkeys(each.address for each in gone))
+    kubelet, named = node.kubelet, _certified(node)
+    if kubelet is None or not kubelet.addresses or kubelet.addresses_cut or node.etcd is None:
+        return []
+    # Behind NAT, a member advertises an address that its machine does not have.
+    away = {each for each in named - hosts_of(node.etcd.peer_urls) if not holds(node, each)}
+    away = away.difference(*(_certified(other) for other in cluster.etcd_hosts if other is not node))
+    if len(away) != 1 or holder(old := away.pop(), node, cluster):
+        return []
+    is_missed = old not in marked(node) and old in _dead_ends(cluster)
+    return [old] if named == {old} or is_missed else []
+
+
+def _certified(node: Node) -> set[str]:
+    """The IPv4 addresses in the peer certificate of its etcd member: unlike that of the API server, it names no load balancer."""
+    cert = node.pki.cert("etcd-peer") if node.pki is not None else None
+    return {san[3:] for san in (cert.sans if cert else ()) if re.fullmatch(r"IP:(?!127\.|0\.)[0-9.]+", san)}
+
+
+@once
+def _dead_ends(cluster: Cluster) -> frozenset[str]:
+    """Addresses at which kubelets find no API server."""
+    return frozenset(to.address for n in cluster.nodes if n.kubelet is not None for to in n.kubelet.unreached if to.how)
+
+
+def likely_address(node: Node, old: str) -> str:
+    """The IPv4 address that it has instead of that one: of the same network, that its etcd advertises, or at which it is reached."""
+    if (place := home(old, node)) is not None:
+        return place.now
+    kubelet = node.kubelet
+    own = [a for name, a in (kubelet.addresses if kubelet else ()) if ":" not in a and not name.startswith(OF_PODS)]
+    own = [each for each in own if kubelet is not None and each not in kubelet.floating]
+    used = (*sorted(hosts_of(node.etcd.peer_urls if node.etcd is not None else ())), plain(node.login))
+    return next((each for each in used if each in own), own[0] if len(own) == 1 else "")
+
+
+def marked(node: Node) -> dict[str, str]:
+    """The old and the new address, if a run has begun to move the node, and not all that names it has followed yet."""
+    pairs = (each.name.removeprefix(MOVED).partition("-") for each in marks(node) if each.name.startswith(MOVED))
+    return {old: new for old, __, new in pairs}
+
+
+@once
+def moves(cluster: Cluster) -> dict[str, str]:
+    """The same of all control plane nodes."""
+    return {old: new for node in cluster.masters for old, new in marked(node).items()}
+
+
+def moved_url(url: str, swaps: Mapping[str, str]) -> str:
+    """With the new address for its host, if there is one."""
+    return re.sub(r"(?<=//)[0-9.]+(?=:|$)", lambda found: swaps.get(found[0], found[0]), url)
+
+
+def outdated(node: Node, cluster: Cluster) -> dict[str, str]:
+    """Those of these moves that its kubeconfigs, its /etc/hosts or its API server have not followed."""
+    api, endpoint = node.apiserver, node.kubelet.endpoint if node.kubelet is not None else None
+    is_by_dns = endpoint is not None and endpoint.source != "hosts"
+    return {
+        old: new
+        for old, new in moves(cluster).items()
+        if _connects(node, old, by_name=not is_by_dns) or (api is not None and _at(old, api.etcd_servers))
+    }
+
+
+def is_listed_at_old(node: Node, cluster: Cluster) -> bool:
+    """Whether its files were moved, and the list of etcd's members has its old address, or is unknown."""
+    facts = node.etcd
+    if not marked(node) or facts is None or facts.manifest_held or not facts.wal_files or lost(node):
+        return False
+    listed = [m for n in cluster.etcd_hosts if n.etcd is not None for m in n.etcd.known_members]
+    is_old = not listed or bool(marked(node).keys() & hosts_of(url for m in listed for url in m.peer_urls))
+    return is_old and not cluster.would("address_members")
+
+
+def home(address: str, node: Node) -> Home | None:
+    """None: no interface has an address of its network, so that the machine may be in another one."""
+    kubelet = node.kubelet
+    found = []
+    for each in kubelet.needs.networks if kubelet is not None else ():
+        try:
+            here = ipaddress.ip_interface(each.address)
+            near = ipaddress.ip_address(address) in here.network
+        except ValueError:
+            continue
+        if near and not each.interface.startswith(OF_PODS):
+            found.append(Home(each.interface, str(here.ip), each.tool))
+    route = kubelet.needs.default_route if kubelet is not None else ""
+    return min(found, key=lambda each: each.interface != route, default=None)
+
+
+def holder(address: str, node: Node, cluster: Cluster) -> str:
+    """Who else has it, as far as the nodes and the cluster know."""
+    for other in (*cluster.nodes, *cluster.unseen):
+        seen = other.kubelet.addresses if other.kubelet is not None else ()
+        if other.name != node.name and address in (plain(other.login), *(plain(a) for __, a in seen)):
+            return other.name
+    beats = heartbeats(cluster)
+    names = (node.name, *reported_names(node))
+    for there in beats.nodes.values() if beats is not None else ():
+        if address in map(plain, there.addresses) and not any(same_host(name, there.name) for name in names):
+            return f"the node {there.name}"
+    return ""
+
+
+def move_consent(node: Node, address: str) -> str:
+    """The consent to move it there."""
+    return _MOVE.replace("ADDRESS", address).replace("HOST", node.name)
+
+
+def moves_to(node: Node, cluster: Cluster) -> list[str]:
+    """The addresses to which the operator allows to move it."""
+    head = move_consent(node, "")
+    named = sorted(name.removeprefix(head) for name in cluster.allow if name.startswith(head))
+    if named or MOVE_ALL not in cluster.allow:
+        return named
+    return sorted({likely_address(node, old) for old in former(node, cluster)} - {""})
+
+
+def move_begun(node: Node, cluster: Cluster) -> str:
+    """The IPv4 address to which an interrupted run has moved it, or its entry in the etcd member list; else empty."""
+    if begun := marked(node):
+        return min(begun.values())
+    old = {each.address for each in lost(node)}
+    if node.etcd is None or not old:
+        return ""
+    listed = (m for n in cluster.etcd_hosts if n.etcd is not None for m in n.etcd.members if m.name == node.etcd.name)
+    others = hosts_of(url for m in listed for url in m.peer_urls) - hosts_of(node.etcd.peer_urls) - old
+    return min((address for address in others if address.replace(".", "").isdigit()), default="")
+
+
+def clients_of(address: str, node: Node, cluster: Cluster) -> list[str]:
+    """The other nodes whose kubeconfigs lead to that address. admin.conf has the endpoint of workers that were not inspected, too."""
+    return [n.name for n in cluster.nodes if n is not node and _connects(n, address)]
+
+
+def _connects(node: Node, address: str, by_name: bool = True) -> bool:
+    servers = [cert.server for cert in node.pki.certs if cert.kind == "kubeconfig"] if node.pki is not None else []
+    kubelet = node.kubelet
+    if by_name and kubelet is not None and kubelet.endpoint is not None and kubelet.endpoint.address == address:
+        return True
+    return _at(address, [*servers, kubelet.kubeconfig_server if kubelet is not None else ""])
+
+
+def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
+    """All that is known to name it, one line for each kind of place."""
+    flags: dict[str, list[str]] = {}
+    for component, flag in flags_with(address, node):
+        flags.setdefault(component, []).append(flag)
+    yield from (f"{component}: {', '.join(dict.fromkeys(names))}" for component, names in flags.items())
+    certs = node.pki.certs if node.pki is not None else ()
+    kubelet = node.kubelet
+    servers = [(cert.path, cert.server) for cert in certs]
+    if kubelet is not None:
+        servers += [(kubelet.kubeconfig.path, kubelet.kubeconfig_server)] if kubelet.kubeconfig is not None else []
+        certs += (kubelet.serving,) if kubelet.serving is not None else ()
+    if paths := list(dict.fromkeys(path for path, server in servers if _at(address, [server]))):
+        yield f"kubeconfigs that connect to it: {', '.join(paths)}"
+    if paths := [cert.path for cert in certs if f"IP:{address}" in cert.sans]:
+        yield f"certificates that are valid for it: {', '.join(paths)}"
+    lists = (m.etcd.members for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.members)
+    if entry := next((m for m in next(lists, ()) if _at(address, m.peer_urls)), None):
+        yield f"etcd's member list: {entry.name or entry.id}"
+    if names := clients_of(address, node, cluster):
+        yield f"nodes that connect to it: {briefly(names)}"
+
+
+def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
+    """Component and flag, for each one that has the address."""
+    yield from ((each.component, each.flag) for each in lost(node) if each.address == address)
+    etcd, api = node.etcd, node.apiserver
+    if etcd is not None:
+        entries = [url for __, url in initial_members(etcd.initial_cluster)]
+        for flag, urls in (
+            ("--initial-advertise-peer-urls", etcd.peer_urls),
+            ("--advertise-client-urls", etcd.client_urls),
+            ("--initial-cluster", entries),
+        ):
+            if _at(address, urls):
+                yield "etcd", flag
+    if api is not None:
+        if plain(api.address) == address:
+            yield "kube-apiserver", "--advertise-address"
+        if _at(address, api.etcd_servers):
+            yield "kube-apiserver", "--etcd-servers"
+        if any(plain(probe.host) == address for probe in api.probes):
+            yield "kube-apiserver", "its probes"
+
+
+def _at(address: str, urls: Iterable[str]) -> bool:
+    return any(plain(urlsplit(url).hostname or "") == address for url in urls)

@@ -1,0 +1,169 @@
+"""Why nothing may be done on a node, or not yet: its clock, its mounts, its disks. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from statistics import median
+
+from .._inspect.host.host import TEMPORARY, Disk, HostFacts
+from ..model import Cluster, Node, once
+
+__all__ = [
+    "EXPECTED_DOWN",
+    "MAX_SKEW",
+    "briefly",
+    "clock_problem",
+    "exclusion",
+    "expected_down",
+    "gone_consent",
+    "is_blank",
+    "is_critical",
+    "is_gone",
+    "is_half_rebuilt",
+    "is_low",
+    "is_short_of_room",
+    "lacks_inodes",
+    "lost_etcd_setup",
+    "max_skew",
+    "usual_skew",
+    "was_reset",
+]
+
+
+EXPECTED_DOWN = "kuberevive_expected_down"
+_GONE = "host.gone=HOST"
+MAX_SKEW = 30.0  # seconds; a certificate signed with more than that between nodes is "not yet valid" somewhere
+
+
+def briefly(names: Sequence[str]) -> str:
+    """Up to three of them, and how many more: what is said of each host must not grow with the hosts."""
+    return ", ".join(names) if len(names) <= 3 else f"{', '.join(names[:2])} and {len(names) - 2} more"
+
+
+def gone_consent(name: str) -> str:
+    """By which the operator says that this machine will not come back."""
+    return _GONE.replace("HOST", name)
+
+
+def is_gone(node: Node, cluster: Cluster) -> bool:
+    """Whether it is unreachable and declared gone by the operator."""
+    return not node.reachable and gone_consent(node.name) in cluster.allow
+
+
+def expected_down(settings: Mapping[str, object]) -> frozenset[str]:
+    """The workers that are down on purpose, according to the operator."""
+    names = settings.get(EXPECTED_DOWN)
+    return frozenset(map(str, names)) if isinstance(names, list | tuple) else frozenset()
+
+
+def is_critical(disk: Disk) -> bool:
+    """Less than 2 % or 100 MB left: programs fail to write, or will within minutes."""
+    return disk.free < 100_000_000 or disk.free < disk.size * 0.02
+
+
+def is_low(disk: Disk) -> bool:
+    """Less than 10 % left: kubelet evicts pods."""
+    return disk.free < disk.size * 0.10
+
+
+def is_short_of_room(node: Node, directory: str) -> bool:
+    """Whether the file system of that directory is low, so that nothing large may be written there."""
+    disks = node.host.disks if node.host is not None else ()
+    below = [d for d in disks if f"{directory}/".startswith(f"{d.mount.rstrip('/')}/")]
+    return bool(below) and is_low(max(below, key=lambda d: len(d.mount)))
+
+
+def lacks_inodes(disk: Disk) -> bool:
+    """At most 2 % of the inodes left, if the file system has a fixed number."""
+    return disk.inodes > 0 and disk.inodes_free <= disk.inodes * 0.02
+
+
+@once
+def usual_skew(cluster: Cluster) -> tuple[float, bool]:
+    """The median of all nodes, and whether they agree with each other."""
+    skews = [n.clock_skew for n in cluster.hosts if n.clock_skew is not None]
+    return median(skews), len(skews) > 1 and max(skews) - min(skews) <= max_skew(cluster)
+
+
+def clock_problem(node: Node, cluster: Cluster) -> str:
+    """Why nothing may be signed on or for this node now, in words; empty: its clock is right."""
+    if node.clock_skew is None:
+        return f"the clock of {node.name} is unknown: the probe returned no time"
+    limit = max_skew(cluster)
+    usual, together = usual_skew(cluster)
+    if abs(node.clock_skew) > limit:
+        whose = " (all nodes agree, so the controller's clock may be wrong)" if together else ""
+        return f"the clock of {node.name} is {_off(node.clock_skew)} the controller's{whose}"
+    if abs(node.clock_skew - usual) > limit:
+        return f"the clock of {node.name} is {_off(node.clock_skew - usual)} the other nodes'"
+    return ""
+
+
+def max_skew(cluster: Cluster) -> float:
+    """Seconds by which clocks may differ (kuberevive_max_clock_skew)."""
+    return float(cluster.settings.get("kuberevive_max_clock_skew") or MAX_SKEW)
+
+
+def exclusion(node: Node, *, holds: bool = False) -> str:
+    """Why nothing may be repaired on this node at all, or empty. holds: the step only keeps something from starting."""
+    if node.host is None:
+        why = node.sections.get("host", "")
+        return f"its disks, mounts and clock could not be inspected ({why})" if why else ""
+    if not node.host.disks:
+        return "its disks could not be inspected (df did not answer)"
+    for disk in node.host.disks:
+        if disk.read_only and disk.mount not in node.host.fstab_read_only:
+            return f"{disk.mount} is mounted read-only"
+    for mount in node.host.absent_mounts:
+        if _vital(node.host, mount.mount) and not (holds and not _below("/etc/kubernetes", mount.mount)):
+            undo = (
+                "remove its line from /etc/fstab"
+                if mount.source == "/etc/fstab"
+                else f"make sure that {mount.device} does not belong there"
+            )
+            return f"{mount.mount} is not mounted: mount it, or {undo}"
+    return ""
+
+
+def _off(seconds: float) -> str:
+    size = abs(seconds)
+    text = f"{size:.0f} s" if size < 600 else f"{size / 3600:.1f} h"
+    return f"{text} {'ahead of' if seconds > 0 else 'behind'}"
+
+
+def _vital(host: HostFacts, mount: str) -> bool:
+    """Whether a path that Kubernetes needs is at or below that mount point."""
+    places = [path for disk in host.disks for path in disk.holds if path not in TEMPORARY]
+    places += ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet", "/var/lib/containerd", "/var/lib/docker"]
+    return any(_below(place, mount) for place in places)
+
+
+def _below(place: str, mount: str) -> bool:
+    return place == mount or place.startswith(mount.rstrip("/") + "/")
+
+
+def was_reset(node: Node) -> bool:
+    """Nothing is left of what makes it a node of a cluster: no kubeconfig, configuration, certificate, CA or manifest."""
+    kubelet = node.kubelet
+    if kubelet is None or kubelet.healthy or kubelet.load == "not-found" or kubelet.pods or kubelet.spare_clients:
+        return False
+    parts = (kubelet.kubeconfig, kubelet.config, kubelet.client, kubelet.ca)
+    return all(part is not None and part.state == "missing" for part in parts)
+
+
+def is_blank(node: Node) -> bool:
+    """Whether it needs all files of a node: it was reset or installed again, or their rebuild was interrupted."""
+    return node.is_bare or was_reset(node) or is_half_rebuilt(node) or lost_etcd_setup(node)
+
+
+def is_half_rebuilt(node: Node) -> bool:
+    """Whether a run has begun to write them."""
+    return node.host is not None and any(each.name == "rebuild" for each in node.host.unfinished)
+
+
+def lost_etcd_setup(node: Node) -> bool:
+    """Whether a host of the group etcd has neither the settings of a member, nor its certificates, nor its data."""
+    if node.groups != ("etcd",) or node.listed_as or node.etcd is None or node.pki is None:
+        return False
+    has_data = node.etcd.data_there or node.etcd.data_unreadable or node.etcd.listening
+    return not (node.etcd.parses or has_data or any(cert.state == "ok" for cert in node.pki.certs))

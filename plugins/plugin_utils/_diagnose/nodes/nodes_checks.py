@@ -1,0 +1,329 @@
+"""Checks of nodes as the cluster sees them: whose lease is not renewed, who is not Ready, whose Node object is gone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime, timezone
+
+from ..._inspect.controllers.controllers import ControllersFacts, NodeObject
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Node, facts_of, once
+from ..controllers.controllers_checks import _age
+from ..controllers.leases import STALE, Heartbeats, Pulse, heartbeats, names_of, unread, who_answers
+from ..coverage import coverage
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..lists import why_unlisted
+from ..node_gates import briefly, expected_down, is_gone
+from .gone_hosts import left_objects
+from .node_names import called, names_unseen
+
+__all__ = ["node_not_ready"]
+
+
+@check(
+    "node.not_ready",
+    layer="controllers",
+    needs=(),
+    vital="it is unknown whether the kubelet of this node reports; if it does not, its pods are lost",
+    unseen=True,
+    explained_by=(
+        "kubelet.node_reset",
+        "pki.ca_differs",
+        "pki.ca_copy_differs",
+        "kubelet.client_cert_not_yet_valid",
+        "kubelet.node_name_taken",
+        "kubelet.drop_in_missing",
+        "kubelet.down",
+        "runtime.down",
+        "kubelet.client_cert_expired",
+        "kubelet.client_cert_empty",
+        "kubelet.endpoint_unresolved",
+        "kubelet.endpoint_unreachable",
+        "host.address_changed",
+        "kubelet.address_outdated",
+        "kubelet.host_name_changed",
+        "kubelet.network_config_missing",
+        "host.disk_full",
+        "host.unreachable",
+        "etcd.no_space@any",
+        "etcd.data_corrupt@any",
+        "rbac.bootstrap_object_missing@any",
+        "network.blocked@any",
+        "apiserver.not_ready",
+        "apiserver.down@any",
+        "apiserver.not_ready@any",
+        "pki.ca_differs@master",
+        "pki.ca_expired@master",
+    ),
+    also={
+        "node.object_missing": (
+            "kubelet.node_reset",
+            "etcd.cluster_empty@any",
+            "kubelet.down",
+            "kubelet.drop_in_missing",
+            "kubelet.client_cert_expired",
+            "kubelet.client_cert_empty",
+            "kubelet.client_cert_untrusted",
+            "rbac.bootstrap_object_missing@any",
+        )
+    },
+)
+def node_not_ready(node: Node, cluster: Cluster) -> Verdict:
+    """The kubelet does not renew the lease of its node, or it reports the node as not Ready (with reason and message of the
+    condition).
+
+    Repair: repair its cause.
+
+    `node.object_missing`: The Node object was deleted. A kubelet creates it only when it starts.
+
+    Repair: `node_register`: restarts the kubelet; a control plane node gets its label and taint back.
+    """
+    beats = heartbeats(cluster)
+    if node.name in expected_down(cluster.settings):
+        return NotApplicable("it is expected down")
+    if beats is None:
+        return CouldNotTell(unread(cluster))
+    if (name := names_unseen(cluster).get(node.name)) is not None:
+        if not name:
+            return _nameless(cluster)
+        node = replace(node, name=name)
+    pulse = beats.node(node)
+    if pulse is None and node.kubelet is None and node.host is None:
+        return CouldNotTell("the name under which its kubelet registers could not be read")
+    claimed = beats.object(node)
+    if claimed is None and beats.listed:
+        return _no_object(node)
+    if pulse is None:
+        return _no_lease(node, beats)
+    if not pulse.fresh:
+        return Found(
+            "critical",
+            f"the kubelet of {pulse.lease.name} has not renewed its lease for {_age(pulse)}",
+            (
+                *_last_error(node),
+                f"Lease kube-node-lease/{pulse.lease.name}: renewTime {pulse.lease.renewed}, more than {STALE:.0f} s ago",
+                f"read through {pulse.reported_by}",
+            ),
+            settling=True,
+        )
+    if claimed is None and (why := why_unlisted(cluster, "nodes")):
+        return CouldNotTell(why)
+    if claimed is None or claimed.ready == "True":
+        return Ok()
+    gets_network = cluster.would("network_config", node.name) or cluster.would("network_pod", node.name)
+    return Ok() if gets_network and "NetworkPluginNotReady" in claimed.message else _not_ready(claimed, pulse)
+
+
+def _last_error(node: Node) -> tuple[str, ...]:
+    """Why its kubelet failed to report, from its log."""
+    error = node.kubelet.needs.api_error if node.kubelet is not None else ""
+    error = error or (node.controllers.kubelet_error if node.controllers is not None else "")
+    return (f"the kubelet: {error}",) if error else ()
+
+
+@once
+def _nameless(cluster: Cluster) -> Verdict:
+    """Only the inventory name of a host outside --limit is known. If no node has it, it may be any unclaimed node."""
+    if why := why_unlisted(cluster, "nodes"):
+        return CouldNotTell(why)
+    beats = heartbeats(cluster) or Heartbeats({}, {})
+    rest = [name for name in beats.names if not called(name, cluster)]
+    ill = [name for name in rest if not beats.is_healthy(name)]
+    if rest and not ill:
+        return Ok()
+    which = (
+        f"unhealthy nodes may be this host: {', '.join(ill)}" if ill else "every Node object belongs to another host"
+    )
+    return CouldNotTell(f"excluded by --limit, and no Node object has its inventory name; {which}")
+
+
+def _not_ready(claimed: NodeObject, pulse: Pulse) -> Verdict:
+    """The node status that its running kubelet reports."""
+    why = claimed.message or claimed.reason
+    since = f" since {claimed.since}" if claimed.since else ""
+    condition = f"Ready: {claimed.ready or 'unknown'}{since}" + (f", reason {claimed.reason}" if claimed.reason else "")
+    return Found(
+        "critical",
+        f"node {claimed.name} is not Ready, although its kubelet reports" + (f": {why}" if why else ""),
+        (f"{condition}; its lease was renewed {_age(pulse)} ago",),
+        settling=True,
+    )
+
+
+def _no_object(node: Node) -> Verdict:
+    """A kubelet creates its Node object only at startup."""
+    kubelet = node.kubelet
+    starting = kubelet is not None and (
+        not kubelet.healthy or (kubelet.active_for is not None and kubelet.active_for <= STALE)
+    )
+    return Found(
+        "critical",
+        f"the Node object of {node.name} was deleted; its kubelet creates a new one only when it starts",
+        (
+            f"no Node object named {', '.join(names_of(node))}",
+            "a restart of the kubelet registers the node again, without the labels, taints and annotations that were added",
+        ),
+        settling=starting,
+        code="node.object_missing",
+    )
+
+
+def _no_lease(node: Node, beats: Heartbeats) -> Verdict:
+    there = beats.object(node)
+    what = f"Node {there.name} exists" if there else f"Node objects named {', '.join(names_of(node))} were not reported"
+    return Found(
+        "critical",
+        f"{node.name} has no lease: its kubelet has never reported",
+        (
+            *_last_error(node),
+            f"{what}; no Lease with that name in kube-node-lease",
+        ),
+        settling=True,
+    )
+
+
+@check(
+    "node.unlisted_not_ready",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=who_answers,
+    explained_by=("etcd.no_space@any", "etcd.data_corrupt@any", "apiserver.not_ready@any"),
+)
+def unlisted_not_ready(node: Node, cluster: Cluster) -> Verdict:
+    """A node of the cluster that is in neither of the inventory's groups `masters` and `workers` is not Ready, or does not renew its lease.
+
+    Repair: reported only: add it to the inventory, or delete its Node object if its machine is gone.
+    """
+    beats, count = heartbeats(cluster), coverage(cluster)
+    if beats is None or count.nameless:
+        return NotApplicable("it is unknown which nodes the inventory lacks")  # node.not_ready says why
+    down = expected_down(cluster.settings)
+    expected = {there.name for there in beats.nodes.values() if down & {there.name, *there.addresses}}
+    ill = [name for name in count.unlisted if not beats.is_healthy(name) and name not in expected]
+    if not ill:
+        return Ok()
+    return Found(
+        "warning",
+        f"not Ready, and not inspected because the groups masters and workers lack it: {briefly(ill)}",
+        (f"add it to the inventory; only if its machine is gone for ever: kubectl delete node {ill[0]}",),
+        settling=True,
+    )
+
+
+@check("node.gone", layer="controllers", on="masters", needs=("controllers",), reported_by=who_answers)
+def node_gone(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """The cluster still has the Node object of a node that will not come back according to the consent `host.gone=HOST`.
+    Until it is deleted, pods with a fixed name (StatefulSets) do not start elsewhere, and volumes stay attached to it.
+
+    Repair: `node_delete`, with consent.
+    """
+    gone = [each.name for each in cluster.nodes if is_gone(each, cluster)]
+    if not gone:
+        yield NotApplicable("no such consent was given")
+        return
+    beats = heartbeats(cluster)
+    if beats is None:
+        yield CouldNotTell(unread(cluster))
+        return
+    left = left_objects(cluster)
+    for name in gone:
+        there = left.get(name)
+        if there is None:
+            yield Ok() if beats.listed else CouldNotTell(why_unlisted(cluster, "nodes") or unread(cluster))
+            continue
+        yield Found(
+            "warning",
+            f"{name} will not come back, but the cluster still has its Node object {there.name}",
+            (*_hanging("pods", there.pods), *_hanging("attached volumes", there.volumes)),
+        )
+
+
+@check(
+    "node.pods_terminating",
+    layer="controllers",
+    on="masters",
+    needs=("controllers",),
+    reported_by=who_answers,
+)
+def pods_terminating(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """Pods stay Terminating on a node whose kubelet is silent, because only that kubelet can confirm their end. Pods of StatefulSets do
+    not start elsewhere meanwhile, and volumes stay attached.
+
+    Repair: reported only, with the command for a machine that is known to be off. Finalizers are never removed.
+    """
+    handled = {there.name for there in left_objects(cluster).values()}
+    facts = facts_of(node, ControllersFacts)
+    lost = [n for n in facts.nodes if n.terminating and n.ready == "Unknown" and n.name not in handled]
+    if not lost:
+        why = why_unlisted(cluster, "nodes") or _pods_unread(facts)
+        yield CouldNotTell(why) if why else Ok()
+    for there in lost:
+        host = next(iter(called(there.name, cluster)), None)
+        names = {*there.addresses, host.name if host else ""}
+        if (host is not None and host.kubelet is not None) or names & expected_down(cluster.settings):
+            continue  # they end when it is repaired, or is back
+        way = (
+            f"allow host.gone={host.name} and node.gone={host.name}"
+            if host and not host.reachable
+            else f"kubectl delete node {there.name}"
+        )
+        yield Found(
+            "warning",
+            f"pods stay Terminating on {there.name}, whose kubelet has been silent since {there.since}: {briefly(there.terminating)}",
+            (*_hanging("attached volumes", there.volumes), f"start the machine; only if it is off for ever: {way}"),
+        )
+
+
+def _pods_unread(facts: ControllersFacts) -> str:
+    """The probe asks for the pods of twenty nodes that are not Ready."""
+    if why := facts.unread.get("hanging"):
+        return f"the pods of nodes that are not Ready could not be listed: {why}"
+    down = [n for n in facts.nodes if n.ready != "True"]
+    asked = sum(n.pods is not None for n in down)
+    return (
+        f"only the pods of {asked} of the {len(down)} nodes that are not Ready were read"
+        if 0 < asked < len(down)
+        else ""
+    )
+
+
+def _hanging(what: str, names: tuple[str, ...] | None) -> tuple[str, ...]:
+    """What is bound to a node, the operator's workloads first."""
+    if names is None:
+        return (f"its {what} could not be listed",)
+    known = sorted(names, key=lambda name: (name.startswith("kube-system/"), name))
+    more = f" and {len(known) - 10} more" if len(known) > 10 else ""
+    return (f"{what}: {', '.join(known[:10]) or 'none'}{more}",)
+
+
+@once
+def _rewound(cluster: Cluster) -> float:
+    """When the data of etcd became older than what its clients had seen, by the controller's clock; 0: never."""
+    return max(
+        (m.etcd.rewound - (m.clock_skew or 0) for m in cluster.etcd_hosts if m.etcd and m.etcd.rewound), default=0
+    )
+
+
+@check("node.cache_outdated", layer="controllers", needs=("kubelet",))
+def cache_outdated(node: Node, cluster: Cluster) -> Verdict:
+    """etcd was restored from older data, and the kubelet has been running since before: it waits for changes after a revision that is
+    lost, and does not see new pods.
+
+    Repair: `kubelet_relist`: restarts the kubelet; containers keep running.
+    """
+    since, kubelet = _rewound(cluster), facts_of(node, KubeletFacts)
+    if not since or not kubelet.running:
+        return NotApplicable("etcd was not restored from older data" if not since else "the kubelet is not running")
+    seen = node.seen("kubelet")
+    if kubelet.active_for is None or seen is None:
+        return CouldNotTell("systemd does not report when the kubelet started")
+    now = seen.timestamp()
+    if now - kubelet.active_for > since or since > now:  # a clock was wrong then
+        return Ok()
+    return Found(
+        "warning",
+        f"the kubelet of {node.name} has not been restarted since etcd was restored, and may not see new pods",
+        (f"etcd was restored at {datetime.fromtimestamp(since, timezone.utc):%Y-%m-%d %H:%M} UTC from older data",),
+    )

@@ -1,0 +1,197 @@
+"""Which names clients use that serving certificates lack, and whether the CA that would sign them is the cluster's. Pure."""
+
+from __future__ import annotations
+
+from urllib.parse import urlsplit
+
+from ..._inspect.pki.certificates import Cert
+from ...model import Cluster, Node, once
+from ..etcd.etcd_servers import hosts_of
+from ..node_gates import briefly
+from ..nodes.node_names import holds, plain
+from ..unfinished import is_rekeyed
+from .certificates import authority_of, managed
+
+__all__ = ["ca_keys", "ca_unproven", "copied_from", "is_foreign", "missing_names", "san_of"]
+
+
+def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
+    """Certificate -> what it lacks, as DNS:name or IP:address."""
+    if node.pki is None:
+        return {}
+    wanted = {
+        "apiserver": _of_all_others(node, cluster) | _of_any_other(node, cluster) | _dialled(node, cluster),
+        "etcd-server": _advertised(node, cluster, "etcd-server"),
+        "etcd-peer": _advertised(node, cluster, "etcd-peer"),
+    }
+    certs = {cert.name: cert for cert in managed(node) if cert.state == "ok" and cert.sans}
+    lacking = {
+        name: tuple(sorted(n for n in names if not _covers(certs[name], n)))
+        for name, names in wanted.items()
+        if name in certs
+    }
+    return {name: names for name, names in lacking.items() if names}
+
+
+def copied_from(node: Node, cluster: Cluster) -> tuple[str, tuple[str, ...]]:
+    """The master whose certificates this one has instead of its own, and which they are; else empty.
+
+    They lack this node's names, and have just those of a master that lacks none.
+    """
+    lacking = missing_names(node, cluster)
+    for other in cluster.masters if lacking else ():
+        own = missing_names(other, cluster)
+        same = tuple(name for name in lacking if name not in own and _names(node, name) == _names(other, name))
+        if same and not any(holds(node, address) for address in _addresses(node, same)):
+            return other.name, same
+    return "", ()
+
+
+def _addresses(node: Node, certificates: tuple[str, ...]) -> set[str]:
+    """In these certificates, without those that every node has, or may have."""
+    moving = {"127.0.0.1", "::1", *(node.kubelet.floating if node.kubelet is not None else ())}
+    return {san[3:] for name in certificates for san in _names(node, name) if san.startswith("IP:")} - moving
+
+
+def _names(node: Node, name: str) -> frozenset[str]:
+    cert = node.pki.cert(name) if node.pki is not None else None
+    return frozenset(cert.sans) if cert is not None and cert.state == "ok" else frozenset()
+
+
+def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
+    """Names that at least two peers have (a single peer's may be its own) and any kubeconfig uses: a name that
+    nobody uses may be on its way out, one control plane node after the other.
+    """
+    used = {san_of(host).lower() for host, *__ in _endpoints(cluster)}
+    others = [names for other in cluster.masters if other is not node and (names := _names(other, "apiserver"))]
+    return (
+        frozenset(n for n in frozenset.intersection(*others) if n.lower() in used) if len(others) > 1 else frozenset()
+    )
+
+
+def _of_any_other(node: Node, cluster: Cluster) -> frozenset[str]:
+    """Names that a peer has, and that lead to any API server: those that pods use, and those of load balancers."""
+    primary = node.apiserver.service_networks[:1] if node.apiserver is not None else ()
+    shared = {
+        "DNS:kubernetes.default.svc",
+        *_balancers(cluster),
+        *(f"IP:{each.network_address + 1}" for each in primary),
+    }
+    return frozenset(name for m in cluster.masters if m is not node for name in _names(m, "apiserver") & shared)
+
+
+@once
+def _balancers(cluster: Cluster) -> frozenset[str]:
+    """Names that kubelets use, and that do not lead to one control plane node."""
+    endpoints = {n.kubelet.endpoint for n in cluster.nodes if n.kubelet is not None}
+    resolved = (each for each in endpoints if each is not None and each.address)
+    return frozenset(san_of(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
+
+
+def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
+    """Hosts in kubeconfigs that lead to this API server: an address of its node, or one that moves between control
+    plane nodes, with its port. A server on another port may terminate TLS itself.
+    """
+    api = node.apiserver
+    if api is None:
+        return frozenset()
+    moving = _moving(cluster)
+    # What it advertises may be the address of another machine.
+    own = {plain(api.address)} - {
+        plain(a) for m in cluster.masters if m is not node and m.kubelet for __, a in m.kubelet.addresses
+    }
+    here = own | moving
+    near = [(host, address) for host, port, address in _endpoints(cluster) if port == api.port]
+    return frozenset(san_of(host) for host, address in near if plain(address) in here or holds(node, address))
+
+
+@once
+def _moving(cluster: Cluster) -> frozenset[str]:
+    return frozenset(plain(a) for m in cluster.masters if m.kubelet is not None for a in m.kubelet.floating)
+
+
+@once
+def _endpoints(cluster: Cluster) -> frozenset[tuple[str, int, str]]:
+    """Host, port and address where the kubelets and the control plane's kubeconfigs expect an API server."""
+    found = set()
+    for node in cluster.nodes:
+        endpoint = node.kubelet.endpoint if node.kubelet is not None else None
+        known = {endpoint.name.lower(): endpoint.address} if endpoint is not None else {}
+        servers = {node.kubelet.kubeconfig_server} if node.kubelet is not None else set()
+        servers |= {c.server for c in node.pki.certs if c.kind == "kubeconfig"} if node.pki is not None else set()
+        for server in servers:
+            try:
+                url = urlsplit(server)
+                host, port = url.hostname or "", url.port or 443
+            except ValueError:
+                continue
+            if host and url.scheme == "https":
+                found.add((host, port, known.get(host, host)))
+    return frozenset(found)
+
+
+def _advertised(node: Node, cluster: Cluster, name: str) -> frozenset[str]:
+    """The hosts that this member advertises, if another member's certificate has its own."""
+    if not any(_own_hosts(m, name) <= _names(m, name) != frozenset() for m in cluster.masters if m is not node):
+        return frozenset()
+    return _own_hosts(node, name)
+
+
+def _own_hosts(node: Node, name: str) -> frozenset[str]:
+    if node.etcd is None:
+        return frozenset()
+    urls = node.etcd.client_urls if name == "etcd-server" else node.etcd.peer_urls
+    return frozenset(san_of(host) for host in hosts_of(u for u in urls if u.startswith("https:")) if host)
+
+
+def san_of(host: str) -> str:
+    """The entry of a certificate for that name or address."""
+    return f"IP:{plain(host)}" if ":" in host or host.replace(".", "").isdigit() else f"DNS:{host}"
+
+
+def _covers(cert: Cert, name: str) -> bool:
+    """Whether it has that name, or a wildcard for it."""
+    held = {san.lower() for san in cert.sans}
+    return name.lower() in held or f"dns:*.{name.partition('.')[2]}".lower() in held
+
+
+def is_foreign(cert: Cert, node: Node) -> bool:
+    """Whether a different CA with the same name as this node's signed it. A custom CA would have another name."""
+    authority = node.pki.cert(authority_of(cert)) if node.pki is not None else None
+    if cert.state != "ok" or cert.signed_by or authority is None or authority.state != "ok":
+        return False
+    return bool(cert.issuer) and cert.issuer == authority.subject
+
+
+def ca_keys(node: Node, name: str) -> frozenset[str]:
+    """The public keys of every CA in that file (several while one is exchanged); empty: none could be read."""
+    ca = node.pki.cert(name) if node.pki is not None else None
+    if ca is None or ca.state != "ok" or not ca.public_sha256 or node.pki is None:
+        return frozenset()
+    rest = (c.public_sha256 for c in node.pki.bundled if c.path == ca.path)
+    return frozenset((ca.public_sha256, *filter(None, rest)))
+
+
+def ca_unproven(node: Node, cluster: Cluster, name: str) -> str:
+    """Why it is not certain that this node's CA of that name is the one that the cluster trusts; empty: it is."""
+    ca = node.pki.cert(name) if node.pki is not None else None
+    if node.pki is None or ca is None or not ca.public_sha256:
+        return f"the CA {name} of {node.name} could not be read"
+    others = {m.name: keys for m in cluster.masters if m is not node and (keys := ca_keys(m, name))}
+    if unlike := [other for other, keys in others.items() if ca.public_sha256 not in keys]:
+        return f"{briefly(unlike)} trust a different CA than {ca.path} of {node.name}: restore the CA, or finish its rotation, first"
+    if is_rekeyed(cluster):
+        return ""
+    if name == "ca" and (unlike := [host for host, keys in _trusting(cluster).items() if ca.public_sha256 not in keys]):
+        return f"the kubelets of {briefly(unlike)} trust a different CA than {ca.path}: restore the CA, or finish its rotation, first"
+    is_trusted = name == "ca" and any(w.name in _trusting(cluster) for w in cluster.workers)
+    if not others and not is_trusted and not any(c.signed_by == name and c.kind != "ca" for c in node.pki.certs):
+        return (
+            f"no certificate on {node.name} was signed by {ca.path}, so it may be the wrong one: restore the CA first"
+        )
+    return ""
+
+
+@once
+def _trusting(cluster: Cluster) -> dict[str, tuple[str, ...]]:
+    return {n.name: n.kubelet.ca_public for n in cluster.nodes if n.kubelet is not None and n.kubelet.ca_public}

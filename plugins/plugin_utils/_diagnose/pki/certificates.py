@@ -1,0 +1,233 @@
+"""Which certificate needs what: shared by the checks and the repairs of layer pki. Pure."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from ..._inspect.pki.certificates import Cert
+from ..._inspect.pki.pki import PkiFacts
+from ...model import Cluster, Node, facts_of
+from ..etcd.etcd_servers import uses_others
+from ..file_problems import FILE_PROBLEMS
+
+__all__ = [
+    "MANAGED",
+    "RENEW_WITHIN",
+    "admin_copies",
+    "age",
+    "authority_of",
+    "authority_problem",
+    "broken",
+    "expires_with_its_ca",
+    "future",
+    "is_key_of_signer",
+    "lost_admin_conf",
+    "managed",
+    "near_expiry",
+    "needs_renewal",
+    "refreshable",
+    "renew_within",
+    "renew_within_on",
+    "rotation_is_late",
+    "signers",
+    "soon",
+    "stale_copies",
+    "stray_directory",
+    "unproven_copies",
+    "unusable_cas",
+]
+
+
+_ROTATED = 0.92  # of its lifetime: kubelet renews between 70 and 90 %
+
+MANAGED = ("pair", "kubeconfig")
+_OF_ETCD = ("etcd-server", "etcd-peer", "etcd-healthcheck-client", "etcd-admin")
+RENEW_WITHIN = 60  # days; the default of kuberevive_renew_within
+_FUTURE = timedelta(seconds=120)  # two clocks that are right may differ by less
+_ALWAYS = timedelta(days=20000)  # in seconds it fits 32 bits, which is all that an old openssl takes
+
+
+def managed(node: Node) -> tuple[Cert, ...]:
+    """The components' certificates; a kubeconfig that logs in by token or plugin has none, or was not read."""
+    left = _OF_ETCD if uses_others(node) else ()  # unused files left by a former etcd member
+    known = (
+        c for c in facts_of(node, PkiFacts).certs if c.kind in MANAGED and c.state != "withheld" and c.name not in left
+    )
+    stray = stray_directory(node)
+    return tuple(c for c in known if c is not stray and (c.state != "ok" or c.sha256 or c.not_after))
+
+
+def stray_directory(node: Node) -> Cert | None:
+    """Return super-admin.conf if it is a directory. Joined nodes never had that file, so no credential is lost."""
+    found = facts_of(node, PkiFacts).cert("super-admin.conf")
+    return found if found is not None and found.state == "not_a_file" else None
+
+
+def renew_within(cluster: Cluster) -> timedelta:
+    """The remaining lifetime at which a certificate is renewed."""
+    return timedelta(days=float(cluster.settings.get("kuberevive_renew_within") or RENEW_WITHIN))
+
+
+def renew_within_on(node: Node, cluster: Cluster) -> timedelta:
+    """The same on one node: all its certificates expire within it if the operator wants them all renewed."""
+    return _ALWAYS if node.name in cluster.renew_all else renew_within(cluster)
+
+
+def authority_of(cert: Cert) -> str:
+    """Name of the CA that signs it: the one that did, else the one kubeadm uses."""
+    if cert.signed_by:
+        return cert.signed_by
+    if cert.name.startswith("etcd-") or cert.name == "apiserver-etcd-client":
+        return "etcd-ca"
+    return "front-proxy-ca" if cert.name == "front-proxy-client" else "ca"
+
+
+def authority_problem(facts: PkiFacts, cert: Cert, now: datetime) -> str:
+    """Why nothing can be signed in its place, in one clause; empty: it can."""
+    if cert.state == "ok" and cert.sha256 and not cert.signed_by:
+        return f"{cert.name} was not signed by any CA of this node, so only its issuer can renew it"
+    name = authority_of(cert)
+    ca = facts.cert(name)
+    if ca is None:
+        return f"no component on this node uses the CA {name}"
+    if ca.state != "ok":
+        return f"the CA certificate {ca.path} is {ca.state}: restore it from a backup"
+    if ca.expired(now):
+        return f"the CA {ca.path} expired {age(ca.not_after, now)}, and must be renewed first"
+    return _signing_problem(ca, now)
+
+
+def _signing_problem(ca: Cert, now: datetime) -> str:
+    if future(ca, now):
+        return f"the CA {ca.path} is not valid before {ca.not_before:%Y-%m-%d %H:%M} UTC"
+    if ca.key_state == "mismatch":
+        return f"the key {ca.key_path} does not match the CA {ca.path}"
+    if ca.key_state not in ("ok", "unknown"):
+        return f"the CA's key {ca.key_path} is {ca.key_state} (an external CA?): sign the certificate where the key is stored"
+    return ""
+
+
+def broken(cert: Cert) -> str:
+    """Why it cannot be used although it should be there, in a few words; empty: it can."""
+    if cert.state != "ok":
+        return f"{cert.path} {FILE_PROBLEMS.get(cert.state, cert.state)}"
+    if cert.key_state in ("ok", "unknown"):
+        return ""
+    if cert.key_state == "mismatch":
+        return f"the private key {cert.key_path} does not match the certificate {cert.path}"
+    return f"the private key {cert.key_path} {FILE_PROBLEMS.get(cert.key_state, cert.key_state)}".replace(
+        "certificate", "key"
+    )
+
+
+def future(cert: Cert, now: datetime) -> bool:
+    """Whether it is not valid yet."""
+    return cert.not_before is not None and cert.not_before > now + _FUTURE
+
+
+def soon(cert: Cert, within: timedelta) -> timedelta:
+    """The remaining lifetime at which this one is renewed: half, for short-lived certificates."""
+    if cert.not_after is None or cert.not_before is None or within == _ALWAYS:
+        return within
+    return min(within, (cert.not_after - cert.not_before) / 2)
+
+
+def expires_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
+    """Its CA, if that expires no later, so that renewal would gain nothing; else None."""
+    ca = facts.cert(authority_of(cert))
+    if ca is None or ca.not_after is None or cert.not_after is None:
+        return None
+    return ca if ca.not_after - cert.not_after <= timedelta(days=1) else None
+
+
+def near_expiry(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
+    """Whether it expires soon, and a new one would last longer."""
+    if cert.not_after is None or cert.expired(now) or cert.not_after - now > soon(cert, within):
+        return False
+    return expires_with_its_ca(cert, facts) is None
+
+
+def needs_renewal(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
+    """Whether a managed certificate has to be recreated."""
+    return bool(cert.expired(now) or future(cert, now) or near_expiry(cert, facts, now, within) or broken(cert))
+
+
+def admin_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
+    """Users' kubeconfigs that are copies of this cluster's admin.conf: same subject, signed by its CA."""
+    return tuple(c for c in _like_admin(node, cluster) if c.from_authority)
+
+
+def unproven_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
+    """Those that no CA on this node can verify."""
+    return tuple(c for c in _like_admin(node, cluster) if c.from_authority is None)
+
+
+def _like_admin(node: Node, cluster: Cluster) -> list[Cert]:
+    admins = [c for n in (node, *cluster.masters) if n.pki for c in (n.pki.cert("admin.conf"),) if c and c.subject]
+    users = [c for c in facts_of(node, PkiFacts).certs if c.kind == "user_kubeconfig"]
+    return [c for c in users if admins and c.subject == admins[0].subject]
+
+
+def stale_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
+    """Copies of admin.conf that the CA did sign and that have expired or soon will, and root's if a power cut left it empty."""
+    facts, within = facts_of(node, PkiFacts), renew_within(cluster)
+    old = [c for c in admin_copies(node, cluster) if needs_renewal(c, facts, cluster.now, within)]
+    return (*old, *(c for c in facts.certs if _lost(c)))
+
+
+def _lost(cert: Cert) -> bool:
+    return cert.path == "/root/.kube/config" and cert.state in ("empty", "nul") and cert.keeper == "root"
+
+
+def refreshable(cert: Cert) -> bool:
+    """Whether a step can recognize that copy: by its owner, and by the hash of its certificate unless it is empty."""
+    return bool(cert.keeper and (_lost(cert) or cert.content_sha256))
+
+
+def age(moment: datetime | None, now: datetime) -> str:
+    """'2026-11-20 21:59 UTC (3 hours ago)' or '(in 12 days)'."""
+    if moment is None:
+        return "at an unknown time"
+    seconds = (moment - now).total_seconds()
+    size = abs(seconds)
+    if size >= 2 * 86400:
+        texts = f"{size / 86400:.0f} days"
+    elif size >= 2 * 3600:
+        texts = f"{size / 3600:.0f} hours"
+    else:
+        texts = f"{size / 60:.0f} minutes" if size >= 90 else "a minute"
+    return f"{moment:%Y-%m-%d %H:%M} UTC ({texts} ago)" if seconds < 0 else f"{moment:%Y-%m-%d %H:%M} UTC (in {texts})"
+
+
+def rotation_is_late(cert: Cert, now: datetime) -> bool:
+    """Whether it is past the kubelet's latest rotation point (90 % of its lifetime)."""
+    if cert.not_after is None or cert.not_before is None:
+        return False
+    return (now - cert.not_before) / (cert.not_after - cert.not_before) >= _ROTATED
+
+
+def unusable_cas(node: Node) -> list[Cert]:
+    """CAs whose certificate cannot be read or has another's key."""
+    cas = (c for c in facts_of(node, PkiFacts).certs if c.kind == "ca")
+    return [c for c in cas if c.state != "ok" or (c.key_state == "mismatch" and not is_key_of_signer(c, node))]
+
+
+def signers(node: Node) -> list[Cert]:
+    """The CAs with which kube-controller-manager signs for kubelets, if they have files of their own. The last one counts."""
+    flags = ("--cluster-signing-cert-file", "--cluster-signing-kubelet-client-cert-file")
+    return [c for flag in flags for c in facts_of(node, PkiFacts).others if c.name.endswith(flag)]
+
+
+def is_key_of_signer(ca: Cert, node: Node) -> bool:
+    """Whether its key_path, which is --cluster-signing-key-file, belongs to another CA."""
+    return ca.name == "ca" and any(c.public_sha256 != ca.public_sha256 for c in signers(node)[:1])
+
+
+def lost_admin_conf(node: Node) -> Cert | None:
+    """What should be there, if kubeadm is installed and its other kubeconfigs are."""
+    facts = facts_of(node, PkiFacts)
+    path, scheduler = f"{facts.conf_dir}/admin.conf", facts.cert("scheduler.conf")
+    is_kubeadm = facts.kubeadm and scheduler is not None and scheduler.path == f"{facts.conf_dir}/scheduler.conf"
+    return (
+        Cert("admin.conf", path, "kubeconfig", "missing", path) if is_kubeadm and not facts.cert("admin.conf") else None
+    )

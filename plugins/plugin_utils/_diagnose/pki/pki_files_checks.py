@@ -1,0 +1,88 @@
+"""Checks of layer pki: who may read the private keys, and kubeconfigs that are missing or lead nowhere."""
+
+from __future__ import annotations
+
+from urllib.parse import urlsplit
+
+from ..._inspect.pki.pki import PkiFacts
+from ...model import Cluster, Node, facts_of
+from ..engine import Found, Ok, Verdict, check
+from ..file_owners import mounted_by
+from ..nodes.node_names import holds
+from .certificates import lost_admin_conf, stray_directory
+from .pki_checks import unless_seen
+
+__all__: list[str] = []
+
+
+@check("pki.key_readable", on="control_plane", needs=("pki",))
+def key_readable(node: Node, cluster: Cluster) -> Verdict:
+    """Every user of a control plane node can read a private key, or a kubeconfig with one. Some of these keys give full control of the
+    cluster.
+
+    Repair: `key_mode`.
+    """
+    facts = facts_of(node, PkiFacts)
+    if not facts.open_keys:
+        return unless_seen(node, facts.certs)
+    names = ", ".join(key.path.rpartition("/")[2] for key in facts.open_keys)
+    return Found(
+        "warning",
+        f"every user of {node.name} can read or write private keys of the control plane: {names}",
+        tuple(f"{key.path}: mode {key.mode}" for key in facts.open_keys),
+    )
+
+
+@check("pki.admin_conf_missing", on="masters", needs=("pki",), explained_by=("kubelet.node_reset",))
+def admin_conf_missing(node: Node, cluster: Cluster) -> Verdict:
+    """A control plane node that kubeadm has set up has no admin.conf, which `kubeadm upgrade` needs.
+
+    Repair: `certs_renew`, with consent, because it may have been removed on purpose.
+    """
+    missing = lost_admin_conf(node)
+    if missing is None:
+        return Ok()
+    evidence = (f"{missing.path}: missing", "created again only if kuberevive_allow contains pki.admin_conf_missing")
+    return Found("warning", f"{node.name} has no admin.conf", evidence)
+
+
+@check("pki.kubeconfig_is_directory", on="masters", needs=("pki",))
+def kubeconfig_is_directory(node: Node, cluster: Cluster) -> Verdict:
+    """super-admin.conf is a directory. Only the first control plane node has that file. If kube-vip mounts it on
+    another node, the container runtime makes a directory there, and kube-vip has no credential.
+
+    Repair: reported only, with the manifest that has the mount.
+    """
+    found = stray_directory(node)
+    if found is None:
+        return Ok()
+    mounts = mounted_by(node, found.path)
+    summary = ", and ".join((f"{found.path} is a directory", *mounts))
+    remedy = f"mount {node.layout.admin_conf} instead, then " if mounts else ""
+    why = "a container runtime makes a directory where a pod mounts a file that does not exist"
+    return Found("warning", summary, (why, f"{remedy}remove the directory"))
+
+
+@check("pki.kubeconfig_server_silent", on="masters", needs=("pki",))
+def kubeconfig_server_silent(node: Node, cluster: Cluster) -> Verdict:
+    """admin.conf or the kubeconfig of a controller names an IPv4 address that does not answer, and that is neither a node's nor the one
+    that the kubelets use: usually a control plane node or load balancer that was removed.
+
+    Repair: reported only, with the command that changes it.
+    """
+    facts = facts_of(node, PkiFacts)
+    confs = [cert for cert in facts.certs if cert.name in facts.silent]
+    used = {n.kubelet.kubeconfig_server for n in cluster.nodes if confs and n.kubelet is not None}
+    dead = [
+        c
+        for c in confs
+        if c.server not in used and not any(holds(m, urlsplit(c.server).hostname or "") for m in cluster.masters)
+    ]
+    if not dead:
+        return Ok()
+    commands = (
+        f"kubectl --kubeconfig {c.path} config set-cluster {c.cluster_name} --server https://{facts.apiserver}"
+        for c in dead
+    )
+    summary = f"the server in {', '.join(c.name for c in dead)} does not answer: {dead[0].server}"
+    return Found("warning", summary, (*commands, "then restart the components that use these files"))

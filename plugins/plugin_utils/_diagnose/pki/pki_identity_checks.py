@@ -1,0 +1,189 @@
+"""Checks of layer pki: the CAs and service account keys that all control plane nodes must have in common."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inspect.pki.pki import PkiFacts
+from ...model import Cluster, Node, facts_of
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..file_problems import FILE_PROBLEMS
+from ..node_gates import briefly
+from ..sizes import counted
+from .ca_copies import foreign_copies, outdated_copies
+from .certificate_names import ca_keys
+from .certificates import signers
+from .identity import ACCOUNTS, CAS, Proof, account_files, dispute, has_other, keys_of, lost_ca
+from .shared_keys import damaged, files_of, rejected_tokens, unknown_tokens
+
+__all__: list[str] = []
+
+
+def _against(node: Node, cluster: Cluster, name: str) -> Proof | None:
+    """The dispute, unless it has shown that this node is right."""
+    proof = dispute(cluster, name)
+    if proof is None or not keys_of(node, name):
+        return None
+    return proof if not proof.key or has_other(node, name, proof.key) else None
+
+
+def _evidence(node: Node, cluster: Cluster, name: str, proof: Proof) -> Iterator[str]:
+    files = [file for file in files_of(node, name) if file.key and file.key != proof.key]
+    yield from (f"{file.path}: public key {file.key[:12]}" for file in files)
+    right = [m.name for m in cluster.masters if keys_of(m, name) and not has_other(m, name, proof.key)]
+    if proof.key:
+        yield f"the right one is {proof.key[:12]}, on {briefly(right) or 'no control plane node'}: {proof.why}"
+    else:
+        yield f"{name}: the right one could not be determined: {proof.why}"
+
+
+@check("pki.ca_differs", on="masters", needs=("pki",))
+def ca_differs(node: Node, cluster: Cluster) -> Verdict:
+    """The CA, front-proxy CA or etcd CA of a control plane node is not that of the cluster, for example after `kubeadm init` was run
+    again or the wrong backup was restored. The right one is proven by what it has signed, never by how many nodes have it.
+
+    Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one. If it was
+    replaced on all of them: `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
+    """
+    proofs = {name: proof for name in CAS if (proof := _against(node, cluster, name))}
+    if not proofs:
+        return Ok() if any(keys_of(node, name) for name in CAS) else NotApplicable("no CA could be read on this node")
+    names = ", ".join(proofs)
+    is_proven = all(proof.key for proof in proofs.values())
+    summary = (
+        f"{node.name} has another CA than the cluster" if is_proven else "the control plane nodes have different CAs"
+    )
+    if (lost := lost_ca(cluster)) is not None and "ca" in proofs and proofs["ca"].key == lost.public_sha256:
+        summary = f"the CA of the cluster was replaced on {node.name}, and kubelets still have the earlier one"
+    evidence = tuple(line for name, proof in proofs.items() for line in _evidence(node, cluster, name, proof))
+    return Found("critical", f"{summary}: {names}", evidence)
+
+
+@check("pki.account_key_differs", on="masters", needs=("pki",))
+def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
+    """The service account keys of a control plane node (sa.key, sa.pub) are not those of the cluster: API servers reject each other's
+    tokens, so that some requests of pods fail. The right key is proven by the tokens that pods have.
+
+    Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one.
+    """
+    if not facts_of(node, PkiFacts).openssl:
+        return CouldNotTell("there is no openssl on the node to read the service account keys")
+    signs = account_files(node, "signs")
+    if not signs:
+        return NotApplicable("no component on this node uses a service account key")
+    if proof := _against(node, cluster, ACCOUNTS):
+        summary = f"{node.name} has another service account key than the cluster"
+        summary = summary if proof.key else "the control plane has different service account keys"
+        evidence = tuple(_evidence(node, cluster, ACCOUNTS, proof))
+        return Found("critical", f"{summary}, so API servers reject tokens of pods", evidence)
+    if dumb := [k.path for k in signs if not k.public_sha256]:
+        return CouldNotTell(f"no single key could be read from {', '.join(dumb)}")
+    takers = (keys for m in cluster.masters if (keys := account_files(m, "takes")))
+    is_known = any(all(k.public_sha256 for k in keys) for keys in takers)
+    return Ok() if is_known else CouldNotTell("it is unknown which service account keys the API servers accept")
+
+
+@check("pki.shared_key_damaged", on="masters", needs=("pki",), explained_by=("kubelet.node_reset",))
+def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
+    """The key of a CA or a service account key is missing, empty or cut off. Critical if a component reads it: it does not start again.
+
+    Repair: `keys_restore`.
+    """
+    facts = facts_of(node, PkiFacts)
+    files = [file for file in damaged(node) if file.role != "certificate"]
+    if not files:
+        return Ok() if facts.openssl else CouldNotTell("there is no openssl on the node to read the keys of the CAs")
+    is_read = any(file.name == ACCOUNTS or file.path == facts.signing_key for file in files)
+    effect = "the control plane does not start again" if is_read else "certificates cannot be renewed"
+    summary = f"{effect} on {node.name}: {briefly([file.path for file in files])} cannot be used"
+    return Found("critical" if is_read else "warning", summary, tuple(file.problem for file in files))
+
+
+@check("pki.signer_untrusted", on="masters", needs=("pki",), explained_by=("pki.ca_differs",))
+def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
+    """kube-controller-manager signs certificates with a CA (`--cluster-signing-cert-file`) that kube-apiserver does not trust. Each
+    kubelet is rejected once it has rotated its certificate.
+
+    Repair: reported only.
+    """
+    trusted, last = ca_keys(node, "ca"), (c for c in signers(node)[-1:] if c.state == "ok")
+    wrong = [c for c in last if trusted and c.public_sha256 not in trusted and c.signed_by != "ca"]
+    if not wrong:
+        return Ok()
+    summary = f"kube-apiserver will reject the certificates of kubelets that are signed with {wrong[0].path}"
+    return Found("warning", summary, (f"{wrong[0].name}: this CA is not in --client-ca-file",))
+
+
+@check("pki.ca_copy_differs", needs=("pki",))
+def ca_copy_differs(node: Node, cluster: Cluster) -> Verdict:
+    """A kubeconfig of a component, admin.conf or the ca.crt of a worker has another CA of the same name as that of the cluster: the
+    component does not trust the API server, or the kubelet rejects it.
+
+    Repair: `ca_update`.
+    """
+    copies = foreign_copies(node, cluster)
+    if not copies:
+        return Ok()
+    evidence = tuple(f"{c.path}: {c.held.subject} with public key {c.held.public_sha256[:12]}" for c in copies)
+    return Found("critical", f"the CA of another cluster is in {briefly([c.path for c in copies])}", evidence)
+
+
+@check("pki.ca_copy_outdated", needs=("pki",))
+def ca_copy_outdated(node: Node, cluster: Cluster) -> Verdict:
+    """A CA was renewed with the same key, but a file or kubeconfig of this node still has the certificate that expires soon.
+
+    Repair: `ca_update`, with consent.
+    """
+    copies = outdated_copies(node, cluster)
+    if not copies:
+        return Ok()
+    summary = f"a CA was renewed, but its old certificate is still in {briefly([c.path for c in copies])}"
+    return Found("warning", summary, tuple(f"{c.path}: expires {c.held.not_after:%Y-%m-%d}" for c in copies))
+
+
+@check("pki.tokens_rejected", needs=("pki",), explained_by=("pki.account_key_differs@master",))
+def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
+    """Pods have tokens that a control plane node has signed with a wrong service account key.
+
+    Repair: `pod_tokens`; tokens in Secrets are reported only.
+    """
+    tokens = rejected_tokens(node, cluster)
+    if not tokens:
+        return Ok()
+    pods = list(dict.fromkeys(token.pod for token in tokens))
+    advice = "from a Secret: delete the Secret, which is created again, and then the pod"
+    evidence = tuple(f"{token.pod}: {advice if token.stored else 'a projected token'}" for token in tokens)
+    summary = f"{counted(pods, 'pod has a token', 'pods have tokens')} signed with a wrong key: {briefly(pods)}"
+    return Found("warning", summary, evidence)
+
+
+@check("pki.account_key_lost", needs=("pki",), explained_by=("pki.ca_differs@master",))
+def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
+    """Pods of kube-system have tokens of a service account key that no control plane node has any more: sa.key was replaced. An API
+    server that has not been restarted since still uses the old key, and a restarted one rejects these tokens.
+
+    Repair: on a control plane node, `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
+    """
+    tokens = unknown_tokens(node, cluster)
+    if not tokens:
+        return Ok()
+    pods = list(dict.fromkeys(token.pod for token in tokens))
+    summary = f"no control plane node has the service account key that signed the tokens of {briefly(pods)}"
+    advice = "restore sa.key and sa.pub from a backup; if they were replaced on purpose, restart the control plane, then these pods"
+    return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice))
+
+
+@check("pki.other_cert_damaged", on="control_plane", needs=("pki",))
+def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
+    """A certificate or kubeconfig that a flag of the control plane names, and that kubeadm has not made, is empty or damaged, for
+    example that of `--tls-sni-cert-key`. The component does not start again.
+
+    Repair: reported only: it must come from a backup, or from its issuer.
+    """
+    named = {each.file.path for each in node.kubelet.needs.files} if node.kubelet is not None else set()
+    others = facts_of(node, PkiFacts).others
+    certs = [c for c in others if c.state in ("empty", "nul", "unparsable") and c.path not in named]
+    if not certs:
+        return Ok()
+    summary = f"{briefly(list(dict.fromkeys(c.path for c in certs)))} cannot be used: restore it from a backup, or from its issuer"
+    return Found("critical", summary, tuple(f"{c.name}: {c.path} {FILE_PROBLEMS[c.state]}" for c in certs))

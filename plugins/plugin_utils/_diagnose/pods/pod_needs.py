@@ -1,0 +1,160 @@
+"""What a healthy kubelet lacks to start its pods. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+
+from ..._inspect.excerpt import excerpt
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.pods.pod_needs import NamedFile
+from ..._inspect.records import FileFact
+from ..._inspect.runtime.runtimes import abilities
+from ...model import Cluster, Node, facts_of, once
+from ..file_problems import FILE_PROBLEMS
+from .pods import essential_errors
+
+__all__ = [
+    "REFERENCE_PLUGINS",
+    "RESOLVER_UNIT",
+    "damaged_units",
+    "donors",
+    "has_network_pods",
+    "image_donors",
+    "is_local_unit",
+    "kubelet_says",
+    "missing_files",
+    "missing_images",
+    "resolver_stopped",
+]
+
+RESOLVER_UNIT = "systemd-resolved"
+_ASKED = 5  # nodes that are asked for a file
+_EMPTY = ("--token-auth-file", "--authorization-policy-file", "--cloud-config")  # may be so
+# Of github.com/containernetworking/plugins: the same program serves every node of one processor.
+REFERENCE_PLUGINS = frozenset(
+    (
+        *("bandwidth", "bridge", "dhcp", "dummy", "firewall", "host-device", "host-local", "ipvlan", "loopback"),
+        *("macvlan", "portmap", "ptp", "sbr", "static", "tap", "tuning", "vlan", "vrf"),
+    )
+)
+_CONTAINER = re.compile(r'StartContainer\\*" for \\*"([\w-]+)')
+_WRITTEN_BY_PODS = re.compile("calico|canal|cilium|flannel|antrea|kuberouter|kindnet")  # by the name of the file
+
+
+def donors(node: Node, nodes: Iterable[Node]) -> list[str]:
+    """Nodes to copy a file of the kubelet from."""
+    return _nearest(node, (n for n in nodes if n.kubelet is not None))
+
+
+def _nearest(node: Node, nodes: Iterable[Node]) -> list[str]:
+    """Those of the node's own group first; none that --limit excludes."""
+    found = [n for n in nodes if n.reachable and n.name != node.name and not n.outside]
+    return [n.name for n in sorted(found, key=lambda n: n.is_master != node.is_master)][:_ASKED]
+
+
+def image_donors(node: Node, cluster: Cluster) -> list[str]:
+    """Nodes to copy an image from: those with the same container runtime, if it can export them."""
+    kind = node.runtime.kind if node.runtime is not None else ""
+    same = (n for n in cluster.nodes if n.runtime is not None and n.runtime.kind == kind and n.runtime.answers)
+    return _nearest(node, same) if abilities(kind).handles_images else []
+
+
+def kubelet_says(node: Node, component: str) -> tuple[str, ...]:
+    """As evidence: the kubelet's last line about the static pod of that component, if it does not run."""
+    said = node.kubelet.needs.error_of(component) if node.kubelet is not None else ""
+    return (f"the kubelet: {excerpt(said)}",) if said else ()
+
+
+def missing_images(node: Node, cluster: Cluster) -> tuple[str, ...]:
+    """Those that cannot be pulled. The log may be older than a manifest, which names another version by now."""
+    kubelet = facts_of(node, KubeletFacts)
+    named = [pod.image.rpartition("/")[2] for pod in kubelet.pods]
+
+    def is_obsolete(line: str) -> bool:
+        failed = _CONTAINER.findall(line)
+        versions = [each.rpartition(":")[2] for each in named if failed == [re.split("[:@]", each)[0]] and ":" in each]
+        return bool(versions) and not any(re.search(rf":{re.escape(each)}(?![\w.-])", line) for each in versions)
+
+    errors = tuple(line for line in kubelet.needs.errors if not is_obsolete(line))
+    return replace(kubelet.needs, errors=(*errors, *essential_errors(node, cluster))).missing_images
+
+
+def resolver_stopped(node: Node) -> bool:
+    """Whether the missing file is one that systemd-resolved makes, which is installed and does not run.
+
+    Whoever disabled it and wrote name servers into /etc/resolv.conf wants it to stay off.
+    """
+    needs = node.kubelet.needs if node.kubelet is not None else None
+    unit = node.host.unit(RESOLVER_UNIT) if node.host is not None else None
+    if needs is None or unit is None or unit.load != "loaded" or unit.active not in ("inactive", "failed"):
+        return False
+    if unit.enabled == "disabled" and needs.resolver_instead:
+        return False
+    return needs.resolver_state in ("missing", "dangling") and any(
+        "/run/systemd/resolve/" in path for path in (needs.resolver, needs.resolver_link)
+    )
+
+
+def missing_files(node: Node, cluster: Cluster) -> tuple[NamedFile, ...]:
+    """Files that the components of this node are configured to read, and cannot. The CAs of a control plane belong to layer pki."""
+    of_pki = {c.path for c in node.pki.certs if c.kind == "ca"} if node.is_master and node.pki is not None else set()
+    named = (each for each in (node.kubelet.needs.files if node.kubelet else ()) if each.file.path not in of_pki)
+    files = (replace(each, file=_judged(each.file, node, cluster)) for each in named)
+    return tuple(
+        f for f in files if f.file.state in FILE_PROBLEMS and (f.file.state != "empty" or f.flag not in _EMPTY)
+    )
+
+
+def damaged_units(node: Node, cluster: Cluster) -> tuple[FileFact, ...]:
+    """Files of the kubelet's and the runtime's units. An empty one in /etc is how a unit or drop-in is turned off."""
+    files = (_judged(file, node, cluster) for file in (node.kubelet.needs.unit_files if node.kubelet else ()))
+    return tuple(
+        file
+        for file in files
+        if file.state in ("nul", "torn") or (file.state == "empty" and not _is_turned_off(file.path, cluster))
+    )
+
+
+def _is_turned_off(path: str, cluster: Cluster) -> bool:
+    return is_local_unit(path) and not path.endswith(".env") and path not in _whole_files(cluster)
+
+
+def is_local_unit(path: str) -> bool:
+    """Whether an administrator has written it, perhaps for this node only, and not a package."""
+    return path.startswith(("/etc/", "/run/")) and not path.endswith("/10-kubeadm.conf")
+
+
+def _judged(file: FileFact, node: Node, cluster: Cluster) -> FileFact:
+    """With the state that its content shows. It is cut off if it ends in the middle of a line after which those of all others go on.
+
+    A last line that is only shorter may have the node's own name or address.
+    """
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.ca is not None and (kubelet.ca.path, kubelet.ca.state) == (file.path, "unparsable"):
+        return replace(file, state="unparsable")
+    *whole, last = kubelet.needs.lines.get(file.path, (0,))
+    others = _whole_files(cluster).get(file.path, ()) if whole and last and file.state == "ok" else ()
+    is_cut = all(
+        len(each) > len(whole) + 2 and list(each[: len(whole)]) == whole and each[len(whole)] > last for each in others
+    )
+    return replace(file, state="torn") if others and is_cut else file
+
+
+@once
+def _whole_files(cluster: Cluster) -> dict[str, set[tuple[int, ...]]]:
+    """Path -> the lengths of its lines on the nodes where it ends with a whole one."""
+    found: dict[str, set[tuple[int, ...]]] = {}
+    for kubelet in (n.kubelet for n in cluster.nodes if n.kubelet is not None):
+        for path, lengths in kubelet.needs.lines.items():
+            if len(lengths) > 1 and not lengths[-1]:
+                found.setdefault(path, set()).add(lengths)
+    return found
+
+
+@once
+def has_network_pods(cluster: Cluster) -> bool:
+    """Whether pods install the network plugin, according to its configuration on any node."""
+    needs = (n.kubelet.needs for n in cluster.nodes if n.kubelet is not None)
+    return any(_WRITTEN_BY_PODS.search(each.network_config) or set(each.plugins) - REFERENCE_PLUGINS for each in needs)

@@ -1,0 +1,223 @@
+"""Checks of what pods need of a node before their containers start: static pods of the control plane need the same."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.pods.pod_needs import NamedFile
+from ..._inspect.runtime.runtimes import abilities
+from ...model import Cluster, Node, facts_of, once
+from ..controllers.leases import STALE, heartbeats
+from ..edits.named import values_of
+from ..engine import Found, NotApplicable, Ok, Verdict, check
+from ..file_problems import FILE_PROBLEMS
+from ..node_gates import briefly
+from ..unfinished import OF_IMAGES, unfinished
+from .pod_needs import damaged_units, has_network_pods, missing_files, missing_images
+from .pods import essential_errors
+
+__all__: list[str] = []
+
+
+_DROP_INS = "/etc/containerd/conf.d/*.toml"  # which a new containerd names by default
+
+_FEW = 3  # free addresses; a pod that is replaced needs a second one for a moment
+
+
+@check(
+    "runtime.image_missing",
+    on="kubelets",
+    needs=("kubelet",),
+    explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
+)
+def _images(node: Node, cluster: Cluster) -> Verdict:
+    """A static pod of the control plane, kube-proxy or the network plugin does not start, because its image or the pause image was
+    removed from the node, and no registry answers. Also for CoreDNS if none of its pods is ready, and if containerd has lost all images.
+
+    Repair: `image_copy`: copies those of the static pods and of kube-system from another node.
+    """
+    needs = facts_of(node, KubeletFacts).needs
+    images = missing_images(node, cluster)
+    if not images and node.runtime is not None and node.runtime.lost_images:
+        summary = "containerd has no images any more, so no pod starts unless a registry answers"
+        return Found("critical", summary, ("ctr -n k8s.io images ls: empty",), settling=True)
+    if not images:
+        return Ok()
+    names = " and ".join(images)
+    whose = "static pods of the control plane" if needs.errors else "pods"
+    summary = f"{names} cannot be pulled, so that {whose} do not start"
+    return Found("critical", summary, needs.errors[-2:] or needs.stuck or essential_errors(node, cluster))
+
+
+@check("runtime.copy_unfinished", needs=("host",))
+def _copy_unfinished(node: Node, cluster: Cluster) -> Verdict:
+    """A run was interrupted while it copied images to this node: with the pause image alone, the node looks healthy.
+
+    Repair: `image_copy`: copies those that are still missing.
+    """
+    found = unfinished(node, cluster, OF_IMAGES)
+    if not found:
+        return Ok()
+    summary = f"images of kube-system may be missing, because run {found[0].run} did not finish copying them"
+    return Found("warning", summary, tuple(f"if they are all there, remove {each.path}" for each in found))
+
+
+@check("kubelet.network_differs", needs=("kubelet",))
+def _network_differs(node: Node, cluster: Cluster) -> Verdict:
+    """The first network configuration (CNI) of a node is not that of the other nodes, for example podman's own, because the one of the
+    cluster was lost: new pods cannot reach other nodes.
+
+    Repair: `network_pod`, with consent, if a DaemonSet writes the configuration; a foreign file that would still come first is reported.
+    """
+    needs = facts_of(node, KubeletFacts).needs
+    others = [
+        n.kubelet.needs.network
+        for n in cluster.nodes
+        if n is not node and n.kubelet is not None and n.kubelet.needs.network
+    ]
+    if not needs.network or len(others) < 2 or needs.network in others or len(set(others)) > 1:
+        return Ok()
+    if "multus" in needs.plugins or not _usual_places(node):
+        return NotApplicable("another configuration is used than that file")
+    summary = f"new pods on {node.name} join the network {needs.network}, and those of all other nodes {others[0]}"
+    return Found("critical", summary, (f"{needs.network_config} is the first file of its directory",), settling=True)
+
+
+@check("kubelet.resolver_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+def _resolver(node: Node, cluster: Cluster) -> Verdict:
+    """The file with name servers that the kubelet gives to pods (resolvConf) does not exist, usually because systemd-resolved was
+    turned off. The kubelet is healthy, but no pod starts any more, static pods included.
+
+    Repair: `kubelet_resolver`: starts systemd-resolved, or lets the kubelet use `/etc/resolv.conf`.
+    """
+    kubelet = facts_of(node, KubeletFacts)
+    needs = kubelet.needs
+    if not needs.resolver:
+        return NotApplicable("the kubelet gives no name servers to pods")
+    if needs.resolver_state in ("ok", "empty") or not kubelet.running:
+        return Ok()
+    summary = f"the kubelet cannot start pods: {needs.resolver}, its resolvConf, {FILE_PROBLEMS[needs.resolver_state]}"
+    link = f" (a link to {needs.resolver_link})" if needs.resolver_link else ""
+    evidence = (f"{needs.resolver}: {needs.resolver_state}{link}", *needs.errors[-1:])
+    return Found("critical", summary, evidence)
+
+
+def _usual_places(node: Node) -> bool:
+    """Whether the runtime reads the CNI configuration and binaries from the default paths."""
+    runtime = node.runtime
+    if runtime is None or not abilities(runtime.kind).tells_cni_paths or runtime.shim or runtime.config_secret:
+        return False
+    content = runtime.config.content if runtime.config is not None else ""
+    paths = {each.rstrip("/") for each in values_of(content, "conf_dir bin_dir bin_dirs")}
+    imports_others = runtime.imports_network or not set(values_of(content, "imports")) <= {_DROP_INS}
+    return not imports_others and paths <= {"/etc/cni/net.d", "/opt/cni/bin"}
+
+
+@once
+def _with_network(cluster: Cluster) -> Node | None:
+    """The first node that has a configuration."""
+    return next((n for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network), None)
+
+
+@check("kubelet.network_config_missing", needs=("kubelet",), explained_by=("kubelet.node_reset",))
+def _network_config(node: Node, cluster: Cluster) -> Verdict:
+    """The configuration of the network plugin (CNI) is missing, empty or damaged, so the node does not become Ready.
+
+    Repair: `network_config`: reconstructs it from the other nodes if it only uses reference plugins; otherwise `network_pod`,
+    with consent: replaces the pod of the network plugin, which writes it.
+    """
+    kubelet, beats = facts_of(node, KubeletFacts), heartbeats(cluster)
+    needs = kubelet.needs
+    if needs.network:
+        return Ok()
+    there = beats.object(node) if beats is not None else None
+    others = _with_network(cluster)
+    had_time = (kubelet.active_for or 0) > STALE and not 0 <= needs.network_lost_for <= STALE
+    is_current = there is not None and there.ready == "True" and kubelet.healthy and had_time
+    if there is not None and "NetworkPluginNotReady" in there.message:
+        evidence = there.message
+    elif others is not None and needs.network_state in ("missing", "empty", "nul") and not is_current:
+        evidence = f"{others.name} has {facts_of(others, KubeletFacts).needs.network_config}"
+    else:
+        return NotApplicable("the kubelet does not miss it")
+    if not _usual_places(node):
+        return NotApplicable("the container runtime looks for it in a directory of its own")
+    what = (
+        f"{needs.network_config} is empty or damaged" if needs.network_config else "/etc/cni/net.d has no configuration"
+    )
+    may_come = others is None or has_network_pods(cluster)
+    return Found("critical", f"pods on {node.name} cannot get a network: {what}", (evidence,), settling=may_come)
+
+
+@check("kubelet.network_plugin_missing", needs=("kubelet",))
+def _network(node: Node, cluster: Cluster) -> Verdict:
+    """Binaries of the network plugin (CNI) that its configuration names are not installed any more, for example after an upgrade
+    of the package kubernetes-cni: new pods stay in ContainerCreating.
+
+    Repair: `network_plugin`: copies the reference plugins from another node; for others `network_pod`, with consent.
+    """
+    needs = facts_of(node, KubeletFacts).needs
+    if not needs.network_config:
+        return NotApplicable("no network plugin is configured on this node")
+    if not _usual_places(node):
+        return NotApplicable("the container runtime looks for network plugins in directories of its own")
+    if not needs.missing_plugins:
+        return Ok()
+    names = " and ".join(needs.missing_plugins)
+    places = briefly([place for place, __ in needs.programs])
+    return Found(
+        "critical",
+        f"pods cannot get a network: {names}, which {needs.network_config} names, is not in {places}",
+        tuple(f"{place}: {', '.join(there) or 'empty'}" for place, there in needs.programs),
+    )
+
+
+@check("kubelet.pod_addresses_exhausted", needs=("kubelet",))
+def _leases(node: Node, cluster: Cluster) -> Verdict:
+    """All IP addresses for pods of this node are reserved, often by pods killed by a power loss: new pods stay in
+    ContainerCreating.
+
+    Repair: `pod_addresses`: frees the addresses of containers that no longer exist.
+    """
+    needs = facts_of(node, KubeletFacts).needs
+    for each in needs.reserved:
+        if each.directory.rpartition("/")[2] == needs.network and each.free is not None and each.free < _FEW:
+            summary = f"new pods get no IP address: {each.count} addresses of {each.subnet} are reserved, and {each.free} are free"
+            return Found("critical", summary, (f"{each.directory}: {each.count} files",))
+    return Ok()
+
+
+@check("kubelet.named_file_missing", needs=("kubelet",), explained_by=("kubelet.node_reset", "host.mount_missing"))
+def _files(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A file that the kubelet or a component of the control plane is configured with is missing, empty or cut off, for example the
+    audit policy or the ca.crt of a worker: the component does not start any more.
+
+    Repair: `named_file`: copies it from the other control plane nodes if theirs are equal; with consent if it may contain a secret.
+    """
+    lost: dict[str, list[NamedFile]] = {}
+    for each in missing_files(node, cluster):
+        lost.setdefault(each.file.path, []).append(each)
+    if not lost:
+        yield Ok()
+    for path, users in lost.items():
+        names = " and ".join(dict.fromkeys(each.component for each in users))
+        verb = "does" if len({each.component for each in users}) == 1 else "do"
+        state = users[0].file.state
+        summary = f"{names} {verb} not start any more: {path} ({users[0].flag}) {FILE_PROBLEMS[state]}"
+        evidence = (*(f"{each.component} {each.flag}" for each in users), f"{path}: {state}")
+        yield Found("critical", summary, evidence)
+
+
+@check("host.unit_damaged", layer="kubelet", needs=("kubelet",))
+def _units(node: Node, cluster: Cluster) -> Verdict:
+    """A file of the systemd unit of the kubelet or the container runtime is empty or cut off, usually by a power loss. systemd takes an
+    empty unit for a masked one.
+
+    Repair: `unit_restore`: copies it from the other nodes if theirs are equal.
+    """
+    files = damaged_units(node, cluster)
+    if not files:
+        return Ok()
+    summary = f"systemd cannot start a service as before, because its unit is damaged: {briefly([file.path for file in files])}"
+    return Found("critical", summary, tuple(f"{file.path} {FILE_PROBLEMS[file.state]}" for file in files))

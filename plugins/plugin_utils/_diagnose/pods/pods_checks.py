@@ -1,0 +1,156 @@
+"""Checks of whether a node that looks healthy starts pods, by the pods that it has and by its conditions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.pods.pods import NodeCondition
+from ...model import Cluster, Node, facts_of
+from ..controllers.leases import heartbeats
+from ..engine import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
+from ..node_gates import briefly
+from .pods import Obstacle, essential_down, obstacles, pods_of, unexplained
+
+__all__: list[str] = []
+
+_NO_SANDBOX = (
+    "kubelet.resolver_missing",
+    "kubelet.network_config_missing",
+    "kubelet.network_plugin_missing",
+    "kubelet.pod_addresses_exhausted",
+    "runtime.database_corrupted",
+    "runtime.down",
+    "runtime.image_missing",
+    "runtime.image_damaged",
+    "runtime.container_orphaned",
+    "kubelet.cgroup_driver",
+    "runtime.cri_not_loaded",
+    "host.disk_full",
+    "host.inodes_exhausted",
+    "host.readonly_root",
+    "host.bridge_unfiltered",
+    "addon.proxy_server_unreachable@any",
+)
+_STEPS = {
+    "sandbox": "no sandbox",
+    "volume": "a volume is not mounted",
+    "image": "no image",
+    "container": "no container",
+}
+_CONDITIONS = {
+    "DiskPressure": "free disk space or inodes, or correct evictionHard of the kubelet",
+    "MemoryPressure": "find what uses its memory, or correct evictionHard of the kubelet",
+    "PIDPressure": "find what has started so many processes, or correct evictionHard of the kubelet",
+    "NetworkUnavailable": "check the pod of the network plugin on this node",
+}
+
+
+@check("kubelet.pods_stuck", needs=("kubelet",), explained_by=(*_NO_SANDBOX, "node.essential_pod_down"))
+def _stuck(node: Node, cluster: Cluster) -> Verdict:
+    """Pods do not start on a node whose kubelet is healthy, for a reason that is the node's: they get no sandbox, or unrelated workloads
+    get no container or volume with the same error. A warning if other pods still start. An application's own crash, image, command or
+    volume is [never reported](report.md#healthy).
+
+    Repair: `network_pod`, with consent, if the pod of Calico, Cilium or Flannel is the cause; otherwise reported with the kubelet's reason.
+    """
+    if found := obstacles(node, cluster):
+        what = "pods cannot start" if found[0].stops_all else "some pods do not start"
+        advice = [found[0].advice] if found[0].advice else []
+        return Found(
+            "critical" if found[0].stops_all else "warning",
+            f"{what} on {node.name}: {found[0].said}",
+            (*advice, *(_described(each, is_first=each is found[0]) for each in found[:3])),
+            settling=True,
+        )
+    if silent := unexplained(node):
+        return Found(
+            "critical",
+            f"the kubelet of {node.name} has not started its pods for minutes, and logs no reason",
+            (briefly([f"{pod.name} ({pod.status})" for pod in silent]), "look at its log: journalctl -u kubelet"),
+            settling=True,
+        )
+    return _nothing(node, cluster)
+
+
+def _described(obstacle: Obstacle, is_first: bool) -> str:
+    pods, attempts = briefly([each.pod for each in obstacle.errors]), sum(each.count for each in obstacle.errors)
+    return f"{pods}: {_STEPS[obstacle.errors[0].step]} in {attempts} attempts{'' if is_first else f': {obstacle.said}'}"
+
+
+def _nothing(node: Node, cluster: Cluster) -> Verdict:
+    """The result if nothing was found. A kubelet that does not report is a finding of its own."""
+    pods, beats = pods_of(node), heartbeats(cluster)
+    if pods.is_listed:
+        return Ok()
+    pulse = beats.node(node) if beats is not None else None
+    if pods.unread and pulse is not None and pulse.fresh:
+        return CouldNotTell(f"the pods of this node could not be listed with the kubelet's credential: {pods.unread}")
+    return NotApplicable("the node could not ask an API server for its pods")
+
+
+@check("node.essential_pod_down", layer="kubelet", needs=("kubelet",), explained_by=_NO_SANDBOX)
+def _essential(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """The pod of kube-proxy, the network plugin or the DNS cache does not run on a node. A warning if it runs and is not ready.
+
+    Repair: reported only, with its status and the kubelet's reason.
+    """
+    blocked = {each.pod for obstacle in obstacles(node, cluster) for each in obstacle.errors}
+    down = [(pod, effect) for pod, effect in essential_down(node) if pod.name not in blocked]
+    if not down:
+        yield _nothing(node, cluster)
+    for pod, effect in down:
+        space, __, name = pod.name.partition("/")
+        said = [each.said for each in pods_of(node).errors if each.pod == pod.name]
+        runs = pod.status == "Running"
+        state = "is not ready" if runs else f"does not run ({pod.status}), so {effect}"
+        yield Found(
+            "warning" if runs else "critical",
+            f"on {node.name}, {pod.owner.partition('/')[2]} {state}",
+            (*said, f"kubectl -n {space} describe pod {name}", f"kubectl -n {space} logs {name} --all-containers"),
+            settling=True,
+        )
+
+
+@check(
+    "node.takes_no_pods",
+    layer="kubelet",
+    needs=("kubelet",),
+    explained_by=("host.disk_full", "host.inodes_exhausted", "node.essential_pod_down"),
+)
+def _takes_no_pods(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """A node has the condition DiskPressure, MemoryPressure, PIDPressure or NetworkUnavailable, or its kubelet leaves no room for pods
+    (`maxPods`, reserved processors). MemoryPressure is a warning while applications still run there.
+
+    Repair: repair its cause; otherwise reported with what to check.
+    """
+    pods = pods_of(node)
+    conditions = [each for each in pods.conditions if each.kind in _CONDITIONS and not _is_ending(each, node)]
+    for each in conditions:
+        is_partial = each.kind == "MemoryPressure" and pods.others > 0
+        what = "may evict pods" if is_partial else "takes no new pods"
+        yield Found(
+            "warning" if is_partial else "critical",
+            f"{node.name} {what}, because it has the condition {each.kind}: {each.message}",
+            (f"since {each.since}", _CONDITIONS[each.kind]),
+            settling=True,
+        )
+    most = pods.allocatable.get("pods", "")
+    lacking = [f"{name}: 0" for name in ("cpu", "memory") if pods.allocatable.get(name) == "0"]
+    lacking += [f"pods: {most}"] if most.isdecimal() and int(most) <= pods.system else []
+    if lacking:
+        yield Found(
+            "critical",
+            f"{node.name} takes no new pods, because its kubelet leaves no room for them (allocatable {', '.join(lacking)})",
+            ("correct maxPods, podsPerCore, systemReserved or kubeReserved of the kubelet",),
+        )
+    elif not conditions:
+        yield _nothing(node, cluster)
+
+
+def _is_ending(condition: NodeCondition, node: Node) -> bool:
+    """The kubelet keeps DiskPressure for five minutes after all disks are above its default thresholds again."""
+    disks = node.host.disks if node.host is not None else ()
+    has_room = all(disk.free > 0.15 * disk.size and disk.inodes_free >= 0.05 * disk.inodes for disk in disks)
+    has_thresholds = {"evictionHard", "evictionSoft"} & set(facts_of(node, KubeletFacts).setting_names)
+    return condition.kind == "DiskPressure" and bool(disks) and has_room and not has_thresholds

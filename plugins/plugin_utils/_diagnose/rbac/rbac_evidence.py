@@ -1,0 +1,134 @@
+"""Which default objects this cluster has had or needs: only these can be missing. Pure.
+
+Defaults change in patch releases, and an upgraded cluster need not have what a new one has. So the recording of a similar version
+is no evidence.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from dataclasses import replace
+
+from ..._inspect.pki.certificates import Cert
+from ..._inspect.rbac.rbac import RbacFacts
+from ..._inspect.rbac.rbac_defaults import (
+    Defaults,
+    Meaning,
+    atoms,
+    certain_of,
+    defaults_of,
+    is_too_new,
+    of_kubeadm,
+    pairs_of,
+)
+from ..._inspect.text.flags import flag_value
+from ..._inspect.text.scalars import boolean
+from ...model import Cluster
+
+__all__ = ["ADMINS", "doubt", "expected", "undecided"]
+
+ADMINS = "ClusterRoleBinding kubeadm:cluster-admins"
+_KUBELET_CLIENT = "ClusterRoleBinding kubeadm:apiserver-kubelet-client"
+_NODE_PROXIER = "ClusterRoleBinding kubeadm:node-proxier"
+_PROXY = "kube-system/kube-proxy"
+_KUBELET_CONFIG = "kubelet-config"
+_RENAMED_UNTIL = (
+    24  # up to here, the name of that ConfigMap changes with each upgrade, or with a feature gate of kubeadm
+)
+
+
+def _is_administrator(cert: Cert) -> bool:
+    return "kubeadm:cluster-admins" in cert.organizations and "system:masters" not in cert.organizations
+
+
+def _is_bare_client(cert: Cert) -> bool:
+    """Earlier releases of kubeadm gave it its rights by a group, and a renewal keeps that."""
+    return cert.common_name == "kube-apiserver-kubelet-client" and not cert.organizations
+
+
+# Bindings that came with a new subject in a certificate: which certificate tells, and whether one has no rights without it.
+_FOR_CERTIFICATES: dict[str, tuple[str, Callable[[Cert], bool]]] = {
+    ADMINS: ("admin.conf", _is_administrator),
+    _KUBELET_CLIENT: ("apiserver-kubelet-client", _is_bare_client),
+}
+
+
+def doubt(minor: int, facts: RbacFacts, cluster: Cluster) -> str:
+    """Why the version does not tell what kube-apiserver creates; empty: it does."""
+    if not facts.version:  # the package of the kubelet or of kubeadm may be ahead of it
+        return "kube-apiserver has not told its version"
+    if is_too_new(minor):
+        return "the defaults of this exact version are unknown"
+    flags = [m.apiserver.flags for m in cluster.masters if m.apiserver is not None]
+    gates = (gate for each in flags for gate in flag_value(each, "feature-gates").split(","))
+    is_one_off = any(boolean(gate.partition("=")[2].strip()) is False for gate in gates)
+    return "feature gates are set" if is_one_off or any(flag_value(each, "emulated-version") for each in flags) else ""
+
+
+def expected(minor: int, facts: RbacFacts, cluster: Cluster) -> Defaults:
+    """The objects, and the rights in them, of which there is evidence."""
+    in_doubt = doubt(minor, facts, cluster)
+    certain = certain_of(minor, "" if in_doubt else facts.version)
+    # Of a role and its binding, one proves the other. Which rights they had, it does not.
+    pairs = () if in_doubt else pairs_of(minor)
+    halves: dict[str, Meaning] = {
+        key: {} for pair in pairs if not facts.objects.keys().isdisjoint(pair) for key in pair
+    }
+    needed = {
+        key: of_kubeadm(key)
+        for key in (*_FOR_CERTIFICATES, _NODE_PROXIER)
+        if key in facts.objects or _is_needed(key, facts, cluster)
+    }
+    renamed = _renamed(minor, facts)
+    return replace(
+        certain,
+        bootstrap={**certain.bootstrap, **{key: m for key, m in halves.items() if key not in certain.bootstrap}},
+        kubeadm={key: m for key, m in sorted({**certain.kubeadm, **needed}.items()) if key not in renamed},
+        config_maps=tuple(name for name in certain.config_maps if f"ConfigMap {name}" not in renamed),
+    )
+
+
+def undecided(minor: int, facts: RbacFacts, cluster: Cluster) -> dict[str, str]:
+    """Absent objects of kubeadm of which it is unknown whether the cluster needs them, each with the reason."""
+    found = dict.fromkeys(_renamed(minor, facts), "the configuration of the kubelets is there under another name")
+    for key, (name, __) in _FOR_CERTIFICATES.items():
+        is_absent = key in defaults_of(minor).kubeadm and key not in facts.objects
+        if is_absent and not _certificates(cluster, name) and not _is_needed(key, facts, cluster):
+            found[key] = f"the certificate {name} could not be read"
+    return found
+
+
+def _certificates(cluster: Cluster, *names: str) -> list[Cert]:
+    certs = (m.pki.cert(name) for m in cluster.masters if m.pki is not None for name in names)
+    return [cert for cert in certs if cert is not None and cert.state == "ok"]
+
+
+def _is_needed(key: str, facts: RbacFacts, cluster: Cluster) -> bool:
+    """Whether somebody gets rights from that binding alone."""
+    if key == _NODE_PROXIER:
+        is_used = _PROXY in facts.config_maps
+    else:
+        certs = _certificates(cluster, *(name for name, __ in _FOR_CERTIFICATES.values()))
+        is_used = any(map(_FOR_CERTIFICATES[key][1], certs))
+    return is_used and not _has_substitute(key, facts)
+
+
+def _has_substitute(key: str, facts: RbacFacts) -> bool:
+    """Whether an operator has given its subject a role under another name."""
+    subjects = atoms({"subjects": of_kubeadm(key)["subjects"]})
+    others = (o.meaning for name, o in facts.objects.items() if name.startswith("ClusterRoleBinding ") and o.meaning)
+    return any(subjects <= atoms(json.loads(meaning)) for meaning in others)
+
+
+def _renamed(minor: int, facts: RbacFacts) -> tuple[str, ...]:
+    """The ConfigMap of the kubelets, its role and its binding, if there is no trace of them, and one of another name is there."""
+    if facts.version and minor > _RENAMED_UNTIL:
+        return ()
+    defaults = defaults_of(minor)
+    own = tuple(
+        k for k in (*defaults.kubeadm, *(f"ConfigMap {n}" for n in defaults.config_maps)) if _KUBELET_CONFIG in k
+    )
+    there = {*facts.objects, *(f"ConfigMap {name}" for name in facts.config_maps)}
+    has_other = any(name.startswith(f"kube-system/{_KUBELET_CONFIG}") for name in facts.config_maps)
+    return own if has_other and there.isdisjoint(own) else ()

@@ -1,0 +1,82 @@
+"""The page of the manual that explains each finding."""
+
+from __future__ import annotations
+
+from ..model import LAYERS
+
+__all__ = ["RUNBOOKS", "refs_of"]
+
+# A page of docs/runbooks -> the codes that it is about.
+RUNBOOKS = {
+    "a-control-plane-node-is-gone": "node.gone etcd.member_stale_entry apiserver.etcd_server_gone",
+    "a-file-system-is-not-mounted": "host.mount_missing",
+    "after-a-power-loss": "kubelet.down apiserver.down etcd.member_unreachable host.unit_damaged",
+    "an-empty-cluster-answers": "etcd.data_dir_empty etcd.data_not_kept etcd.start_unsafe",
+    "cannot-assign-requested-address": "host.address_changed kubelet.address_outdated etcd.address_outdated",
+    "certificate-has-expired": "pki.cert_expired pki.kubeconfig_expired pki.ca_expired pki.served_cert_stale",
+    "certificate-is-not-yet-valid": "host.clock_wrong pki.cert_not_yet_valid kubelet.client_cert_not_yet_valid",
+    "certificate-signed-by-unknown-authority": (
+        "pki.account_key_differs pki.ca_differs pki.ca_missing pki.shared_key_damaged pki.ca_copy_differs "
+        "pki.cert_untrusted pki.tokens_rejected pki.keys_not_loaded"
+    ),
+    "checkpoint-is-corrupted": "kubelet.checkpoint_broken",
+    "configmap-kubeadm-config-not-found": "rbac.kubeadm_config_missing",
+    "containerd-sock-connection-refused": (
+        "runtime.config_empty runtime.container_orphaned runtime.database_corrupted runtime.down"
+    ),
+    "encryption-provider-config-is-missing": "apiserver.encryption_config_invalid apiserver.encryption_config_missing",
+    "etcd-lost-its-quorum": "etcd.cluster_empty etcd.quorum_lost",
+    "etcd-database-is-damaged": "etcd.quorum_lost",
+    "etcdserver-corrupt-cluster": "etcd.data_corrupt etcd.data_inconsistent",
+    "failed-calling-webhook": (
+        "apiserver.admission_failing apiserver.conversion_failing apiserver.webhook_unavailable "
+        "apiserver.webhook_ignored apiserver.webhook_bypassed"
+    ),
+    "failed-to-create-pod-sandbox": (
+        "kubelet.named_file_missing kubelet.network_config_missing kubelet.network_plugin_missing "
+        "kubelet.pods_stuck kubelet.resolver_missing runtime.image_damaged runtime.image_missing"
+    ),
+    "failed-to-load-kubelet-config-file": "kubelet.config_missing kubelet.node_reset",
+    "forbidden-system-kube-scheduler": "rbac.bootstrap_object_missing rbac.bootstrap_rules_missing rbac.autoupdate_off",
+    "is-not-allowed-to-modify-node": "kubelet.host_name_changed",
+    "kubelet-does-not-start-after-a-reboot": "host.service_disabled",
+    "lookup-no-such-host": "kubelet.endpoint_unresolved",
+    "member-has-been-permanently-removed": "etcd.member_removed",
+    "mvcc-database-space-exceeded": "etcd.no_space",
+    "no-route-to-host": "host.balancer_stopped kubelet.endpoint_unreachable network.blocked network.kubelet_blocked",
+    "no-space-left-on-device": "host.disk_full host.inodes_exhausted",
+    "node-is-not-ready": "node.not_ready",
+    "pods-have-no-network": "host.bridge_unfiltered host.ip_forward_off host.ipv6_forward_off node.pod_network_broken",
+    "pods-stay-pending": "controllers.lease_stale controllers.unauthorized",
+    "probe-failed-with-statuscode-401": "apiserver.probe_unauthorized",
+    "read-only-file-system": "host.filesystem_corrupted host.readonly_root",
+    "remote-error-tls-internal-error": "kubelet.serving_csr_pending",
+    "renew-certificates-automatically": (
+        "pki.cert_near_expiry pki.renewal_asked kubelet.client_cert_near_expiry kubelet.serving_cert_near_expiry"
+    ),
+    "restore-a-snapshot-of-etcd": "etcd.restore_asked",
+    "running-with-swap-on-is-not-supported": "host.swap_on",
+    "static-pod-manifest-is-empty": (
+        "apiserver.manifest_broken controllers.manifest_broken etcd.manifest_broken kubelet.manifest_broken"
+    ),
+    "the-ca-expires": "pki.ca_copy_outdated pki.ca_expired pki.ca_near_expiry",
+    "tocommit-is-out-of-range": "etcd.member_data_lost",
+    "unable-to-load-bootstrap-kubeconfig": (
+        "kubelet.client_cert_empty kubelet.client_cert_expired kubelet.kubeconfig_missing "
+        "kubelet.bootstrap_kubeconfig_missing"
+    ),
+    "unable-to-transform-key": (
+        "apiserver.encryption_key_differs apiserver.encryption_mixed_keys apiserver.encryption_records_unreadable"
+    ),
+    "unknown-flag": "kubelet.flag_rejected",
+    "unknown-service-runtime-v1": "runtime.config_empty",
+    "you-must-be-logged-in-to-the-server": "pki.admin_kubeconfig_stale pki.user_kubeconfig_stale",
+}
+
+
+def refs_of(code: str, layer: str) -> tuple[str, ...]:
+    """Paths in the collection: the runbooks of that finding, else its part of the catalogue. layer: that of its check."""
+    pages = tuple(f"docs/runbooks/{page}.md" for page, codes in RUNBOOKS.items() if code in codes.split())
+    prefix = code.partition(".")[0]
+    part = prefix if prefix in LAYERS else layer
+    return pages or (f"docs/catalogue.md#{'controllers-and-nodes' if part == 'controllers' else part}",)

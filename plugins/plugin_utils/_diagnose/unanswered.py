@@ -1,0 +1,52 @@
+"""Which finding explains why a check had no result: what it would have asked is reported as down."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from ..model import Cluster, Finding, Outcome
+
+__all__ = ["explained"]
+
+_API_DOWN = ("apiserver.down", "apiserver.not_ready")
+_ETCD_DOWN = ("etcd.member_unreachable", "etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed")
+# The layer of a check, or its code -> the findings on its node with which it gets no answer.
+_SILENCED_BY = {
+    "runtime": ("runtime.down",),
+    "pki.served_cert_stale": (*_API_DOWN, *_ETCD_DOWN),
+    "kubelet": ("kubelet.down",),
+    "etcd": _ETCD_DOWN,
+    "apiserver": _API_DOWN,
+    "rbac": _API_DOWN,
+    "controllers": _API_DOWN,
+}
+_THROUGH_ANY_API = ("rbac", "controllers")  # these layers ask whichever API server answers, also about workers
+
+
+def explained(
+    outcomes: Iterable[Outcome], findings: Iterable[Finding], cluster: Cluster, layers: Mapping[str, str]
+) -> tuple[Outcome, ...]:
+    """The outcomes, those without a result with their cause if one is reported.
+
+    layers: code -> layer, of the checks that ran. A missing tool is a problem of its own, whatever else is down.
+    """
+    found = {(each.code, each.host): each.id for each in findings if each.severity == "critical"}
+
+    def on(host: str, codes: Iterable[str]) -> str:
+        return next((found[code, host] for code in codes if (code, host) in found), "")
+
+    silent = [on(master.name, (*_API_DOWN, "host.unreachable")) for master in cluster.masters]
+    no_api = silent[0] if silent and all(silent) else ""
+    split = next((each for (code, __), each in found.items() if code == "etcd.members_disagree"), "")
+
+    def cause(outcome: Outcome) -> str:
+        layer = layers[outcome.code]
+        own = on(outcome.host, _SILENCED_BY.get(outcome.code) or _SILENCED_BY.get(layer, ()))
+        own = own or (no_api if layer in _THROUGH_ANY_API else "")
+        return own or (split if layer in ("etcd", *_THROUGH_ANY_API) else "")
+
+    return tuple(
+        replace(each, cause=cause(each)) if each.state == "could_not_tell" and each.has_run and not each.lacks else each
+        for each in outcomes
+    )

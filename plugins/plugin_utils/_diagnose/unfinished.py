@@ -1,0 +1,70 @@
+"""Repairs that were interrupted when their finding had already disappeared (kr_mark_unfinished in _sh/lib.sh). Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import replace
+
+from .._inspect.host.host import Unfinished
+from ..model import Cluster, Node, once
+
+__all__ = [
+    "CA_RENEWED",
+    "MOVED",
+    "NEW_KEYS",
+    "OF_ADDONS",
+    "OF_IMAGES",
+    "OLD_KEYS",
+    "is_rekeyed",
+    "marks",
+    "outdated_pods",
+    "unfinished",
+    "with_mark",
+]
+
+# Changes of the control plane that other nodes, objects and pods have to follow. MOVED is followed by OLD-NEW, two IPv4 addresses.
+CA_RENEWED, OLD_KEYS, NEW_KEYS, MOVED = "ca-renewed", "keys-old", "keys-new", "moved-"
+# Only pods still have to follow: those of that scope (pod_choice.py) that started before these epoch seconds.
+_PODS = re.compile(r"pods-(proxy|ca|keys)-([0-9]{1,12})")
+OF_IMAGES = ("images",)
+OF_ADDONS = {
+    "coredns": "CoreDNS may have the default settings of kubeadm",
+    "kube-proxy": "kube-proxy may have the default settings of kubeadm",
+    "proxy-pods": "the pods of kube-proxy may still use the earlier API server",
+}
+
+
+def unfinished(node: Node, cluster: Cluster, names: Collection[str]) -> list[Unfinished]:
+    """Those with these names, the newest first. A run that has the lock is still at work."""
+    marks = node.host.unfinished if node.host is not None else ()
+    running = cluster.locked_by.run if cluster.locked_by is not None else ""
+    found = (each for each in marks if each.name in names and each.run != running)
+    return sorted(found, key=lambda each: each.run, reverse=True)
+
+
+def marks(node: Node) -> list[Unfinished]:
+    """Of the changes that others have to follow."""
+    found = node.host.unfinished if node.host is not None else ()
+    of_keys = (CA_RENEWED, OLD_KEYS, NEW_KEYS)
+    return [each for each in found if each.name in of_keys or each.name.startswith(MOVED) or _PODS.fullmatch(each.name)]
+
+
+def outdated_pods(mark: str) -> tuple[str, int]:
+    """Return the scope of the pods that must follow the mark, and their latest start: 0 until the objects follow."""
+    if found := _PODS.fullmatch(mark):
+        return found[1], int(found[2])
+    return "proxy" if mark.startswith(MOVED) else "keys" if mark == NEW_KEYS else "ca", 0
+
+
+@once
+def is_rekeyed(cluster: Cluster) -> bool:
+    """Whether a run has had the consent to move all nodes to the keys that the control plane has now, and has not finished that."""
+    return any(each.name == NEW_KEYS for master in cluster.masters for each in marks(master))
+
+
+def with_mark(node: Node, name: str) -> Node:
+    """The effect of mark.sh. name: empty for none."""
+    if node.host is None or not name:
+        return node
+    return replace(node, host=replace(node.host, unfinished=(*node.host.unfinished, Unfinished("", "", name))))

@@ -1,0 +1,1 @@
+"""Stage 1: the sections of the probe that a node runs, and the parsers that turn their output into facts."""

@@ -1,0 +1,185 @@
+"""Admission webhooks and policies, and conversion webhooks: what kube-apiserver asks about an object, and whether anybody answers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from ..pki.certificates import load_pems
+from ..text.kubeconfig import decoded
+from ..text.logs import Line, moment
+
+__all__ = ["IGNORED", "Backend", "Blocked", "Conversion", "Webhook", "blocked", "conversions", "endpoints", "webhooks"]
+
+IGNORED = "kuberevive.io/failure-policy-was-fail"  # annotation of the configuration: names of the webhooks, with commas between
+
+
+@dataclass(frozen=True)
+class Webhook:
+    """One entry of a ValidatingWebhookConfiguration or MutatingWebhookConfiguration, whose server is a service of the cluster."""
+
+    configuration: str  # <plural of the kind>/<name>
+    place: int  # in its list
+    name: str
+    closed: bool  # failurePolicy: Fail: without an answer, the object is rejected
+    service: str  # namespace/name
+    resources: tuple[str, ...]  # that it is asked about
+    ignored: bool  # a repair has set its policy to Ignore
+    ready: bool | None  # whether the service has a ready pod; None: not reported
+    ca_expires: datetime | None = (
+        None  # when the last CA expires by which its server is verified; None: it has none of its own
+    )
+    since: datetime | None = None  # its endpoints have not changed since then; None: not reported
+    only: str = (
+        ""  # it is not asked about all of them: objectSelector | matchConditions | namespaceSelector | operations
+    )
+
+
+@dataclass(frozen=True)
+class Backend:
+    """The endpoints of a service."""
+
+    ready: bool | None = None  # None: not reported
+    since: datetime | None = None  # their last change
+
+
+@dataclass(frozen=True)
+class Blocked:
+    """A ReplicaSet or DaemonSet of kube-system that lacks pods, because an admission webhook or policy failed."""
+
+    workload: str  # KIND/NAME
+    gate: str  # webhook | policy
+    name: str  # of that
+    pods: int  # that it has
+    since: datetime | None
+
+
+@dataclass(frozen=True)
+class Conversion:
+    """A kind of custom resources that kube-apiserver could not convert."""
+
+    kind: str  # GROUP/VERSION, Kind=KIND
+    server: str  # HOST:PORT of the webhook; empty: the error does not say
+    at: int  # epoch seconds on the node
+
+
+def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mapping[str, Backend]) -> list[Webhook]:
+    """Those of all configurations of that kind. backends: of endpoints()."""
+    found = []
+    for item in objects:
+        meta = item["metadata"]
+        ignored = str((meta.get("annotations") or {}).get(IGNORED, "")).split(",")
+        for place, each in enumerate(item.get("webhooks") or ()):
+            service = (each.get("clientConfig") or {}).get("service")
+            if not service:
+                continue  # a server outside of the cluster
+            at = f"{service['namespace']}/{service['name']}"
+            resources = dict.fromkeys(name for rule in each.get("rules") or () for name in _resources(rule))
+            closed = each.get("failurePolicy", "Fail") == "Fail"
+            acts = {o for rule in each.get("rules") or () for o in rule.get("operations") or ()}
+            only = next((key for key in ("objectSelector", "namespaceSelector") if _opted_in(each.get(key) or {})), "")
+            only = only or ("matchConditions" if each.get("matchConditions") else "")
+            only = only or ("" if acts & {"CREATE", "UPDATE", "*"} else "operations")
+            name = str(each["name"])
+            found.append(
+                Webhook(
+                    f"{plural}/{meta['name']}",
+                    place,
+                    name,
+                    closed,
+                    at,
+                    tuple(resources),
+                    name in ignored,
+                    backends.get(at, Backend()).ready,
+                    _ca_expiry(str(each["clientConfig"].get("caBundle") or "")),
+                    backends.get(at, Backend()).since,
+                    only,
+                )
+            )
+    return found
+
+
+# Groups of what comes with Kubernetes: their resources are named as kubectl names them.
+_BUILT_IN = frozenset(("", "*", "apps", "coordination.k8s.io", "discovery.k8s.io"))
+
+
+def _resources(rule: Mapping[str, Any]) -> Iterator[str]:
+    """What the rule is about; of other API groups with their name: "nodes.longhorn.io"."""
+    groups = rule.get("apiGroups") or ("",)
+    if _BUILT_IN & set(groups):
+        yield from rule.get("resources") or ()
+    else:
+        for group in groups:
+            names = (name.partition("/")[0] for name in rule.get("resources") or ())
+            yield from (f"object of {group}" if name == "*" else f"{name}.{group}" for name in names)
+
+
+def _ca_expiry(bundle: str) -> datetime | None:
+    return max((ca.not_valid_after_utc for ca in load_pems(decoded(bundle))), default=None)
+
+
+def _opted_in(selector: Mapping[str, Any]) -> bool:
+    """Whether only objects or namespaces with a label of their own are meant, and not kube-system."""
+    name = "kubernetes.io/metadata.name"
+    labels = {key: (value,) for key, value in (selector.get("matchLabels") or {}).items()}
+    for each in selector.get("matchExpressions") or ():
+        if each.get("operator") in ("In", "Exists"):
+            labels[str(each.get("key"))] = tuple(each.get("values") or ())
+    return any(key != name or "kube-system" not in values for key, values in labels.items())
+
+
+def endpoints(
+    services: Sequence[str], answers: Sequence[tuple[int, Sequence[Mapping[str, Any]]]]
+) -> dict[str, Backend]:
+    """By service; answers: for each one the HTTP code and the rows of its Endpoints, then of the Service itself.
+
+    Without those of which nothing is known: a time limit, an error of the API server, or a Service that needs no Endpoints (ExternalName).
+    """
+    found = {}
+    for service, (code, rows), (of_service, __) in zip(services, answers[::2], answers[1::2], strict=False):
+        if code == 200:
+            metas = [(row.get("object") or {}).get("metadata") or {} for row in rows]
+            times = (moment(str(each.get("time"))) for meta in metas for each in meta.get("managedFields") or ())
+            ready = any(str(row["cells"][1]) not in ("", "<none>") for row in rows)
+            found[service] = Backend(ready, max(filter(None, times), default=None))
+        elif code == of_service == 404:
+            found[service] = Backend(False)
+    return found
+
+
+# Not what they deny on purpose. Only the names are kept: the rest of a message is written by the webhook.
+_GATES = {
+    "webhook": re.compile(r'failed calling webhook "([\w.-]+)"'),
+    "policy": re.compile(
+        r"AdmissionPolicy '([\w.-]+)'.* denied request: (failed to configure|.*resulted in error|compilation error)"
+    ),
+}
+_CONVERSION = re.compile(r'conversion webhook for ([\w./-]+, Kind=\w+) failed(?:: Post \\*"?https://([\w.:\[\]-]+))?')
+
+
+def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[int, int]]) -> tuple[Blocked, ...]:
+    """events: with the reason FailedCreate. workloads: KIND/NAME -> how many pods it should have, and has."""
+    found: dict[str, Blocked | None] = {}
+    for event in sorted(events, key=lambda each: str(each.get("lastTimestamp"))):  # the last one counts
+        about = event.get("involvedObject") or {}
+        workload = f"{about.get('kind')}/{about.get('name')}"
+        wanted, pods = workloads.get(workload, (0, 0))
+        gates = (
+            (gate, named[1]) for gate, words in _GATES.items() if (named := words.search(str(event.get("message"))))
+        )
+        gate, name = next(gates, ("", ""))
+        earlier = found.get(workload)
+        since = earlier.since if earlier and earlier.name == name else moment(str(event.get("firstTimestamp")))
+        found[workload] = Blocked(workload, gate, name, pods, since) if gate and pods < wanted else None
+    return tuple(each for each in found.values() if each is not None)
+
+
+def conversions(log: Iterable[Line]) -> tuple[Conversion, ...]:
+    """The last failure of each kind in the log of a kube-apiserver."""
+    failed = ((said, line.at) for line in log if (said := _CONVERSION.search(line.text)))
+    return tuple(
+        {said[1]: Conversion(said[1], said[2] or "", int(at.timestamp())) for said, at in failed if at}.values()
+    )

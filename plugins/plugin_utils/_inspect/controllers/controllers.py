@@ -1,0 +1,340 @@
+"""Facts of layer controllers: controller-manager, scheduler, leases, nodes as one master's apiserver tells them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from ..edits.ending import Ending, ending_of
+from ..host.units import Unit, unit_of
+from ..kubelet.csr import ServingRequest, read_requests
+from ..lists import Listed, read_lists, why_unread
+from ..network.connections import KUBELET_PORT, Unreached, unreached
+from ..records import FileFact, Output, Section
+from ..text.logs import Line, last_log_lines, lines, moment
+
+__all__ = ["Controller", "ControllersFacts", "Lease", "NodeObject", "Workload", "after_renewal", "parse", "rewritten"]
+
+_REFUSAL = re.compile(r"[Ff]orbidden|Unauthorized|x509|tls: |certificate|connection refused|i/o timeout|no such host")
+_WHY = {
+    "not_listening": "not listening",
+    "no_tool": "there is no curl on the node to query it with",
+    "no_credential": "there is no admin.conf on the node to authenticate with",
+    "asking": "no answer in time",
+}
+_OWN_TOOL = re.compile(
+    r"curl: (\((2|4|51|58|60|77|83)\)|option )"
+)  # the request could not be made, or no CA is trusted
+_LISTS = {"nodes": 1, "workloads": 2, "pods": 1, "proxy": 1, "requests": 1, "hanging": 1}  # outputs; lists in each
+_REFUSED = {401: "rejects", 403: "denies all requests with"}
+
+
+@dataclass(frozen=True)
+class Controller:
+    """kube-controller-manager or kube-scheduler of one master."""
+
+    name: str
+    manifest: FileFact | None = None  # without content
+    kubeconfig: str = ""
+    unauthorized_at: datetime | None = None  # newest log line with Unauthorized
+    log_tail: tuple[str, ...] = ()
+    held: str = ""  # where a run moved the manifest, or empty
+    listening: bool = False
+    started: int = 0  # epoch seconds the running process started; 0: none runs
+    kubeconfig_state: str = ""
+    kubeconfig_mtime: int = 0
+    renewed: bool = False  # a run is known to have put another certificate into its kubeconfig since it began
+    unauthorized_line: str = ""
+    refusal_line: str = (
+        ""  # newest log line that says why it gets no lease: forbidden, Unauthorized, TLS, no connection
+    )
+    log_path: str = ""
+    log_written: int = 0  # epoch seconds of the last line
+    restarts: int = 0
+    run_before: int = 0  # epoch seconds it began; 0: not reported
+    lost_line: str = ""  # with which that run ended because it lost the leader election
+    unit: str = ""  # systemd unit, if it is not a static pod
+    service: Unit | None = None  # what systemd says of that unit
+    elects: bool = True  # False: --leader-elect=false, it works without a lease
+    refusal_at: datetime | None = None  # when it logged refusal_line
+    ending: Ending = field(default_factory=Ending)
+
+
+@dataclass(frozen=True)
+class Lease:
+    """coordination.k8s.io Lease."""
+
+    namespace: str  # kube-system | kube-node-lease
+    name: str
+    holder: str
+    renewed: datetime | None
+    acquired: datetime | None = None  # by this holder; like the rest, only for leader election leases
+    transitions: int = 0  # how often it changed hands since it was created
+    created: datetime | None = None
+
+
+@dataclass(frozen=True)
+class NodeObject:
+    """A Node object. Without a leader, its Ready column keeps the last value."""
+
+    name: str
+    ready: str  # True | False | Unknown | "" — as claimed
+    reason: str = ""  # of its condition Ready, if that is not True
+    message: str = ""
+    since: str = ""  # when the condition became what it is
+    addresses: tuple[str, ...] = ()  # its internal and its external one, as its kubelet or the cloud reported them
+    version: str = ""  # of its kubelet
+    roles: str = ""  # as kubectl lists them: control-plane,worker
+    # NAMESPACE/NAME, and persistent volumes; only asked for nodes that are not Ready. None: not reported.
+    pods: tuple[str, ...] | None = None
+    volumes: tuple[str, ...] | None = None
+    terminating: tuple[str, ...] = ()  # of these pods
+
+
+@dataclass(frozen=True)
+class Workload:
+    """A Deployment or DaemonSet in kube-system."""
+
+    kind: str
+    name: str
+    ready: int  # pods
+    wanted: int
+
+
+@dataclass(frozen=True)
+class ControllersFacts:
+    """The leaders and node heartbeats that this master's own apiserver reports."""
+
+    controllers: tuple[Controller, ...] = ()
+    api_answers: bool | None = None  # leases could be read through this master; None: no kubectl or credential
+    api_error: str = ""
+    leases: tuple[Lease, ...] = ()
+    nodes: tuple[NodeObject, ...] = ()
+    nodes_listed: bool | None = None  # nodes are all that there are; None: they were not listed
+    scope: str = "all"  # own: of the nodes and their leases only its own, because another master was to read all
+    # Serving CSRs, the three newest of each kubelet; None: this master did not read them.
+    requests: tuple[ServingRequest, ...] | None = None
+    workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
+    kubelet_error: str = ""  # why its kubelet last failed to report; only read if this node is not Ready
+    pods_of: str = ""  # the node name by which this node asked for its own pods
+    pods: dict[str, str] | None = None  # those in kube-system: name -> status as kubectl shows it; None: not listed
+    now: int = 0  # epoch seconds on the node when the section ran
+    kubelet_started: int = 0
+    proxy_server: str = (
+        ""  # HOST:PORT of the API server in kube-proxy's ConfigMap; empty: there is none, or it was not read
+    )
+    unreached: tuple[Unreached, ...] = ()  # that server, if the node has no connection to it and could make none
+    kubelets: tuple[
+        str, ...
+    ] = ()  # addresses of nodes whose kubelet's port this one tried, as their API server uses it
+    kubelets_unreached: tuple[Unreached, ...] = ()  # those of them to which it could not connect
+    # Why a list that was asked for is unread, by its name in _LISTS. hanging: pods and volumes of nodes that are not Ready.
+    unread: dict[str, str] = field(default_factory=dict)
+    leases_ago: int = 0  # seconds between the request for the leases and the end of the inspection
+
+    def controller(self, name: str) -> Controller | None:
+        """kube-controller-manager or kube-scheduler."""
+        return next((c for c in self.controllers if c.name == name), None)
+
+    def lease(self, namespace: str, name: str) -> Lease | None:
+        """The lease of that name."""
+        return next((x for x in self.leases if x.namespace == namespace and x.name == name), None)
+
+
+def parse(section: Section) -> ControllersFacts:
+    """Typed facts from the section's records. Raises ValueError if it was cut off before it came to the leases."""
+    if "api" not in section.values:
+        raise ValueError(f"the inspection took too long ({section.state})")
+    answers, error = _answered(section)
+    lists = {name: read_lists(_text(section, name), count) for name, count in _LISTS.items()}
+    (nodes, *__), scope = lists["nodes"], section.value("scope", "all")
+    has_all = answers and scope == "all"
+    failed = unreached(section)
+    return ControllersFacts(
+        controllers=tuple(_controller(section, name) for name in section.all("controller")),
+        api_answers=answers,
+        api_error=error,
+        leases=tuple(_leases(_text(section, "leases"))) if answers else (),
+        nodes=_with_reasons(_nodes(nodes), section.outputs.get("conditions"), lists["hanging"]) if answers else (),
+        scope=scope,
+        nodes_listed=True if has_all and not nodes.why else None,
+        requests=read_requests(_text(section, "requests")) if has_all else None,
+        workloads=_workloads(lists["workloads"]) if answers else None,
+        kubelet_error=_text(section, "api_errors").strip(),
+        pods_of=section.value("pods_of"),
+        pods=_pods(lists["pods"][0]),
+        now=section.number("now"),
+        kubelet_started=section.number("kubelet_started"),
+        proxy_server=section.value("proxy_server"),
+        unreached=tuple(to for to in failed if to.port != KUBELET_PORT),
+        kubelets=tuple(section.value("kubelets").split()),
+        kubelets_unreached=tuple(to for to in failed if to.port == KUBELET_PORT),
+        unread=_unread(section, lists) if answers or _is_let_in(section, answers) else {},
+        leases_ago=section.number("leases_ago"),
+    )
+
+
+def _is_let_in(section: Section, answers: bool | None) -> bool:
+    """Whether neither the credential nor the node's own tools are why the leases are unread."""
+    return answers is False and not any(each.code in _REFUSED for each in read_lists(_text(section, "leases")))
+
+
+def _unread(section: Section, lists: dict[str, list[Listed]]) -> dict[str, str]:
+    leases = why_unread(read_lists(_text(section, "leases")))  # without them nothing else is kept
+    whys = {name: leases or why_unread(each) for name, each in lists.items() if name in section.outputs}
+    if not leases and lists["proxy"][0].code == 404:
+        del whys["proxy"]
+    return {name: why for name, why in whys.items() if why}
+
+
+def rewritten(facts: ControllersFacts, paths: Collection[str]) -> ControllersFacts:
+    """The facts as they would be had these kubeconfigs been written just now (for the effects of steps)."""
+    changed = tuple(
+        replace(c, kubeconfig_state="ok", kubeconfig_mtime=facts.now, renewed=True) if c.kubeconfig in paths else c
+        for c in facts.controllers
+    )
+    return replace(facts, controllers=changed)
+
+
+def after_renewal(facts: ControllersFacts) -> ControllersFacts:
+    """The facts if this run has renewed the certificates of that master: what was written since a process started is another one."""
+    known = tuple(
+        replace(c, renewed=True) if c.started and c.kubeconfig_mtime > c.started else c for c in facts.controllers
+    )
+    return replace(facts, controllers=known)
+
+
+def _text(section: Section, name: str) -> str:
+    return section.outputs[name].text if name in section.outputs else ""
+
+
+def _answered(section: Section) -> tuple[bool | None, str]:
+    """Whether it let the leases be read; None if that is the fault of the node's own tools."""
+    state = section.value("api")
+    if state != "asked" or "leases" not in section.outputs:
+        return (False if state in ("not_listening", "asking") else None), _WHY.get(state, state)
+    text = _text(section, "leases")
+    failed = next((each for each in read_lists(text) if each.why), None)
+    if failed is None:
+        return True, ""
+    code = failed.code
+    if code in _REFUSED and ("@anonymous" in text.splitlines() or section.value("nss") == "yes"):
+        return None, _unshown(section, code)
+    if code in _REFUSED:
+        return False, f"it {_REFUSED[code]} {section.value('credential')} (HTTP {code})"
+    return (None if _OWN_TOOL.match(failed.said) else False), failed.why
+
+
+def _unshown(section: Section, code: int) -> str:
+    what = (
+        "(built with NSS) cannot use the key in" if section.value("nss") == "yes" else "did not send the certificate of"
+    )
+    return f"curl on the node {what} {section.value('credential')}, so the request was anonymous (HTTP {code})"
+
+
+def _controller(section: Section, name: str) -> Controller:
+    path = section.value(f"{name}.manifest")
+    kubeconfig = section.value(f"{name}.kubeconfig")
+    conf = section.file(kubeconfig)
+    log = last_log_lines(section, name)
+    before = lines(_text(section, f"{name}.before"))
+    refused: Line | None = next((w for w in reversed(log.lines) if "Unauthorized" in w.text), None)
+    refusal = next((w for w in reversed(log.lines) if _REFUSAL.search(w.text)), Line(None, ""))
+    return Controller(
+        name=name,
+        manifest=section.file(path) if path else None,
+        kubeconfig=kubeconfig,
+        unauthorized_at=refused.at if refused else None,
+        log_tail=tuple(line.text for line in log.lines[-20:]),
+        held=section.value(f"{name}.held"),
+        listening=section.value(f"{name}.listening") == "yes",
+        started=section.number(f"{name}.started"),
+        kubeconfig_state=conf.state,
+        kubeconfig_mtime=conf.mtime,
+        unauthorized_line=refused.text if refused else "",
+        refusal_line=refusal.text,
+        refusal_at=refusal.at,
+        log_path=log.path,
+        log_written=log.written,
+        restarts=log.restarts,
+        run_before=int(before[0].at.timestamp()) if before and before[0].at else 0,
+        lost_line=next((w.text for w in before if "leaderelection lost" in w.text.lower()), ""),
+        unit=section.value(f"{name}.unit"),
+        ending=ending_of(section, f"{name}.words", bool(section.value(f"{name}.unit"))),
+        service=unit_of(section, name),
+        elects=section.value(f"{name}.elects") != "false",
+    )
+
+
+def _leases(text: str) -> list[Lease]:
+    found = []
+    for line in text.splitlines():
+        parts = line.split()
+        if len(parts) in (4, 7) and not line.startswith(("@", "curl: ")):
+            space, name, holder, renewed, *more = parts
+            lease = Lease(space, name, "" if holder == "-" else holder, moment(renewed))
+            if more:
+                lease = replace(lease, acquired=moment(more[0]), transitions=int(more[1]), created=moment(more[2]))
+            found.append(lease)
+    return found
+
+
+def _nodes(listed: Listed) -> list[NodeObject]:
+    found = []
+    for line in listed.lines:
+        parts = line.split()
+        if len(parts) >= 3:
+            name, status, roles, *places = parts
+            addresses = tuple(p for p in places if re.fullmatch(r"[0-9a-fA-F.:]+", p))
+            version = next((p for p in places if re.match(r"v\d+\.\d+", p)), "")
+            found.append(NodeObject(name, _ready(status), addresses=addresses, roles=roles, version=version))
+    return found
+
+
+def _workloads(lists: list[Listed]) -> tuple[Workload, ...] | None:
+    if why_unread(lists):
+        return None
+    rows = [line.split() for each in lists for line in each.lines]
+    return tuple(
+        Workload(row[0], row[1], int(row[2]), int(row[3]))
+        for row in rows
+        if len(row) == 4 and row[2].isdigit() and row[3].isdigit()
+    )
+
+
+def _pods(listed: Listed) -> dict[str, str] | None:
+    return None if listed.why else {row[0]: row[1] for line in listed.lines if len(row := line.split()) == 2}
+
+
+def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: list[Listed]) -> tuple[NodeObject, ...]:
+    rows = [line.split("\t") for line in (output.text if output else "").splitlines() if line.startswith("@ready\t")]
+    reasons = {row[1]: row for row in rows if len(row) == 6}
+    if not why_unread(hanging):
+        found = [line.split() for each in hanging for line in each.lines]
+        pods, volumes, ending = (
+            [row[1:] for row in found if len(row) == 3 and row[0] == what] for what in ("pod", "volume", "terminating")
+        )
+        nodes = [
+            replace(
+                n,
+                pods=tuple(name for node, name in pods if node == n.name),
+                volumes=tuple(name for node, name in volumes if node == n.name),
+                terminating=tuple(name for node, name in ending if node == n.name),
+            )
+            if n.name in reasons
+            else n
+            for n in nodes
+        ]
+    return tuple(
+        replace(n, ready=row[2], reason=row[3].strip("-"), since=row[4].strip("-"), message=row[5].strip("-"))
+        if (row := reasons.get(n.name))
+        else n
+        for n in nodes
+    )
+
+
+def _ready(status: str) -> str:
+    word = status.split(",", maxsplit=1)[0]
+    return {"Ready": "True", "NotReady": "False", "Unknown": "Unknown"}.get(word, "")

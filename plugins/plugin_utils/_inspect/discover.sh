@@ -1,0 +1,315 @@
+# shellcheck shell=sh
+# Where this cluster keeps its things: read from processes, unit files, drop-ins, environment files and manifests.
+# Inventory overrides arrive as KR_SET_<NAME>.
+
+# kr_process NAME [RUNS]: the command line of this node's own running process (see kr_own_pids), one word a line.
+kr_process() {
+  kr_find_own "$@" || return 1
+  KR_PIDS=${KR_PIDS# }
+  { tr '\000' '\n' <"/proc/${KR_PIDS%% *}/cmdline"; } 2>/dev/null
+}
+
+# kr_pick TEXT FLAG [DEFAULT]: the flag's value in a command line, a unit (NAME=--flag=value too) or a manifest, into
+# KR_PICK: the last one, but of --etcd-servers all, as kube-apiserver does (of what is read here it is the only list:
+# see flags.py). Starts no process: there are dozens of flags to read.
+kr_pick() {
+  KR_PICK='' kr_next=''
+  # Most are not there, or once in a line of their own: then the words need not be gone through.
+  case $1 in
+    *"-$2"*) ;;
+    *) KR_PICK=${3:-}; return ;;
+  esac
+  set -f
+  kr_ifs=$IFS
+  IFS=$NL
+  for kr_w in $1; do
+    case $kr_w in
+      "--$2="*) KR_PICK=${kr_w#*=} kr_next=$kr_next+ ;;
+      *"--$2"* | "-$2"*) kr_next=++ ;;
+    esac
+  done
+  IFS=$kr_ifs
+  case $2:$kr_next:$KR_PICK in
+    etcd-servers:* | *:+: | *:+:*[" ,$TAB"]* | *:+:[\"\']* | *:+:*[\"\']) ;;
+    *:+:*) set +f; return ;;
+  esac
+  KR_PICK='' kr_next=''
+  for kr_w in $1; do
+    kr_w=${kr_w#[\"\']}
+    kr_w=${kr_w%,}
+    kr_w=${kr_w%[\"\']}
+    if [ -n "$kr_next" ]; then kr_next=''
+    else
+      case $kr_w in
+        *"--$2="*) kr_w=${kr_w#*"--$2="} ;; # also behind ARGS=" of an environment file
+        "-$2="*) kr_w=${kr_w#*=} ;;
+        "--$2" | "-$2") kr_next=1; continue ;;
+        *) continue ;;
+      esac
+    fi
+    kr_w=${kr_w#[\"\']}
+    kr_w=${kr_w%[\"\']}
+    case $2:$KR_PICK in
+      etcd-servers:?*) KR_PICK=$KR_PICK${kr_w:+,$kr_w} ;;
+      *) KR_PICK=$kr_w ;;
+    esac
+  done
+  set +f
+  KR_PICK=${KR_PICK:-${3:-}}
+}
+
+# kr_switch TEXT FLAG: the last value of a boolean flag, into KR_PICK: true, false or nothing. It needs no value.
+kr_switch() {
+  KR_PICK=
+  set -f
+  for kr_w in $1; do
+    case $kr_w in
+      "--$2") KR_PICK=true ;;
+      "--$2="*) KR_PICK=${kr_w#*=}; kr_boolean ;;
+    esac
+  done
+  set +f
+}
+
+
+
+# Of each of these files that runs a component of the control plane: KR_SEP NAME PATH, then what kr_words makes of it.
+# It does if its pod is labelled so, or has its name as the first word of a command: YAML of every form, and JSON. Of
+# a manifest kubelet reads the first document alone.
+# shellcheck disable=SC2016 # fields of awk
+KR_COMPONENTS='
+  BEGIN {
+    quote = "[\"\047]?"
+    count = split("kube-apiserver etcd kube-controller-manager kube-scheduler", names, " ")
+    for (i = 1; i <= count; i++) {
+      label[i] = "(^|[^A-Za-z0-9_./-])component" quote "[ \t]*:[ \t]*" quote names[i] quote "[ \t\r]*([,}#]|$)"
+      word[i] = "(^[ \t]*(-[ \t]*" quote "|[\"\047])|\\[[ \t]*" quote ")(/[^\"\047, \t]*/)?" names[i] quote \
+        "[ \t\r]*([],#]|$)"
+    }
+  }
+  function finish(   i) {
+    for (i = 1; i <= count; i++) if (runs[i]) printf "%s%s %s\n.\n%s", mark, names[i], file, said
+    split("", runs); said = ""; over = begun = open = 0
+  }
+  FNR == 1 { finish(); file = FILENAME }
+  over { next }
+  /^(---|\.\.\.)([ \t\r]|$)/ { if (begun) over = 1; next }
+  /^[ \t\r]*(#.*)?$/ { next }
+  !/^%/ { begun = 1 }
+  { for (i = 1; i <= count; i++) if (index($0, names[i]) && ($0 ~ label[i] || $0 ~ word[i])) runs[i] = 1 }
+'
+
+# Of a command, a unit or a manifest only its flags with their values, one a line. Dozens of flags are looked up in it.
+# shellcheck disable=SC2016 # fields of awk
+KR_FLAGS='
+  {
+    gsub(/["\047\\\036\r]/, " ")
+    gsub(/=--/, " --")
+    for (i = 1; i <= NF; i++) {
+      sub(/^\[+-/, "-", $i) # a list in one line
+      sub(/,$/, "", $i)
+      if ($i !~ /[[{]/) sub(/[]}]+$/, "", $i)
+      if ($i == "" || $i ~ /^[][{}:,-]+$/) continue
+      while ($i ~ /^--[A-Za-z0-9-]+_/) sub(/_/, "-", $i) # Kubernetes reads --a_b as --a-b
+      if ($i ~ /^--?[A-Za-z]/) { said = said $i "\n"; open = $i !~ /=/ }
+      else if (open) { said = said $i "\n"; open = 0 }
+    }
+  }
+  END { finish() }'
+
+# kr_words: the flags of a text, behind a dot that says that there was one.
+kr_words() { awk 'function finish() { if (NR) printf ".\n%s", said }'"$KR_FLAGS"; }
+
+# kr_with_key PATH…: those of these files that have a private key in them: nothing of them leaves the node, see kr_file.
+# guard:            KR_SECRET=$NL$(kr_with_key FILE)$NL; kr_file FILE
+# leaves the node:  client-key: /var/lib/kubelet/pki/kubelet-client-current.pem
+# stays:            client-key-data: hunter2
+# stays:            -----BEGIN RSA PRIVATE KEY-----\nhunter2
+kr_with_key() { grep -lE 'PRIVATE KEY|client-key-data' /dev/null "$@" 2>/dev/null; }
+
+# kr_pod_files: the regular files among the manifests (a named pipe would keep its reader forever),
+# and those with a key in them.
+kr_pod_files() {
+  KR_POD_FILES=
+  for kr_f in "$KR_MANIFESTS"/* "$KR_HELD"/*; do
+    [ ! -f "$kr_f" ] || KR_POD_FILES=$KR_POD_FILES$NL$kr_f
+  done
+  # shellcheck disable=SC2086 # a list of paths
+  KR_SECRET=$NL$(IFS=$NL; set -f; kr_with_key $KR_POD_FILES)$NL
+}
+
+# kr_manifests: into KR_POD_FLAGS what KR_COMPONENTS says of all manifests.
+kr_manifests() {
+  # shellcheck disable=SC2086 # a list of paths
+  KR_POD_FLAGS=$(IFS=$NL; set -f; awk -v mark="$KR_SEP" "$KR_COMPONENTS$KR_FLAGS" /dev/null $KR_POD_FILES 2>/dev/null)
+}
+
+# kr_manifest COMPONENT: into KR_MANIFEST the static pod manifest that runs it, even if a run of ours moved it away,
+# and into KR_TEXT its flags.
+kr_manifest() {
+  KR_MANIFEST='' KR_TEXT=''
+  kr_ifs=$IFS
+  IFS=$KR_SEP
+  set -f
+  for kr_l in $KR_POD_FLAGS; do
+    case $kr_l in
+      "$1 $KR_MANIFESTS/$1.yaml$NL"*) KR_TEXT=$kr_l; break ;;
+      "$1 "*) KR_TEXT=${KR_TEXT:-$kr_l} ;;
+    esac
+  done
+  set +f
+  IFS=$kr_ifs
+  if [ -n "$KR_TEXT" ]; then
+    KR_MANIFEST=${KR_TEXT%%"$NL"*} KR_TEXT=${KR_TEXT#*"$NL"}
+    KR_MANIFEST=${KR_MANIFEST#"$1 "} KR_TEXT=${KR_TEXT%"$NL"}
+  elif [ -e "$KR_MANIFESTS/$1.yaml" ]; then
+    KR_MANIFEST=$KR_MANIFESTS/$1.yaml
+    [ ! -f "$KR_MANIFEST" ] || [ ! -s "$KR_MANIFEST" ] || KR_TEXT=$(kr_words <"$KR_MANIFEST")
+    [ "$KR_TEXT" != . ] || KR_TEXT= # NUL bytes, or cut off before any flag: the same as an empty file
+  fi
+}
+
+# kr_runs_as NAME: into KR_MANIFEST or KR_UNIT_NAME what runs it here, and into KR_TEXT how it is set to run: by its
+# manifest, else by its unit, else by its process.
+kr_runs_as() {
+  kr_manifest "$1"
+  KR_UNIT_NAME=
+  [ -n "$KR_MANIFEST" ] || { kr_unit_starts; KR_UNIT_NAME=$(kr_unit_of "$1"); }
+  [ -n "$KR_TEXT" ] || KR_TEXT=$(kr_unit_or_process "$1" "$KR_UNIT_NAME" | kr_words)
+}
+
+kr_unit_or_process() {
+  kr_t=
+  [ -z "$2" ] || kr_t=$(kr_unit "$2")
+  # A unit may run a script that knows the flags.
+  case $kr_t in *"$NL-"*) ;; *) kr_process "$1" "${2:-static}" && return ;; esac
+  [ -z "$kr_t" ] || printf '%s\n' "$kr_t"
+}
+
+# kr_etcd_used: a unit that came with a package, that nothing starts and that has no data, is no member.
+kr_etcd_used() {
+  if kr_find_own etcd "$ETCD_UNIT"; then return 0; fi
+  for kr_f in /etc/systemd/system/*.wants/"$ETCD_UNIT.service"; do [ ! -L "$kr_f" ] || return 0; done
+  kr_pick "$ETCD_TEXT" data-dir
+  kr_limit 2 ls -d "${KR_PICK:-/var/lib/etcd}/member" >/dev/null 2>&1
+}
+
+# kr_etcd_reach: where this node's member is asked and with what; false if there is none.
+kr_etcd_reach() {
+  kr_pick "$ETCD_TEXT" listen-client-urls
+  kr_etcd_url='' kr_near=''
+  kr_ifs=$IFS
+  IFS=,
+  for kr_w in $KR_PICK; do
+    # A wildcard listener is queried at the loopback address, which its certificate names.
+    case $kr_w in
+      *//0.0.0.0:*) kr_w=${kr_w%%//*}//127.0.0.1:${kr_w##*:} ;;
+      *'//[::]:'*) kr_w="${kr_w%%//*}//[::1]:${kr_w##*:}" ;;
+    esac
+    case $kr_near:$kr_w in
+      :*127.0.0.1* | :*localhost* | :*'[::1]'*) kr_near=1 kr_etcd_url=$kr_w ;;
+      *) kr_etcd_url=${kr_etcd_url:-$kr_w} ;;
+    esac
+  done
+  IFS=$kr_ifs
+  [ -n "$kr_etcd_url" ] || return 1
+  kr_pick "$ETCD_TEXT" trusted-ca-file
+  kr_etcd_ca=$KR_PICK
+  kr_pick "$ETCD_TEXT" cert-file
+  kr_etcd_cert=$KR_PICK
+  kr_pick "$ETCD_TEXT" key-file
+  kr_etcd_key=$KR_PICK
+}
+
+# kr_conf_dir: into KR_CONF_DIR where kubeconfigs are: with the administrator's, else where the
+# controller manager has its own.
+kr_conf_dir() {
+  kr_pick "$KCM_TEXT" kubeconfig
+  for KR_CONF_DIR in "${KUBELET_KUBECONFIG%/*}" "${KR_PICK%/*}" /etc/kubernetes "${KR_MANIFESTS%/*}"; do
+    [ -n "$KR_CONF_DIR" ] || continue
+    if [ -e "$KR_CONF_DIR/admin.conf" ] || [ -e "$KR_CONF_DIR/super-admin.conf" ]; then return; fi
+  done
+  KR_CONF_DIR=${KR_PICK%/*}
+  [ -n "$KR_CONF_DIR" ] && [ -d "$KR_CONF_DIR" ] || KR_CONF_DIR=/etc/kubernetes
+}
+
+# kr_admin_conf: into KR_ADMIN_CONF the administrator's kubeconfig. Installers without kubeadm only give root one.
+kr_admin_conf() {
+  KR_ADMIN_CONF=$KR_CONF_DIR/admin.conf
+  [ -n "$APISERVER_TEXT" ] && [ -f /root/.kube/config ] || return 0
+  for kr_f in admin super-admin scheduler; do [ ! -e "$KR_CONF_DIR/$kr_f.conf" ] || return 0; done
+  KR_ADMIN_CONF=/root/.kube/config
+}
+
+# kr_roles: into KR_RUNS what is set up here. The kubelet of an etcd host belongs to no Kubernetes.
+kr_roles() {
+  KR_RUNS=${KUBELET_TEXT:+ kubelet}
+  if [ -n "$APISERVER_MANIFEST$APISERVER_TEXT$KCM_TEXT" ] || [ -e "$KUBELET_KUBECONFIG" ] || [ -e "$KR_PKI/ca.crt" ]
+  then KR_RUNS="$KR_RUNS kubernetes"; fi
+  KR_RUNS="$KR_RUNS${APISERVER_TEXT:+ control-plane}"
+  [ -z "$ETCD_MANIFEST$ETCD_UNIT" ] || KR_RUNS="$KR_RUNS etcd"
+  case ${ETCD_MANIFEST:+$KUBELET_TEXT} in *--kubeconfig*) ;; *--config*) KR_RUNS="$KR_RUNS standalone" ;; esac
+}
+
+# kr_etcd_config: a unit with --config-file ignores its flags and its environment. The settings of that file, into
+# ETCD_TEXT as the flags of the same meaning; its path into ETCD_CONFIG.
+kr_etcd_config() {
+  kr_pick "$ETCD_TEXT" config-file
+  ETCD_CONFIG=${ETCD_UNIT:+$KR_PICK}
+  [ -f "$ETCD_CONFIG" ] || return 0
+  ETCD_TEXT=.$NL--config-file=$ETCD_CONFIG$NL$(kr_yaml "$ETCD_CONFIG" |
+    sed -n 's/^client-transport-security\.//; s/^peer-transport-security\./peer-/; s/^[^=]*=./--&/p')
+}
+
+kr_discover() {
+  kr_find_programs
+  kr_processes
+  kr_ports
+  KR_ONCE=1 KR_BOOT=$(sed -n 's/^btime //p' /proc/stat)
+  KUBELET_TEXT=$({ kr_process kubelet || kr_unit kubelet; } | kr_words)
+  kr_pick "$KUBELET_TEXT" config /var/lib/kubelet/config.yaml
+  KUBELET_CONFIG=${KR_SET_KUBELET_CONFIG:-$KR_PICK}
+  kr_pick "$KUBELET_TEXT" kubeconfig /etc/kubernetes/kubelet.conf
+  KUBELET_KUBECONFIG=${KR_SET_KUBELET_KUBECONFIG:-$KR_PICK}
+  kr_pick "$KUBELET_TEXT" bootstrap-kubeconfig
+  KUBELET_BOOTSTRAP=$KR_PICK
+  kr_pick "$KUBELET_TEXT" root-dir /var/lib/kubelet
+  KUBELET_ROOT=$KR_PICK
+  kr_pick "$KUBELET_TEXT" cert-dir "$KUBELET_ROOT/pki"
+  KUBELET_PKI=$KR_PICK
+  kr_settings
+  kr_setting staticPodPath pod-manifest-path /etc/kubernetes/manifests
+  KR_MANIFESTS=${KR_SET_MANIFESTS:-$KR_PICK}
+  while case $KR_MANIFESTS in ?*/) ;; *) false ;; esac; do KR_MANIFESTS=${KR_MANIFESTS%/}; done
+  # On the same file system, so that a manifest is moved in one step, and not where kubelet looks.
+  KR_HELD=$KR_MANIFESTS
+  [ ! -L "$KR_MANIFESTS" ] || KR_HELD=$(readlink -f "$KR_MANIFESTS")
+  KR_HELD=${KR_HELD%/*}/kuberevive-held
+  kr_pod_files
+  kr_manifests
+  kr_runs_as kube-apiserver
+  APISERVER_MANIFEST=$KR_MANIFEST APISERVER_UNIT=$KR_UNIT_NAME APISERVER_TEXT=$KR_TEXT
+  kr_runs_as etcd
+  ETCD_MANIFEST=$KR_MANIFEST ETCD_UNIT=$KR_UNIT_NAME ETCD_TEXT=$KR_TEXT
+  kr_etcd_config
+  [ -z "$ETCD_UNIT" ] || kr_etcd_used || ETCD_UNIT='' ETCD_TEXT=''
+  kr_runs_as kube-controller-manager
+  KCM_MANIFEST=$KR_MANIFEST KCM_UNIT=$KR_UNIT_NAME KCM_TEXT=$KR_TEXT
+  kr_runs_as kube-scheduler
+  SCHEDULER_MANIFEST=$KR_MANIFEST SCHEDULER_UNIT=$KR_UNIT_NAME SCHEDULER_TEXT=$KR_TEXT
+  kr_conf_dir
+  kr_admin_conf
+  kr_pick "$APISERVER_TEXT" client-ca-file
+  KR_PKI=${KR_SET_PKI:-${KR_PICK%/*}}
+  [ -n "$KR_PKI" ] || KR_PKI=/etc/kubernetes/pki
+  kr_runtime_kind
+}
+
+# kr_static_pod_is_down DIRECTORY/: a component of the control plane has its manifest below that, and no process.
+kr_static_pod_is_down() {
+  for kr_c in "etcd $ETCD_MANIFEST" "kube-apiserver $APISERVER_MANIFEST" "kube-controller-manager $KCM_MANIFEST" \
+    "kube-scheduler $SCHEDULER_MANIFEST"; do
+    case $kr_c in *" $1"*) kr_find_own "${kr_c%% *}" || return 0 ;; esac
+  done
+  return 1
+}

@@ -1,0 +1,134 @@
+"""How the last runs of a component ended, as kr_ending of ending.sh reports it."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field, replace
+
+from ..etcd.etcd_log import holder
+from ..records import Section
+from ..text.logs import Line, lines, moment
+
+__all__ = ["Ending", "OnNode", "Run", "ending_of"]
+
+_PATH = re.compile(r"^(\d+) (\S{10}) (/.*)$", re.MULTILINE)
+# What systemd says of a unit, in versions 219 and newer.
+_STARTS = re.compile(r"Start(ing|ed) \S")
+_EXITED = re.compile(r"process exited, code=(\w+),? status=(\d+)(?:/(\w+))?")
+_RESULT = re.compile(r"Failed with result '([\w-]+)'|entered failed state|: (?:Deactivated successfully|Succeeded)\.$")
+_ROUTINE = re.compile(
+    r"^Stopped |^Failed to start .*\.$|Scheduled restart job|hold-?off time over|RestartSec=\S+ expired"
+    r"|: Consumed .* CPU time|[Ss]tart request repeated too quickly|\.service failed\.$"
+)
+_REFUSED = re.compile(r"Refusing\.$|has a bad unit file setting")
+
+
+@dataclass(frozen=True)
+class Run:
+    """One container, or one start of a unit."""
+
+    words: tuple[str, ...] = ()  # its last messages that are no routine, the newest last
+    began: int = 0  # epoch seconds on the node; 0: unknown
+    ended: int = 0  # the same; 0: it has not, or that is unknown
+    code: int | None = None  # of its exit
+    signal: str = ""  # that killed it, as systemd names it: KILL
+    # The runtime's or systemd's word: OOMKilled, oom-kill, EXEC, timeout. stopped: somebody asked for it. control: another
+    # command of the unit failed.
+    reason: str = ""
+
+
+@dataclass(frozen=True)
+class OnNode:
+    """A path that exists."""
+
+    changed: int  # epoch seconds on the node
+    mode: str  # as ls shows it
+
+    @property
+    def is_file(self) -> bool:
+        """Whether it is a regular one, or a link to one."""
+        return self.mode.startswith("-")
+
+
+@dataclass(frozen=True)
+class Ending:
+    """Empty if the component works."""
+
+    runs: tuple[Run, ...] = ()  # the newest first
+    paths: dict[str, OnNode] = field(default_factory=dict)  # of those that its words and flags name; empty: not read
+    now: int = 0  # epoch seconds on the node
+    port_holder: str = ""  # the process at the port that it found in use
+
+
+def ending_of(section: Section, name: str, is_unit: bool) -> Ending:
+    """name: of the output with its words."""
+    prefix = name[: name.rfind(".") + 1]
+    if is_unit:
+        runs = tuple(_of_unit(lines(_text(section, name))))[::-1][:2]
+    else:
+        runs = tuple(_of_container(section, each) for each in (name, f"{name}.before") if each in section.outputs)
+    paths = {path: OnNode(int(at), mode) for at, mode, path in _PATH.findall(_text(section, f"{prefix}paths"))}
+    return Ending(runs, paths, section.number(f"{prefix}ending_at"), holder(section.value(f"{prefix}port_holder")))
+
+
+def _text(section: Section, name: str) -> str:
+    return section.outputs[name].text if name in section.outputs else ""
+
+
+def _of_container(section: Section, name: str) -> Run:
+    said = lines(_text(section, name))
+    run = Run(tuple(line.text for line in said), began=_second(said[0]) if said else 0)
+    try:
+        status = json.loads(_text(section, f"{name}.status"))
+        began, ended = _time(status["StartedAt"]), _time(status["FinishedAt"])
+        code, reason = (
+            int(status["ExitCode"]),
+            "OOMKilled" if status.get("OOMKilled") else str(status.get("Reason", "")),
+        )
+    except (ValueError, KeyError, TypeError):  # another runtime, or the container is removed already
+        return run
+    if ended < began or not ended:
+        return replace(run, began=began)
+    return replace(run, began=began, ended=ended, code=code, reason=reason)
+
+
+def _time(value: int | str) -> int:
+    """containerd counts nanoseconds, and Docker writes dates."""
+    if isinstance(value, int):
+        return value // 10**9
+    at = moment(value) if not value.startswith("0001") else None
+    return int(at.timestamp()) if at else 0
+
+
+def _second(line: Line) -> int:
+    return int(line.at.timestamp()) if line.at else 0
+
+
+def _of_unit(journal: tuple[Line, ...]) -> Iterator[Run]:
+    """The oldest first. A start that systemd only refused because of earlier failures is none."""
+    run, is_starting = Run(), False
+    for line in journal:
+        if starts := _STARTS.match(line.text):
+            if starts[1] == "ing" or not is_starting:  # a power loss leaves a run without an end
+                run = Run(began=_second(line))
+            is_starting = starts[1] == "ing"
+        elif line.text.startswith("Stopping "):
+            run = replace(run, reason="stopped")
+        elif exited := _EXITED.search(line.text):
+            how, number, word = exited[1], int(exited[2]), exited[3] or ""
+            if how == "exited":  # from 200 on, systemd says what it could not prepare
+                reason = "control" if "ontrol process" in line.text else word if 200 <= number < 255 else ""
+                run = replace(run, code=number, reason=run.reason or reason)
+            else:
+                run = replace(run, signal=word or str(number))
+        elif result := _RESULT.search(line.text):
+            reason = result[1] if result[1] in ("oom-kill", "timeout", "watchdog") else ""
+            if run.words or run.code is not None or run.signal or reason or run.began:
+                yield replace(run, ended=_second(line) or 1, reason=run.reason or reason)
+            run, is_starting = Run(), False
+        elif not _ROUTINE.search(line.text):
+            run = replace(run, words=(*run.words, line.text), ended=_second(line) if _REFUSED.search(line.text) else 0)
+    if run.began or run.ended:
+        yield run

@@ -1,0 +1,148 @@
+"""Facts of the second look, which only a node with a problem gets: its configuration files, and what it had before."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass, field
+from datetime import datetime, timezone
+from typing import Literal, cast
+
+import yaml
+
+from ..records import Section
+from ..text.yaml_text import load_yaml
+from .mirror_pods import Stored
+
+__all__ = ["BLANKED", "COMPONENTS", "ConfigFile", "Form", "History", "Package", "Peer", "Process", "parse"]
+
+COMPONENTS = ("runtime", "kubelet", "etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler")
+BLANKED = "blanked"  # what the node writes in place of a secret
+
+# other: a file that a flag names and that may be a secret as a whole; only its state and time are known.
+Form = Literal["manifest", "yaml", "kubeconfig", "toml", "json", "unit", "env", "other"]
+
+_DPKG = re.compile(r"(\S+ \S+) (install|upgrade|remove) ([^ :]+)\S* (\S+) (\S+)")
+_BOOT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")
+_SAME_BOOT = 120  # seconds between the start of a node and the first line of its journal
+
+
+@dataclass(frozen=True)
+class ConfigFile:
+    """A file that says how a component runs."""
+
+    path: str
+    form: Form
+    state: str = "ok"  # as of FileFact; withheld: it is there, but its text stays on the node
+    sha256: str = ""  # of the file as it is on the node, with its secrets
+    changed: int = 0  # epoch seconds on the node; of a missing file, when its directory changed
+    text: str = field(default="", repr=False)  # without secrets; line N of it is line N of the file
+
+
+@dataclass(frozen=True)
+class Package:
+    """A package that was installed, upgraded or removed."""
+
+    at: int
+    name: str
+    old: str  # empty: it is new, or rpm does not know
+    new: str  # empty: it was removed
+
+
+@dataclass(frozen=True)
+class Process:
+    """A component that is running."""
+
+    started: int
+    container: str = ""  # of a static pod: the ID of its container
+    command: tuple[str, ...] = ()  # of a static pod; without secrets
+
+
+@dataclass(frozen=True)
+class Peer:
+    """The files with which a component works on another node."""
+
+    host: str
+    files: tuple[ConfigFile, ...]
+    unproven: tuple[str, ...] = ()  # paths of its other files: they changed after it had started
+
+
+@dataclass(frozen=True)
+class History:
+    """What the second look has read on one node. Times are epoch seconds there."""
+
+    files: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)  # by component
+    read_at: datetime | None = None  # controller's clock
+    why: str = ""  # why it could not be read, or empty
+    now: int = 0
+    set_up: int = 0  # when its kubelet started for the first time
+    copies: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)  # path -> its backups, the newest first
+    directories: dict[str, int] = field(default_factory=dict)  # of drop-ins: when a file last came or went
+    processes: dict[str, Process] = field(default_factory=dict)  # by component
+    runs: dict[str, tuple[int, int]] = field(default_factory=dict)  # of a unit: start and end of its last long run
+    packages: tuple[Package, ...] = ()
+    boots: tuple[int, ...] = ()
+    stored: Stored | None = None  # None: it was not asked for
+    peers: dict[str, Peer] = field(default_factory=dict)  # by component
+
+
+def parse(section: Section) -> History:
+    """From section changes."""
+    times = {path: int(at) for at, path in (row.split(" ", 1) for row in section.all("time"))}
+    sums = section.outputs["sums"].text.splitlines() if "sums" in section.outputs else ()
+    checksums = {path: checksum for checksum, __, path in (line.partition("  ") for line in sums)}
+
+    def file(path: str, form: str) -> ConfigFile:
+        fact = section.file(path)
+        changed = times.get(path.rpartition("/")[0] if fact.state == "missing" else path, 0)
+        kind = cast(Form, "yaml" if form == "kubelet" else form)
+        return ConfigFile(path, kind, fact.state, checksums.get(path, ""), changed, fact.content)
+
+    files: dict[str, dict[str, ConfigFile]] = {}
+    for component, form, path in (row.split(" ", 2) for row in section.all("config")):
+        files.setdefault(component, {}).setdefault(path, file(path, form))
+    forms = {each.path: each.form for own in files.values() for each in own.values()}
+    copies: dict[str, dict[str, ConfigFile]] = {}
+    for original, __, path in (row.partition("\t") for row in section.all("copy")):
+        copies.setdefault(original, {})[path] = file(path, forms[original])
+    runs = {name: section.value(f"ran.{name}").split() for name in files}
+    return History(
+        files={name: tuple(own.values()) for name, own in files.items()},
+        now=section.number("now"),
+        set_up=min(map(int, section.all("set_up")), default=0),
+        copies={path: tuple(each.values()) for path, each in copies.items()},
+        directories={path: at for path, at in times.items() if path.endswith(".service.d")},
+        processes={name: _process(section, name) for name in files if section.number(f"started.{name}")},
+        runs={name: (_utc(run[0]), _utc(run[1])) for name, run in runs.items() if run},
+        packages=tuple(sorted(_packages(section), key=lambda each: each.at)),
+        boots=_boots(section),
+    )
+
+
+def _process(section: Section, component: str) -> Process:
+    command: tuple[str, ...] = ()
+    with suppress(yaml.YAMLError, ValueError, TypeError):  # it has ended meanwhile
+        command = tuple(map(str, load_yaml(section.bodies.get(f"command.{component}", ("", 0))[0])))
+    return Process(section.number(f"started.{component}"), section.value(f"container.{component}"), command)
+
+
+def _utc(text: str) -> int:
+    return int(datetime.fromisoformat(text).replace(tzinfo=timezone.utc).timestamp())
+
+
+def _packages(section: Section) -> Iterator[Package]:
+    for found in filter(None, map(_DPKG.fullmatch, section.all("dpkg"))):
+        old, new = (version.replace("<none>", "") for version in found.group(4, 5))
+        with suppress(ValueError):  # a torn line
+            at = datetime.strptime(f"{found[1]} {section.value('zone')}", "%Y-%m-%d %H:%M:%S %z")
+            yield Package(int(at.timestamp()), found[3], old, "" if found[2] == "remove" else new)
+    for second, name, version in (row.split(" ", 2) for row in section.all("rpm")):
+        yield Package(int(second), name, "", version)
+
+
+def _boots(section: Section) -> tuple[int, ...]:
+    """The journal may be kept in memory only: the last boot is always known, earlier ones are not."""
+    last = section.number("booted")
+    logged = (_utc(found[0]) for found in map(_BOOT.search, section.all("boot")) if found)
+    return tuple(sorted({*(at for at in logged if abs(at - last) > _SAME_BOOT), last} - {0}))

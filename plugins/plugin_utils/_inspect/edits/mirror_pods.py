@@ -1,0 +1,59 @@
+"""Facts of section stored: the mirror pods of one node that were ready, and the kubelet's ConfigMap."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Any
+
+import yaml
+
+from ..records import Section
+from ..text.manifests import CONTROL_PLANE
+from ..text.yaml_text import load_yaml
+
+__all__ = ["MirrorPod", "Stored", "parse"]
+
+_HASH = "kubernetes.io/config.hash"
+
+
+@dataclass(frozen=True)
+class MirrorPod:
+    """One version of a static pod, as the API server has stored it."""
+
+    name: str
+    created: int  # epoch seconds
+    ready: int  # when it last became ready
+    text: str = field(repr=False)  # YAML, as stored.sh prints it
+
+
+@dataclass(frozen=True)
+class Stored:
+    """What the cluster has kept."""
+
+    pods: dict[str, tuple[MirrorPod, ...]] = field(default_factory=dict)  # by component, the newest first
+    kubelet_config: str = field(default="", repr=False)
+
+
+def parse(section: Section, node_name: str) -> Stored:
+    """What the API server says counts more than what is found in the files of etcd."""
+    texts = sorted(section.bodies.items(), key=lambda item: " api " not in item[0])
+    versions: dict[str, MirrorPod] = {}
+    for name, (text, __) in texts:
+        if name.startswith("Pod ") and (found := _ready_pod(text)):
+            versions.setdefault(*found)
+    newest = sorted(versions.values(), key=lambda pod: (-pod.created, -pod.ready))
+    pods = {name: tuple(pod for pod in newest if pod.name == f"{name}-{node_name}") for name in CONTROL_PLANE}
+    maps = (text for name, (text, __) in texts if name.startswith("ConfigMap ") and "KubeletConfiguration" in text)
+    return Stored({name: each for name, each in pods.items() if each}, next(maps, ""))
+
+
+def _ready_pod(text: str) -> tuple[str, MirrorPod] | None:
+    """With the hash of its manifest."""
+    try:
+        pod: Any = load_yaml(text)
+        meta = pod["metadata"]
+        ready = next(c for c in pod["status"]["conditions"] if (c["type"], c["status"]) == ("ContainersReady", "True"))
+        times = meta["creationTimestamp"]["seconds"], ready["lastTransitionTime"]["seconds"]
+        return meta["annotations"][_HASH], MirrorPod(meta["name"], *times, text)
+    except (yaml.YAMLError, ValueError, KeyError, TypeError, StopIteration):
+        return None

@@ -1,0 +1,216 @@
+"""Answers of etcd's JSON gateway, as values. 64-bit numbers are decimal strings there; what is zero or false is left out."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ..excerpt import excerpt
+
+__all__ = [
+    "Member",
+    "Reply",
+    "Status",
+    "answered_by",
+    "coded",
+    "content",
+    "count",
+    "difference",
+    "members",
+    "peer_members",
+    "reply",
+    "split",
+    "status",
+    "unproven",
+]
+
+_ERROR = re.compile(r"(curl: \(\d+\)[^\r\n]*)\r?\n?")
+
+
+@dataclass(frozen=True)
+class Member:
+    """A member as a peer lists it (the list proves nothing about its health)."""
+
+    id: str  # decimal, as the JSON gateway writes it
+    name: str  # empty: added and never started
+    peer_urls: tuple[str, ...]
+    client_urls: tuple[str, ...] = ()
+    learner: bool = False
+
+
+@dataclass(frozen=True)
+class Status:
+    """What the local member says of itself."""
+
+    member_id: str
+    cluster_id: str
+    revision: int
+    raft_index: int
+    leader: str  # member ID, empty: none
+    version: str = ""
+    db_size: int = 0
+    learner: bool = False
+    errors: tuple[str, ...] = ()
+    in_use: int = 0  # bytes of db_size; 0: not reported
+    quota: int = 0  # bytes that db_size may not exceed; 0: not reported (before 3.6)
+
+    @property
+    def accused(self) -> set[str]:
+        """The IDs of the members for which the CORRUPT alarm is raised."""
+        return {found for error in self.errors for found in re.findall(r"memberID:(\d+) alarm:CORRUPT", error)}
+
+    def has_alarm(self, alarm: str) -> bool:
+        """CORRUPT or NOSPACE."""
+        return any(alarm in error for error in self.errors)
+
+    def disarmed(self, alarm: str) -> Status:
+        """The same without that alarm."""
+        return replace(self, errors=tuple(error for error in self.errors if alarm not in error))
+
+
+@dataclass(frozen=True)
+class Reply:
+    """One answer over HTTP: http 0 is no answer at all, and error says why."""
+
+    http: int
+    data: dict[str, Any]
+    error: str = ""
+
+    @property
+    def ok(self) -> bool:
+        """Whether the request succeeded."""
+        return self.http == 200
+
+
+def coded(data: str | bytes) -> str:
+    """Bytes as the gateway wants a key or a value."""
+    return base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
+
+
+def split(text: str) -> list[str]:
+    """The answers to several questions in one call of curl, each as reply reads it.
+
+    curl buffers the answers but not its errors, so an error may come within an earlier answer, even within a line.
+    """
+    errors = _ERROR.findall(text)
+    found: list[str] = []
+    body: list[str] = []
+    for line in _ERROR.sub("", text).splitlines():
+        if line.startswith("@http="):
+            if line == "@http=000" and errors:
+                body.append(errors.pop(0))
+            found.append("\n".join([*body, line]))
+            body = []
+        else:
+            body.append(line)
+    return found
+
+
+def reply(text: str) -> Reply:
+    """From what curl printed with -w '\\n@http=%{http_code}': body, messages of curl, code."""
+    body, mark, code = text.rpartition("@http=")
+    if not mark:
+        return Reply(0, {}, " ".join(text.split())[-300:])
+    http = int(code[:3]) if code[:3].isdigit() else 0
+    complaint = " ".join(line for line in (body + code[3:]).splitlines() if line.startswith("curl:"))
+    data = _object(body)
+    if http == 200:
+        return Reply(http, data)
+    message = str(data.get("message") or data.get("error") or complaint or excerpt(" ".join(body.split()), 300))
+    return Reply(http, data, message)
+
+
+def _object(body: str) -> dict[str, Any]:
+    for line in body.splitlines():
+        if line.startswith("{"):
+            try:
+                found = json.loads(line)
+            except ValueError:
+                continue
+            if isinstance(found, dict):
+                return found
+    return {}
+
+
+def members(answer: Reply) -> tuple[Member, ...]:
+    """The members of any answer that lists them."""
+    return tuple(_member(each) for each in answer.data.get("members") or ())
+
+
+def peer_members(text: str) -> tuple[Member, ...]:
+    """From what curl printed for /members of a peer URL."""
+    listed = _object('{"members": ' + text.partition("\n")[0] + "}").get("members")
+    return tuple(_member({**each, "ID": each["id"]}) for each in listed) if isinstance(listed, list) else ()
+
+
+def _member(data: dict[str, Any]) -> Member:
+    return Member(
+        id=str(data.get("ID", "")),
+        name=str(data.get("name", "")),
+        peer_urls=tuple(data.get("peerURLs") or ()),
+        client_urls=tuple(data.get("clientURLs") or ()),
+        learner=bool(data.get("isLearner", False)),
+    )
+
+
+def status(answer: Reply) -> Status | None:
+    """None if the answer is not a status."""
+    header = answer.data.get("header") or {}
+    if not answer.ok or "cluster_id" not in header:
+        return None
+    data = answer.data
+    return Status(
+        member_id=str(header.get("member_id", "")),
+        cluster_id=str(header["cluster_id"]),
+        revision=_number(header.get("revision")),
+        raft_index=_number(data.get("raftIndex")),
+        leader=str(data.get("leader", "")),
+        version=str(data.get("version", "")),
+        db_size=_number(data.get("dbSize")),
+        learner=bool(data.get("isLearner", False)),
+        errors=tuple(str(e) for e in data.get("errors") or ()),
+        in_use=_number(data.get("dbSizeInUse")),
+        quota=_number(data.get("dbSizeQuota")),
+    )
+
+
+def answered_by(answer: Reply) -> str:
+    """ID of the member that answered; empty if the answer does not say."""
+    return str((answer.data.get("header") or {}).get("member_id") or "")
+
+
+def content(answer: Reply) -> str:
+    """The hash of a member's data, with the revision up to which that is compacted; empty: not reported."""
+    return f"{answer.data['hash']}@{answer.data.get('compact_revision')}" if "hash" in answer.data else ""
+
+
+def difference(answers: list[Reply]) -> str:
+    """The hashes of members whose data is proven to differ: they have compacted up to the same revision. Else empty."""
+    found = {content(answer) for answer in answers} - {""}
+    compacted = [each.partition("@")[2] for each in found]
+    return str(sorted(found)) if len(set(compacted)) < len(compacted) else ""
+
+
+def unproven(answers: list[Reply]) -> str:
+    """Why these hashes prove neither that the data is the same nor that it differs; empty: they do."""
+    silent = [answer.error or f"HTTP {answer.http}" for answer in answers if not content(answer)]
+    if difference(answers):
+        return ""
+    if silent or not answers:
+        return f"a member sent no hash: {silent[0] if silent else 'none answers'}"
+    return "they have compacted up to different revisions" if len(set(map(content, answers))) > 1 else ""
+
+
+def count(answer: Reply) -> int | None:
+    """How many keys a range found; None if it was not answered."""
+    return _number(answer.data.get("count")) if answer.ok else None
+
+
+def _number(value: Any) -> int:
+    try:
+        return int(value)
+    except (TypeError, ValueError):
+        return 0

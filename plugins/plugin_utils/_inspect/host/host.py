@@ -1,0 +1,342 @@
+"""Facts of layer host: disks, clock, swap, units, mounts."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+
+from ..records import Output, Section
+from .run_lock import Holder, holder_of
+from .units import Unit, properties, read_units
+
+__all__ = [
+    "TEMPORARY",
+    "CrowdedDirectory",
+    "Disk",
+    "Freeable",
+    "HostFacts",
+    "LargeFile",
+    "LastBackup",
+    "MissingMount",
+    "Swap",
+    "Unfinished",
+    "Unit",
+    "parse",
+]
+
+# Nothing can be written to these, or they are not of the node's own disks.
+_OTHER_TYPES = ("tmpfs", "ramfs", "devtmpfs", "squashfs", "erofs", "iso9660", "nfs", "nfs4", "cifs", "ceph", "fuse")
+# Other types, if read-only, are so by design and always full: operating system images.
+_DEVICE_TYPES = ("ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "reiserfs", "bcachefs", "zfs")
+
+
+@dataclass(frozen=True)
+class Disk:
+    """One mounted local file system that Kubernetes uses."""
+
+    mount: str
+    device: str
+    fstype: str
+    size: int  # bytes
+    free: int  # bytes a process without privileges may use
+    inodes: int  # 0 if the file system has no fixed number
+    inodes_free: int
+    read_only: bool
+    holds: tuple[str, ...] = ()  # paths of interest on it: /, /var/log, the etcd data dir …
+    errors: int = 0  # that ext4 has recorded since its last fsck
+    last_error: int = 0  # epoch seconds
+
+
+@dataclass(frozen=True)
+class LargeFile:
+    """Something that takes space, biggest first."""
+
+    path: str
+    size: int  # bytes
+
+
+@dataclass(frozen=True)
+class CrowdedDirectory:
+    """A directory with very many files in it."""
+
+    path: str
+    files: int
+
+
+@dataclass(frozen=True)
+class Freeable:
+    """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
+
+    mount: str
+    rung: str  # rotated | journal | package | coredump | container | recent | system | mail; unfinished: not all was inspected
+    files: int
+    size: int  # bytes
+
+
+@dataclass(frozen=True)
+class Swap:
+    """An active swap area of this node."""
+
+    name: str
+    kind: str  # partition | file
+    size: int  # bytes
+    used: int  # bytes
+
+
+@dataclass(frozen=True)
+class MissingMount:
+    """A file system that should be mounted and is not."""
+
+    mount: str
+    device: str
+    fstype: str
+    needed: bool  # False: nofail
+    source: str = "/etc/fstab"  # or the mount unit, the dataset, the device itself
+
+
+@dataclass(frozen=True)
+class Unfinished:
+    """A repair that has begun and not ended (kr_mark_unfinished in _sh/lib.sh)."""
+
+    path: str  # of the file that marks it
+    run: str
+    name: str
+
+
+@dataclass(frozen=True)
+class LastBackup:
+    """The newest proven backup of the cluster."""
+
+    made: int  # epoch seconds
+    location: str
+
+
+@dataclass(frozen=True)
+class HostFacts:
+    """What the machine itself says."""
+
+    node_time: float  # epoch seconds on the node when the probe ran
+    hostname: str = ""
+    machine: str = ""  # unique to this machine and this boot
+    disks: tuple[Disk, ...] = ()
+    large_files: tuple[LargeFile, ...] = ()  # only looked for if a disk is nearly full
+    swaps: tuple[str, ...] = ()  # names in /proc/swaps
+    fstab_swaps: tuple[str, ...] = ()  # swap lines of /etc/fstab that take effect at boot
+    swap_units: tuple[str, ...] = ()
+    units: tuple[Unit, ...] = ()  # kubelet, container runtime, time service
+    kernel_errors: tuple[str, ...] = ()  # I/O and file system errors of this boot
+    runtime_unit: str = ""  # the container runtime's systemd unit, without .service
+    fail_swap_on: bool = True  # kubelet's failSwapOn
+    active_swaps: tuple[Swap, ...] = ()
+    freeable: tuple[Freeable, ...] = ()  # only looked for if a disk is nearly full
+    audit_log: str = ""  # kube-apiserver's, as it is on the node; only reported if a disk is nearly full
+    crowded_directories: tuple[CrowdedDirectory, ...] = ()  # only looked for if inodes are nearly used up
+    absent_mounts: tuple[MissingMount, ...] = ()
+    mount_hints: tuple[
+        MissingMount, ...
+    ] = ()  # only a name says so: a device called etcd, and etcd's directory is empty
+    fstab_read_only: tuple[str, ...] = ()  # mount points that fstab itself mounts read-only
+    units_known: bool = False  # systemctl answered
+    plane_units: tuple[str, ...] = ()  # what of the control plane is a unit here, etcd first
+    ip_forward: bool | None = None  # the kernel forwards IPv4 packets; None: it has no IPv4
+    ipv6_forward: bool | None = None  # the same for IPv6
+    locked_by: Holder | None = None  # the run that is repairing the cluster
+    is_being_repaired: bool = False  # a script is changing its control plane, even if its run was killed
+    unfinished: tuple[Unfinished, ...] = ()
+    last_backup: LastBackup | None = None  # as backup.yml has noted it
+    unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
+    # The system UUID from the firmware; empty if the machine has none.
+    hardware: str = ""
+
+    def unit(self, name: str) -> Unit | None:
+        """The unit of that name (without .service), or None if it was not asked for."""
+        return next((u for u in self.units if u.name == name), None)
+
+
+def parse(section: Section) -> HostFacts:
+    """Typed facts from the section's records."""
+    swaps = tuple(_swap(line) for line in section.all("swap"))
+    units = read_units(section.outputs.get("units"))
+    return HostFacts(
+        node_time=_seconds(section.value("node_time")),
+        hostname=section.value("hostname"),
+        machine=machine if len((machine := section.value("machine")).split()) == 3 else "",
+        hardware=section.value("hardware").lower(),
+        disks=_disks(section),
+        large_files=tuple(LargeFile(name, size) for size, name in _counted(section.all("eater"))),
+        swaps=tuple(s.name for s in swaps),
+        fstab_swaps=_fstab_swaps(section),
+        swap_units=_swap_units(section),
+        units=units,
+        kernel_errors=_lines(section.outputs.get("kernel")),
+        runtime_unit=section.value("runtime").replace("none", ""),
+        fail_swap_on=section.value("fail_swap_on") != "false",
+        active_swaps=swaps,
+        freeable=tuple(_freeable(line) for line in sorted(section.all("freeable"))),
+        audit_log=section.value("audit_log"),
+        crowded_directories=tuple(CrowdedDirectory(name, count) for count, name in _counted(section.all("crowd"))),
+        absent_mounts=_absent_mounts(section),
+        mount_hints=tuple(MissingMount(*_pair(line), "", False, "its name") for line in section.all("mount_hint")),
+        fstab_read_only=section.all("fstab_ro"),
+        units_known=bool(units),
+        plane_units=tuple(name.removesuffix(".service") for name in section.value("plane_units").split()),
+        ipv6_forward={"0": False, "1": True}.get(section.value("ipv6_forward")),
+        ip_forward={"0": False, "1": True}.get(section.value("ip_forward")),
+        is_being_repaired=section.value("repairing") == "yes",
+        last_backup=LastBackup(int(m[1]), m[2]) if (m := _LAST.fullmatch(section.value("last_backup"))) else None,
+        unfinished=tuple(Unfinished(*x.group(0, 1, 2)) for x in map(_MARK.fullmatch, section.all("unfinished")) if x),
+        locked_by=holder_of(section.value("run")),
+        unfiltered_bridge=next((b for b, __, on in (x.partition(" ") for x in section.all("bridge")) if on != "1"), ""),
+    )
+
+
+def _disks(section: Section) -> tuple[Disk, ...]:
+    # df answers one line for each path, in order.
+    space = _df(section.outputs.get("df"))
+    inodes = _df(section.outputs.get("df_inodes"))
+    mounts = {fields[0]: fields for fields in (line.split(" ") for line in section.all("mount")) if len(fields) == 4}
+    paths = section.value("disk_paths").split()
+    if len(space) != len(paths):
+        return ()
+    disks: dict[str, Disk] = {}  # by device: bind mounts and subvolumes share their room
+    for number, (path, (source, size, free, mount)) in enumerate(zip(paths, space, strict=True)):
+        __, device, fstype, mode = mounts.get(mount, [mount, source, source, "rw"])
+        known = disks.get(device)
+        if known is not None:
+            disks[device] = replace(known, holds=(*known.holds, path), read_only=known.read_only or mode == "ro")
+            continue
+        image = mode == "ro" and fstype not in _DEVICE_TYPES
+        if image or fstype.startswith(_OTHER_TYPES) or not size:
+            continue
+        nodes = inodes[number] if len(inodes) == len(paths) else ("", 0, 0, "")
+        disks[device] = Disk(mount, device, fstype, size * 1024, free * 1024, nodes[1], nodes[2], mode == "ro", (path,))
+    return tuple(_with_errors(disk, section) for disk in disks.values())
+
+
+def _with_errors(disk: Disk, section: Section) -> Disk:
+    for name, *numbers in (line.split(" ") for line in section.all("disk_errors")):
+        if name == disk.device.rpartition("/")[2] and len(numbers) == 2 and all(each.isdecimal() for each in numbers):
+            return replace(disk, errors=int(numbers[0]), last_error=int(numbers[1]))
+    return disk
+
+
+def _df(output: Output | None) -> list[tuple[str, int, int, str]]:
+    rows = []
+    for line in output.text.splitlines() if output else ():
+        match = re.match(r"(.+?)\s+(\d+|-)\s+(-?\d+|-)\s+(-?\d+|-)\s+(?:\d+%|-)\s+(/.*)$", line)
+        if match:
+            rows.append((match[1], _int(match[2]), max(0, _int(match[4])), match[5]))
+    return rows
+
+
+def _fstab_swaps(section: Section) -> tuple[str, ...]:
+    """Return the swap areas of fstab that no mask keeps from starting at boot."""
+    masks = section.all("swap_mask")
+    masked = {_unescaped(unit) for unit in masks}
+    return () if "swap.target" in masks else tuple(x for x in section.all("fstab_swap") if _device(x) not in masked)
+
+
+def _device(source: str) -> str:
+    """Return the path for the first field of fstab, after which systemd names the unit."""
+    tag = re.fullmatch(r'((?:PART)?(?:UUID|LABEL))="?(.*?)"?', source)
+    return f"/dev/disk/by-{tag[1].lower()}/{tag[2]}" if tag else source.replace(r"\040", " ")
+
+
+def _swap_units(section: Section) -> tuple[str, ...]:
+    """Return the loaded swap units, except those that are known not to start at boot."""
+    idle = {
+        unit["Id"]
+        for unit in properties(section.outputs.get("swap_starts"))
+        if set(f"{unit.get('WantedBy', '')} {unit.get('RequiredBy', '')}".split()) <= set(section.all("swap_mask"))
+    }
+    output = section.outputs.get("swap_units")
+    # UNIT LOAD ACTIVE SUB DESCRIPTION
+    rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
+    loaded = (row[0] for row in rows if len(row) >= 4 and row[0].endswith(".swap") and row[1] == "loaded")
+    return tuple(name for name in loaded if name not in idle)
+
+
+def _swap(line: str) -> Swap:
+    name, kind, size, used = line.split(" ")
+    return Swap(name, kind, int(size) * 1024, int(used) * 1024)
+
+
+def _missing(line: str) -> MissingMount:
+    mount, device, fstype, needed = line.split(" ")
+    return MissingMount(mount, device, fstype, needed == "needed")
+
+
+# Mount units and datasets count only for paths with Kubernetes data; for other paths only fstab does.
+_DATA = (
+    "/etc/kubernetes",
+    "/var/lib/etcd",
+    "/var/lib/kubelet",
+    "/var/lib/containerd",
+    "/var/lib/docker",
+    "/var/lib/containers",
+)
+
+
+# Only checked for free space. Red Hat's tmp.mount is loaded and mounted nowhere.
+_LAST = re.compile(r"([0-9]{1,10}) (.{1,500})")
+_MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z0-9.-]+)")
+TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
+
+
+def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
+    """From all sources that expect a mount; each path once."""
+    absent = [_missing(line) for line in section.all("fstab_missing")]
+    absent += [MissingMount(*_pair(line), "zfs", True, "its dataset") for line in section.all("dataset_missing")]
+    absent += [MissingMount(*_pair(line), "", True, "its own superblock") for line in section.all("last_mounted")]
+    output = section.outputs.get("swap_units")
+    rows = [line.split() for line in (output.text.splitlines() if output and output.rc == 0 else ())]
+    masked = {_unescaped(row[0]) for row in rows if row[1:2] == ["masked"]}
+    for row in rows:
+        # Loaded, and neither masked nor only named by another unit: somebody wants it mounted.
+        if len(row) >= 4 and row[0].endswith(".mount") and row[1] == "loaded" and row[2] in ("failed", "inactive"):
+            absent.append(MissingMount(_unescaped(row[0]), row[0], "", True, f"unit {row[0]} ({row[2]})"))
+    data = {*_DATA, *section.value("disk_paths").split()} - TEMPORARY
+    known: dict[str, MissingMount] = {}
+    for each in absent:
+        is_wanted = each.source == "/etc/fstab" and each.mount not in masked
+        if is_wanted or any(f"{path}/".startswith(f"{each.mount}/") for path in data):
+            known.setdefault(each.mount, each)
+    return tuple(known.values())
+
+
+def _unescaped(unit: str) -> str:
+    """Return the path that a mount or swap unit is named after."""
+    path = "/" + unit.rpartition(".")[0].replace("-", "/")
+    return re.sub(r"\\x([0-9a-f]{2})", lambda found: chr(int(found[1], 16)), path)
+
+
+def _pair(line: str) -> tuple[str, str]:
+    mount, __, device = line.partition(" ")
+    return mount, device
+
+
+def _freeable(line: str) -> Freeable:
+    __, rung, files, size, mount = line.split(" ", 4)
+    return Freeable(mount, rung, int(files), int(size))
+
+
+def _counted(lines: tuple[str, ...]) -> list[tuple[int, str]]:
+    pairs = (line.partition(" ") for line in lines)
+    return [(int(count), name) for count, __, name in pairs if count.isdigit()]
+
+
+def _lines(output: Output | None) -> tuple[str, ...]:
+    return tuple(line.strip() for line in output.text.splitlines() if line.strip()) if output else ()
+
+
+def _seconds(text: str) -> float:
+    # busybox date has no nanoseconds and leaves "%N" or nothing behind the point.
+    match = re.match(r"\d+(\.\d+)?", text)
+    return float(match[0]) if match else 0.0
+
+
+def _int(text: str) -> int:
+    try:
+        return int(text)
+    except ValueError:
+        return 0

@@ -1,0 +1,42 @@
+"""The lock that a run has on the control plane nodes while it repairs the cluster (see run_lock.sh)."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from dataclasses import dataclass
+
+__all__ = ["Holder", "holder_of"]
+
+
+@dataclass(frozen=True)
+class Holder:
+    """The run that has the lock."""
+
+    run: str  # its id, which begins with the time of its start
+    user: str
+    machine: str  # its controller's name, a slash, and an ID unique to that machine and boot
+    process: str  # of its ansible-playbook there: id and start; empty: unknown
+    left: int  # seconds for which the lock is valid unless the run renews it
+
+    @property
+    def sentence(self) -> str:
+        """Who repairs the cluster, and since when."""
+        time = re.match(r"(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)", self.run)
+        since = f" since {time[1]}-{time[2]}-{time[3]} {time[4]}:{time[5]} UTC" if time else ""
+        who = f"{self.user} on {self.machine.partition('/')[0]}"
+        return f"another run is repairing this cluster{since}: {self.run}, started by {who}"
+
+    @property
+    def break_option(self) -> str:
+        """What an operator adds to a command to remove this lock."""
+        return f"-e kuberevive_break_lock={shlex.quote(self.run)}"
+
+
+def holder_of(line: str) -> Holder | None:
+    """Of "RUN USER MACHINE PROCESS UNTIL NOW"; None if nobody has the lock, or if it has expired."""
+    words = line.split(" ")
+    if len(words) != 6 or not (words[4].isdigit() and words[5].isdigit()):
+        return None
+    left = int(words[4]) - int(words[5])
+    return Holder(words[0], words[1], words[2], words[3].replace("-", ""), left) if left > 0 else None

@@ -1,0 +1,365 @@
+"""Facts of layer kubelet: its unit, configuration, credentials and last log lines."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+import yaml
+
+from ..edits.ending import Ending, ending_of
+from ..excerpt import excerpt
+from ..layout import Layout
+from ..network.connections import Unreached, unreached
+from ..pki.certificates import (
+    Authorities,
+    Cert,
+    cert_of_kubeconfig,
+    cert_of_pem,
+    load_pems,
+    public_sha256,
+    rest_of_bundle,
+    with_key,
+)
+from ..pods.pod_needs import PodNeeds
+from ..pods.pod_needs import parse as parse_needs
+from ..records import FileFact, Section
+from ..text.kubeconfig import Kubeconfig, User, read_kubeconfig
+from ..text.logs import lines
+from ..text.yaml_text import first_yaml
+from .earlier_node_names import NODE_PREFIX, older_names
+from .kubelet_state import Checkpoint, checkpoints
+from .static_pods import StaticPod, static_pods
+
+__all__ = ["ADMIN_GROUPS", "AdminCredential", "Checkpoint", "KubeletFacts", "StaticPod", "parse", "settings_in"]
+
+ADMIN_GROUPS = frozenset(("system:masters", "kubeadm:cluster-admins"))
+_OWN_CA = re.compile(r"^CN=[^,]*-ca@\d+$")  # under which a kubelet signs its own
+_ERROR = re.compile(
+    r"^[EF]\d{4} |^Error: |failed to run Kubelet|\"command failed\"|It has been 5m0s since a valid client"
+)
+
+
+@dataclass(frozen=True)
+class AdminCredential:
+    """A certificate with cluster-admin rights where only a node's own may lie."""
+
+    path: str
+    subject: str
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """How the node resolves the API server's name in the kubelet's kubeconfig."""
+
+    name: str
+    source: str  # hosts: /etc/hosts | dns: whatever else the resolver asks | timeout: it did not answer in time
+    address: str  # empty: it is unknown there
+
+
+@dataclass(frozen=True)
+class KubeletFacts:
+    """The kubelet as installed, configured and seen running."""
+
+    version: str = ""  # empty also if its Node object has it: see kubelet_version
+    node_name: str = ""  # from its client certificate, else --hostname-override, else hostname
+    running: bool = False
+    healthz: str = ""  # "ok", an error text, "listens" where nobody could ask, or empty where nobody listened
+    config: FileFact | None = None  # config.yaml with content
+    config_kind_ok: bool = False  # kind: KubeletConfiguration
+    setting_names: tuple[str, ...] = ()  # names of the settings that it has from that file, drop-ins or flags
+    flags_env: FileFact | None = None  # kubeadm-flags.env, None where the unit names none
+    kubeconfig: FileFact | None = None  # kubelet.conf, keys blanked
+    kubeconfig_server: str = ""
+    kubeconfig_authority: str = field(default="", repr=False)  # the CAs that it embeds, in base64
+    kubeconfig_cert: str = ""  # the client-certificate path it names, or "embedded", or empty
+    bootstrap: FileFact | None = None  # None where the unit names none
+    root: str = "/var/lib/kubelet"  # --root-dir
+    cert_dir: str = "/var/lib/kubelet/pki"
+    client: Cert | None = None  # what the kubeconfig makes it use (usually kubelet-client-current.pem)
+    spare_clients: tuple[Cert, ...] = ()  # other dated kubelet-client-*.pem
+    ca: Cert | None = None  # clientCAFile
+    admin_credentials: tuple[AdminCredential, ...] = ()
+    manifests: str = Layout().manifests_dir
+    fail_swap_on: bool = True
+    fail_swap_known: bool = False  # a flag, a drop-in or its configuration says so
+    rotates: bool = True
+    log_tail: tuple[str, ...] = ()  # last lines of its journal that name an error, newest last
+    name_sources: tuple[str, ...] = ()  # "client certificate=w1", "--hostname-override=w1", "hostname=w1"
+    active: str = ""  # ActiveState of its unit
+    enabled: str = ""  # UnitFileState
+    load: str = ""  # LoadState: loaded | masked | not-found
+    active_for: int | None = None  # seconds since its unit became active; None: not reported
+    healthz_at: str = "127.0.0.1:10248"  # address and port of its own health endpoint; empty: switched off
+    kubeconfig_problem: str = ""  # why kubelet.conf cannot be used, or empty
+    pods: tuple[StaticPod, ...] = ()  # the files in its manifests directory, as it reads them
+    checkpoints: tuple[Checkpoint, ...] = ()
+    plugins: tuple[str, ...] | None = None  # registered with it, and no volume drivers; None: not looked at
+    cpu_policy: str = "none"
+    memory_policy: str = "None"
+    config_named: bool = True  # it was configured to read a configuration file
+    standalone: str = ""  # now | next: this or its next start is without a kubeconfig, although kubeadm set up the node
+    ca_public: tuple[str, ...] = ()  # public keys of every CA in clientCAFile
+    ca_others: tuple[Cert, ...] = ()  # the other certificates in clientCAFile
+    serving: Cert | None = None  # what it shows to who asks it; None: it has not made one yet
+    serving_at: str = "127.0.0.1:10250"  # address and port where it does so, as this node itself asks it
+    addresses: tuple[tuple[str, str], ...] = ()  # (interface, address) of this node, of global scope; none of a Service
+    addresses_cut: bool = False  # it has more than these
+    floating: tuple[str, ...] = ()  # of them those that look like virtual IPs, which another node may hold tomorrow
+    hostname: str = ""
+    # told (a flag or its configuration names the file) | rotation | itself (self-signed) | placed (by somebody, where its own would lie)
+    serving_by: str = ""
+    older_names: tuple[
+        str, ...
+    ] = ()  # what its other certificates and its kubeconfig say it is called: "<path>=<name>"
+    endpoint: Endpoint | None = None  # None: its kubeconfig has an address, or no resolver could be asked
+    unreached: tuple[Unreached, ...] = ()  # the endpoint, where a running kubelet has no connection and could make none
+    cloud_provider: str = ""  # --cloud-provider: one within the kubelet names the node itself
+    stray_container: str = (
+        ""  # the group of a container that is not in its pod's; only reported of containerd with cgroup v2
+    )
+    needs: PodNeeds = field(default_factory=PodNeeds)
+    ending: Ending = field(default_factory=Ending)
+
+    @property
+    def healthy(self) -> bool:
+        """Whether it runs and nothing speaks against it: it says so itself, or listens where nobody could ask."""
+        return self.running and (self.healthz in ("ok", "listens") or not self.healthz_at)
+
+    @property
+    def current_pem(self) -> str:
+        """The link through which kubelet finds its own certificate."""
+        return f"{self.cert_dir}/kubelet-client-current.pem"
+
+
+def parse(section: Section) -> KubeletFacts:
+    """Typed facts from the section's records."""
+    config = section.file(section.value("config_path"))
+    settings = _settings(section, config)
+    kubeconfig = section.file(section.value("kubeconfig_path"))
+    login = read_kubeconfig(kubeconfig)
+    cert_dir = section.value("cert_dir", "/var/lib/kubelet/pki")
+    own_cas = load_pems(section.file(section.value("ca_path")).content)
+    authorities: Authorities = tuple(("ca", each) for each in own_cas)
+    client = _client(section, kubeconfig, login, cert_dir, authorities)
+    spares = _spares(section, cert_dir, client, authorities)
+    names = _names(section, client, spares)
+    pods = static_pods(section)
+    authority = _authority(section, authorities)
+    log = _log(section)
+    serving, serving_by = _serving(section, settings, cert_dir, authorities)
+    return replace(
+        _running(section),
+        version=_version(section),
+        node_name=names[0].partition("=")[2] if names else "",
+        config=config,
+        config_kind_ok=settings.get("kind") == "KubeletConfiguration",
+        setting_names=_setting_names(section, settings),
+        flags_env=section.file(section.value("flags_path")) if section.value("flags_path") else None,
+        kubeconfig=kubeconfig,
+        kubeconfig_server=login.server if login else "",
+        kubeconfig_authority=login.authority if login else "",
+        kubeconfig_cert=("embedded" if login.user.embedded is not None else login.user.path) if login else "",
+        bootstrap=section.file(section.value("bootstrap_path")) if section.value("bootstrap_path") else None,
+        root=section.value("root", KubeletFacts.root),
+        cert_dir=cert_dir,
+        client=client,
+        spare_clients=spares,
+        ca=authority,
+        admin_credentials=_admins(section, client, cert_dir),
+        manifests=section.value("manifests", Layout().manifests_dir),
+        fail_swap_on=bool(settings.get("failSwapOn", True)),
+        fail_swap_known="failSwapOn" in settings,
+        rotates=bool(settings.get("rotateCertificates")),
+        log_tail=log,
+        name_sources=names,
+        kubeconfig_problem=_unusable(kubeconfig, login),
+        pods=pods,
+        checkpoints=checkpoints(section, log),
+        plugins=section.all("plugin") if section.value("plugins") else None,
+        cpu_policy=str(settings.get("cpuManagerPolicy") or "none"),
+        memory_policy=str(settings.get("memoryManagerPolicy") or "None"),
+        config_named=section.value("config_named") != "no",
+        standalone=section.value("standalone"),
+        ca_public=tuple(public_sha256(each) for each in own_cas),
+        ca_others=rest_of_bundle(authority, section.file(authority.path)) if authority else (),
+        serving=serving,
+        serving_by=serving_by,
+        older_names=older_names(section.files.values(), cert_dir, spares, kubeconfig),
+        endpoint=_endpoint(section.value("endpoint"), login.server if login else ""),
+    )
+
+
+def _running(section: Section) -> KubeletFacts:
+    """The facts that do not come from its files: the unit, the process and the network."""
+    unit = _unit(section)
+    addresses = [parts for line in section.all("address") if len(parts := line.split()) > 1]
+    needs = parse_needs(section)
+    # Neither an etcd member nor a kubelet has a virtual IP.
+    bound = {each.address for each in needs.listens_at if each.component != "kube-apiserver"}
+    return KubeletFacts(
+        running=bool(section.value("pid")),
+        healthz=section.value("healthz").strip(),
+        active=unit.get("ActiveState", ""),
+        enabled=unit.get("UnitFileState", ""),
+        load=unit.get("LoadState", ""),
+        active_for=_active_for(section, unit),
+        healthz_at=section.value("healthz_at", "127.0.0.1:10248"),
+        serving_at=section.value("serving_at", "127.0.0.1:10250"),
+        addresses=tuple((parts[0], parts[1]) for parts in addresses),
+        floating=tuple(parts[1] for parts in addresses if "floating" in parts[2:] and parts[1] not in bound),
+        addresses_cut=bool(section.value("addresses_cut")),
+        hostname=section.value("hostname").strip().lower(),
+        unreached=unreached(section),
+        cloud_provider=section.value("cloud_provider"),
+        stray_container=section.value("stray_container"),
+        needs=needs,
+        ending=ending_of(section, "journal", is_unit=True),
+    )
+
+
+def _endpoint(text: str, server: str) -> Endpoint | None:
+    """None if the name is that of another cluster in the kubeconfig."""
+    name, __, rest = text.partition(" ")
+    source, __, address = rest.partition(" ")
+    return Endpoint(name, source, address) if name and f"//{name}".lower() in server.lower() else None
+
+
+def _unusable(file: FileFact, login: Kubeconfig | None) -> str:
+    """Why the kubelet cannot use its kubeconfig, or empty."""
+    if not file.usable:
+        return file.state
+    if login is None:
+        return "not a kubeconfig"
+    if not login.context or not login.server:
+        return "has no current cluster"
+    return "" if login.user.has_certificate or login.user.other_way else "has no current user"
+
+
+def settings_in(text: str) -> dict[str, Any]:
+    """Return the settings in a configuration of the kubelet; none if it cannot be parsed."""
+    try:
+        data = first_yaml(text)
+    except (yaml.YAMLError, ValueError):
+        return {}
+    return data if isinstance(data, dict) else {}
+
+
+def _unit(section: Section) -> dict[str, str]:
+    output = section.outputs.get("unit")
+    pairs = (line.partition("=") for line in (output.text if output else "").splitlines())
+    return {key: value for key, mark, value in pairs if mark}
+
+
+def _active_for(section: Section, unit: dict[str, str]) -> int | None:
+    since, up = unit.get("ActiveEnterTimestampMonotonic", ""), section.number("uptime", -1)
+    return max(0, up - int(since) // 1_000_000) if since.isdigit() and int(since) and up >= 0 else None
+
+
+def _version(section: Section) -> str:
+    output = section.outputs.get("version")
+    found = re.search(r"v\d+\.\d+\.\d+\S*", output.text if output else "")
+    return found.group(0) if found else ""
+
+
+def _cert(section: Section, path: str, key_path: str, authorities: Authorities) -> Cert:
+    read = cert_of_pem(path, "pair", section.file(path), key_path, authorities)
+    return with_key(read, section.keys.get(key_path))
+
+
+def _client(
+    section: Section, file: FileFact, login: Kubeconfig | None, cert_dir: str, authorities: Authorities
+) -> Cert | None:
+    user = login.user if login is not None else User()
+    if user.embedded is not None:
+        read = cert_of_kubeconfig(file.path, "kubeconfig", file, section.files, authorities=authorities)
+        return with_key(read, section.keys.get(read.key_path))
+    path = user.path or f"{cert_dir}/kubelet-client-current.pem"
+    return _cert(section, path, user.key_path or path, authorities)
+
+
+def _spares(section: Section, cert_dir: str, client: Cert | None, authorities: Authorities) -> tuple[Cert, ...]:
+    current = f"{cert_dir}/kubelet-client-current.pem"
+    used = {client.path} if client else set()
+    if current in used:
+        link = section.file(current).link
+        used.add(link if link.startswith("/") else f"{cert_dir}/{link}")
+    paths = sorted(
+        path
+        for path, fact in section.files.items()
+        if path.startswith(f"{cert_dir}/kubelet-client-") and not fact.link and path not in used
+    )
+    return tuple(_cert(section, path, path, authorities) for path in paths)
+
+
+def _authority(section: Section, authorities: Authorities) -> Cert | None:
+    path = section.value("ca_path")
+    if not path:
+        return None
+    return cert_of_pem("ca", "ca", section.file(path), "", authorities)
+
+
+def _settings(section: Section, config: FileFact) -> dict[str, Any]:
+    """Its configuration file, with what flags and drop-ins say in their places."""
+    settings = settings_in(config.content) if config.usable else {}
+    for line in section.all("setting"):
+        key, __, value = line.partition("=")
+        settings[key] = {"true": True, "false": False}.get(value, value)
+    return settings
+
+
+def _setting_names(section: Section, settings: dict[str, Any]) -> tuple[str, ...]:
+    lists = ("clusterDNS",) if section.value("config_dir") else ()  # of drop-ins only single values are known
+    return tuple(sorted({*(key.partition(".")[0] for key in settings), *lists}))
+
+
+def _serving(
+    section: Section, settings: dict[str, Any], cert_dir: str, authorities: Authorities
+) -> tuple[Cert | None, str]:
+    """The certificate it serves, and by whom it is there."""
+    configured = section.value("serving_path")
+    if configured:
+        path, by = configured, "configuration"
+    elif settings.get("serverTLSBootstrap"):
+        path, by = f"{cert_dir}/kubelet-server-current.pem", "rotation"
+    else:
+        path, by = f"{cert_dir}/kubelet.crt", "itself"
+        key = f"{cert_dir}/kubelet.key"
+        if path not in section.files and section.keys.get(key, ("missing", ""))[0] == "missing":
+            return None, by
+    # All of cert_dir was told, and what lies elsewhere by name.
+    file = section.files.get(path, FileFact(path, "missing"))
+    key = {"rotation": path, "itself": f"{cert_dir}/kubelet.key"}.get(by, "")
+    cert = with_key(cert_of_pem("kubelet-serving", "pair", file, key, authorities), section.keys.get(key))
+    if by == "itself" and cert.sha256 and not _OWN_CA.search(cert.issuer):
+        by = "placed"
+    return cert, by
+
+
+def _names(section: Section, client: Cert | None, spares: tuple[Cert, ...]) -> tuple[str, ...]:
+    found: list[str] = []
+    for cert in (client, *spares):
+        if cert and cert.common_name.startswith(NODE_PREFIX) and not any(n.startswith("client") for n in found):
+            found.append("client certificate=" + cert.common_name.removeprefix(NODE_PREFIX))
+    override = section.value("hostname_override")
+    if override:
+        found.append(f"--hostname-override={override}")
+    elif section.value("hostname"):
+        found.append("hostname=" + section.value("hostname").strip().lower())
+    return tuple(found)
+
+
+def _admins(section: Section, client: Cert | None, cert_dir: str) -> tuple[AdminCredential, ...]:
+    certs = [client] if client and client.kind == "kubeconfig" else []
+    for path, fact in section.files.items():
+        # The link and the dated file behind it are one credential.
+        if path.startswith(f"{cert_dir}/") and fact.usable and not fact.link:
+            certs.append(_cert(section, path, path, ()))
+    return tuple(AdminCredential(c.path, c.subject) for c in certs if ADMIN_GROUPS.intersection(c.organizations))
+
+
+def _log(section: Section) -> tuple[str, ...]:
+    output = section.outputs.get("journal")
+    said = [line.text.strip() for line in lines(output.text if output else "")]
+    return tuple(excerpt(line) for line in said if _ERROR.search(line))[-20:]

@@ -1,0 +1,64 @@
+"""The files in the manifests directory, as the kubelet reads them: part of the facts of layer kubelet."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass, field, replace
+
+from ..excerpt import excerpt
+from ..records import FileFact, Section
+from ..text.manifests import CONTROL_PLANE, ManifestUnreadable, first_document, image_of, incomplete
+from ..text.mounts import mounts_of, paths_of
+
+__all__ = ["StaticPod", "static_pods"]
+
+
+@dataclass(frozen=True)
+class StaticPod:
+    """A file in the manifests directory as kubelet would read it."""
+
+    path: str
+    problem: str = ""  # empty | nul | not YAML | … ; empty string: a good Pod
+    pod: str = ""  # namespace/name
+    mounts: tuple[str, ...] = ()  # files and directories of the node that it mounts
+    paths: tuple[str, ...] = ()  # files of the node that its commands name
+    image: str = ""  # of the container that the pod is named after, or else of its first
+    digest: str = field(default="", compare=False)  # of what has left the node, which is less for other pods
+    began: int = 0  # epoch seconds of its oldest process; 0: not reported (of the control plane's own it is not)
+    content: str = field(default="", compare=False, repr=False)  # without secrets; only of the control plane
+
+
+def static_pods(section: Section) -> tuple[StaticPod, ...]:
+    """In the order of their names."""
+    files = map(section.file, section.all("static_pod"))
+    return tuple(_begun(replace(_static_pod(file), content=_own_content(file)), section) for file in files)
+
+
+def _own_content(file: FileFact) -> str:
+    return file.content if file.path.rpartition("/")[2].startswith(CONTROL_PLANE) else ""
+
+
+def _static_pod(fact: FileFact) -> StaticPod:
+    if not fact.usable:
+        return StaticPod(fact.path, fact.state)
+    try:
+        data = first_document(fact.content)
+    except ManifestUnreadable as error:
+        return StaticPod(fact.path, excerpt(f"is not YAML: {error}", 132))
+    if not isinstance(data, dict) or data.get("kind") != "Pod":
+        return StaticPod(fact.path, "is not of kind Pod")
+    metadata, spec = data.get("metadata") or {}, data.get("spec")
+    if not metadata.get("name") or not isinstance(spec, dict) or not spec.get("containers"):
+        return StaticPod(fact.path, "is a Pod without name or containers")
+    if problem := incomplete(data):
+        return StaticPod(fact.path, f"is incomplete: {problem}")
+    name = f"{metadata.get('namespace') or 'default'}/{metadata['name']}"
+    digest = hashlib.sha256(repr(data).encode()).hexdigest()
+    return StaticPod(fact.path, "", name, mounts_of(data), paths_of(data), image_of(data, metadata["name"]), digest)
+
+
+def _begun(pod: StaticPod, section: Section) -> StaticPod:
+    """With the time its processes began: <namespace>_<name>-<node>_<uid>|<second>."""
+    start = pod.pod.replace("/", "_") + "-"
+    rows = [row.rpartition("|")[2] for row in section.all("pod_began") if pod.pod and row.startswith(start)]
+    return replace(pod, began=max((int(row) for row in rows if row.isdigit()), default=0))

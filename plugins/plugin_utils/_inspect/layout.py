@@ -1,0 +1,60 @@
+"""Where the installer of a node has put what repairs need. The defaults are kubeadm's."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from .pki.certificates import Cert
+
+__all__ = ["Layout"]
+
+_PAIRS = {
+    "apiserver": "apiserver.crt",
+    "apiserver-etcd-client": "apiserver-etcd-client.crt",
+    "apiserver-kubelet-client": "apiserver-kubelet-client.crt",
+    "front-proxy-client": "front-proxy-client.crt",
+    "etcd-server": "etcd/server.crt",
+    "etcd-peer": "etcd/peer.crt",
+    "etcd-healthcheck-client": "etcd/healthcheck-client.crt",
+}
+
+
+@dataclass(frozen=True)
+class Layout:
+    """Of one node."""
+
+    conf_dir: str = "/etc/kubernetes"
+    other_admin_conf: str = ""  # the administrator's kubeconfig, if there is no admin.conf
+    pki_dir: str = "/etc/kubernetes/pki"
+    # Each with its purpose, file, key and CA. Who can sign for a CA depends on other nodes: see signers.py.
+    certificates: tuple[Cert, ...] = ()
+
+    @property
+    def manifests_dir(self) -> str:
+        """For a node whose kubelet does not name one."""
+        return f"{self.conf_dir}/manifests"
+
+    @property
+    def kubelet_conf(self) -> str:
+        """The same for its kubeconfig."""
+        return f"{self.conf_dir}/kubelet.conf"
+
+    @property
+    def admin_conf(self) -> str:
+        """The administrator's kubeconfig."""
+        return self.other_admin_conf or f"{self.conf_dir}/admin.conf"
+
+    @property
+    def admin_confs(self) -> list[str]:
+        """All that are tried, in this order."""
+        return [self.admin_conf, f"{self.conf_dir}/super-admin.conf"]
+
+    @property
+    def has_default_paths(self) -> bool:
+        """Whether all certificates and kubeconfigs are where kubeadm looks for them without a configuration."""
+        usual = Layout()
+        paths = {("pair", name): f"{usual.pki_dir}/{file}" for name, file in _PAIRS.items()}
+        paths |= {("kubeconfig", cert.name): f"{usual.conf_dir}/{cert.name}" for cert in self.certificates}
+        own = (cert for cert in self.certificates if cert.kind in ("pair", "kubeconfig"))
+        is_usual = (self.conf_dir, self.pki_dir) == (usual.conf_dir, usual.pki_dir)
+        return is_usual and all(cert.path == paths.get((cert.kind, cert.name)) for cert in own)

@@ -1,0 +1,217 @@
+"""What pods need of a node before a container of theirs starts, and what the kubelet says of static pods that do not run."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from dataclasses import dataclass, field
+from typing import Any
+
+import yaml
+
+from ..records import FileFact, Output, Section
+from ..text.yaml_text import load_yaml
+from .pods import Pods
+from .pods import parse as parse_pods
+
+__all__ = ["ListensAt", "NamedFile", "Network", "PodNeeds", "Reserved", "parse"]
+
+# As the runtimes and the kubelet word it, with the quotes of an error within an error.
+_IMAGE = re.compile(r'(?:sandbox image|pull(?:ing)? image|image) \\*"([^"\\\s]+[:@][^"\\\s]+)\\*"')
+_PULLED = re.compile(
+    r"[Ff]ail(?:ed)?(?: to)? (?:get sandbox|pull(?:ing| and unpack)?) image"
+    r"|(?:Back-off |^)pulling image|ImagePullBackOff|ErrImagePull|ErrImageNeverPull"
+)
+
+
+@dataclass(frozen=True)
+class NamedFile:
+    """A file of the configuration that a component of the control plane is configured to read."""
+
+    component: str
+    flag: str  # with its dashes
+    file: FileFact  # without its content; its path is that on the node
+
+
+@dataclass(frozen=True)
+class ListensAt:
+    """An address of the node that a component is configured to use."""
+
+    component: str
+    flag: str  # with its dashes
+    address: str  # IP address
+
+
+@dataclass(frozen=True)
+class Network:
+    """An IPv4 address of the node with its network."""
+
+    interface: str
+    address: str  # with the prefix length: 10.0.0.3/24
+    tool: str = (
+        ""  # netplan | NetworkManager | systemd-networkd | ifcfg | ifupdown: configures it at boot; empty: not known
+    )
+
+
+@dataclass(frozen=True)
+class Reserved:
+    """Addresses that the plugin host-local has given to pods of a network."""
+
+    directory: str
+    count: int
+    subnet: str  # from which it gives them: 10.244.1.0/24; "?": not reported
+
+    @property
+    def free(self) -> int | None:
+        """How many are left; None: that is unknown. Network, gateway and broadcast are reserved."""
+        try:
+            return max(0, ipaddress.ip_network(self.subnet, strict=False).num_addresses - 3 - self.count)
+        except ValueError:
+            return None
+
+
+@dataclass(frozen=True)
+class PodNeeds:
+    """See the module."""
+
+    resolver: str = ""  # the file with name servers that every pod gets; empty: the kubelet is configured without one
+    resolver_state: str = "ok"  # missing | dangling | not_a_file | unreadable | empty | ok
+    resolver_link: str = ""  # where it leads, if it is a link to nothing
+    resolver_loop: str = ""  # the only name server in it is the node itself, at this address
+    resolver_instead: str = (
+        ""  # if the first does not exist: another file with a name server that is not the node itself
+    )
+    network_config: str = ""  # the configuration of the network plugin that counts; empty: there is none
+    network: str = ""  # its name
+    network_state: str = ""  # of that file: missing | empty | nul | ok | …; not set: it was not reported
+    network_lost_for: int = -1  # seconds since that file, if unusable, or its directory changed; negative: unknown
+    plugins: tuple[str, ...] = ()  # the programs that it names
+    programs: tuple[tuple[str, tuple[str, ...]], ...] = ()  # directory of such programs -> what is there
+    reserved: tuple[Reserved, ...] = ()
+    files: tuple[NamedFile, ...] = ()
+    unit_files: tuple[FileFact, ...] = ()  # of the kubelet and the container runtime, without their content
+    # Of both, by path: the lengths of their lines. The last is that of a line without an end, so usually 0.
+    lines: dict[str, tuple[int, ...]] = field(default_factory=dict)
+    listens_at: tuple[ListensAt, ...] = ()  # without those that stand for all addresses, and loopback
+    networks: tuple[Network, ...] = ()  # only reported if the node does not have one of those addresses
+    default_route: str = ""  # the interface that has it; reported along with networks
+    empty_pause: str = ""  # the path of that program in an unpacked image, if it is empty and no sandbox runs
+    api_error: str = ""  # why the healthy kubelet of a worker last failed to report
+    pods: Pods = field(default_factory=Pods)
+    errors: tuple[
+        str, ...
+    ] = ()  # the kubelet's last lines about pods; only if a static pod of the control plane does not run
+
+    @property
+    def stuck(self) -> tuple[str, ...]:
+        """Why pods keep getting no sandbox, in the words of the kubelet."""
+        return tuple(dict.fromkeys(each.said for each in self.pods.failing if each.step == "sandbox"))
+
+    @property
+    def missing_plugins(self) -> tuple[str, ...]:
+        """Programs of the network plugin that are in none of the directories."""
+        there = {name for __, names in self.programs for name in names}
+        return tuple(name for name in self.plugins if name not in there) if self.programs else ()
+
+    @property
+    def address_directories(self) -> list[str]:
+        """Where host-local keeps the addresses of the cluster's network, and not those of podman or another."""
+        return [each.directory for each in self.reserved if each.directory.rpartition("/")[2] == self.network]
+
+    @property
+    def missing_images(self) -> tuple[str, ...]:
+        """Images that could not be pulled, in the order in which the kubelet named them."""
+        lines = [line for line in (*self.errors, *self.stuck) if _PULLED.search(line)]
+        return tuple(dict.fromkeys(image for line in lines for image in _IMAGE.findall(line)))
+
+    def error_of(self, component: str) -> str:
+        """The kubelet's last line about the static pod of that component, or empty. Its mirror pod keeps nothing from starting."""
+        lines = (line for line in reversed(self.errors) if "mirror pod" not in line)
+        return next((line for line in lines if re.search(rf"\b{component}-", line)), "")
+
+
+def parse(section: Section) -> PodNeeds:
+    """Typed facts from the records of section kubelet."""
+    state, __, resolver = section.value("resolver").partition(" ")
+    config = section.value("network_config")
+    network = _network(section.file(config).content) if config else {}
+    output = section.outputs.get("pod_errors")
+    named = (row.split("|", 2) for row in section.all("named_file"))
+    listens = (row.split("|", 2) for row in section.all("listens_at"))
+    leases = (row.split(" ", 2) for row in section.all("reserved"))
+    lengths = (row.partition(" ") for row in section.all("lines"))
+    directories = (row.split() for row in section.all("network_programs"))
+    return PodNeeds(
+        resolver=resolver,
+        resolver_state=state or "ok",
+        resolver_loop=section.value("resolver_loop"),
+        resolver_link=section.value("resolver_link"),
+        resolver_instead=section.value("resolver_instead"),
+        network_config=config,
+        network=str(network.get("name") or ""),
+        network_state=section.file(config).state if config else section.value("network_state"),
+        network_lost_for=section.number("network_lost_for", -1),
+        plugins=_plugins(network),
+        programs=tuple((row[0], tuple(row[1:])) for row in directories if row),
+        reserved=tuple(Reserved(r[2], int(r[0]), r[1]) for r in leases if len(r) == 3 and r[0].isdigit()),
+        files=tuple(NamedFile(row[0], row[1], section.file(row[2])) for row in named if len(row) == 3),
+        unit_files=tuple(section.file(path) for path in section.all("unit_file")),
+        lines={path: tuple(map(int, numbers.split(","))) for numbers, __, path in lengths},
+        listens_at=tuple(
+            ListensAt(r[0], r[1], address) for r in listens if len(r) == 3 for address in _addresses(r[2])
+        ),
+        networks=tuple(
+            Network(row[0], row[1], "".join(row[2:])) for line in section.all("network") if len(row := line.split()) > 1
+        ),
+        default_route=section.value("default_route"),
+        empty_pause=section.value("empty_pause"),
+        api_error="".join(_lines(section.outputs.get("api_errors"))),
+        errors=_lines(output),
+        pods=parse_pods(section),
+    )
+
+
+def _lines(output: Output | None) -> tuple[str, ...]:
+    return tuple(line.strip() for line in output.text.splitlines() if line.strip()) if output else ()
+
+
+def _addresses(text: str) -> list[str]:
+    """Of URLs or addresses with commas between; not those that every node has."""
+    found = []
+    for part in text.split(","):
+        bare = part.strip().rpartition("://")[2].rstrip("/")
+        if "://" in part:
+            bare = bare.rpartition(":")[0]
+        try:
+            address = ipaddress.ip_address(bare.strip("[]"))
+        except ValueError:
+            continue
+        if not address.is_unspecified and not address.is_loopback:
+            found.append(str(address))
+    return found
+
+
+def _network(text: str) -> dict[str, Any]:
+    """A CNI configuration; empty if it is none."""
+    try:
+        data = load_yaml(text)  # it is JSON, but for the values that stay on the node
+    except (yaml.YAMLError, ValueError):
+        return {}
+    return data if isinstance(data, dict) else {}
+
+
+def _plugins(data: dict[str, Any]) -> tuple[str, ...]:
+    """The programs that it names: of each plugin its type, and that of what gives addresses for it."""
+    chain = data.get("plugins") if isinstance(data.get("plugins"), list) else [data]
+    found: list[Any] = []
+    for each in chain or ():
+        if isinstance(each, dict):
+            ipam = each.get("ipam")
+            found += [each.get("type"), ipam.get("type") if isinstance(ipam, dict) else None]
+            if each.get("type") == "flannel":  # it starts these by default
+                found += ["bridge", "host-local"] if "type" not in (each.get("delegate") or {}) else []
+    return tuple(
+        dict.fromkeys(
+            name for name in found if isinstance(name, str) and re.fullmatch(r"[\w.-]+", name) and name != "blanked"
+        )
+    )

@@ -1,0 +1,219 @@
+# shellcheck shell=sh
+# Helpers for all sections. A record is one line, fields separated by tabs; a text follows as it is, between marks.
+# A mark begins with KR_EDGE, a word made for this one inspection: nothing that is on a node can contain it.
+# Nothing here writes: no temporary file, no here-document (bash would make one on the full disk).
+# What decides what may leave the node has examples above it: "guard" is run on a FILE with each of them (\n is a line
+# break), and hunter2 is the secret. A test tries them all, in every shell.
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin
+LC_ALL=C
+export PATH LC_ALL
+TAB=$(printf '\t')
+NL='
+'
+
+kr_have() { command -v "$1" >/dev/null 2>&1; }
+
+# What a look costs is the starting of programs (tests/unit/plugins/inspection/budgets.yml): what every file or process needs is
+# asked of all of them at once.
+kr_val() {
+  case $2 in
+    *"$NL"* | *"$TAB"*) printf 'val\t%s\t%s\n' "$1" "$(printf %s "$2" | tr '\n\t' '  ')" ;;
+    *) printf 'val\t%s\t%s\n' "$1" "$2" ;;
+  esac
+}
+
+# kr_limit SECONDS COMMAND…: if timeout(1) is missing the section's own limit still holds. KR_FACTOR scales all limits.
+: "${KR_FACTOR:=1}"
+kr_limit() {
+  KR_WITHIN=$(($1 * KR_FACTOR))
+  shift
+  if kr_have timeout; then timeout "$KR_WITHIN" "$@"; else "$@"; fi
+}
+
+# kr_progress: the time limit of the section starts anew, and so does that of the controller (see main.sh).
+kr_progress() {
+  [ -n "${KR_WORKER:-}" ] || return 0
+  kill -WINCH "$KR_WORKER" 2>/dev/null
+  echo @progress >&8
+}
+
+# kr_out NAME COMMAND…: its output, and how it ended. Runs in this shell: a function keeps what it sets.
+kr_out() {
+  printf '%s out %s\n' "$KR_EDGE" "$1"
+  shift
+  "$@" 2>&1 </dev/null
+  printf '\n%s rc %s\n' "$KR_EDGE" "$?"
+}
+
+# kr_redacted COMMAND…: print its output without secrets, and return its exit status.
+kr_redacted() {
+  { kr_raw=$("$@" 2>&1); } 2>/dev/null # bash complains of NUL bytes
+  set -- $?
+  [ -z "$kr_raw" ] || printf '%s\n' "$kr_raw" | kr_redact
+  return "$1"
+}
+
+# kr_text NAME TEXT [RC]: the same of an output that is known already.
+kr_text() { printf '%s out %s\n%s\n%s rc %s\n' "$KR_EDGE" "$1" "$2" "$KR_EDGE" "${3:-0}"; }
+
+# kr_blob NAME <TEXT: a long one, packed if the node can.
+kr_blob() {
+  if ! kr_have gzip; then # not by kr_out, which gives its command no input
+    printf '%s out %s\n' "$KR_EDGE" "$1"
+    cat
+    printf '\n%s rc 0\n' "$KR_EDGE"
+    return
+  fi
+  printf '%s packed %s\n' "$KR_EDGE" "$1"
+  gzip -1c | base64
+  printf '%s\n' "$KR_EDGE"
+}
+
+# kr_state PATH: into KR_STATE; starts no program. A file full of NUL bytes is found at the section's end.
+kr_state() {
+  if [ -L "$1" ] && [ ! -e "$1" ]; then KR_STATE=dangling
+  elif [ ! -e "$1" ]; then KR_STATE=missing
+  elif [ ! -f "$1" ]; then KR_STATE=not_a_file
+  elif [ ! -r "$1" ]; then KR_STATE=unreadable
+  elif [ ! -s "$1" ]; then KR_STATE=empty
+  else KR_STATE=ok; fi
+}
+
+# kr_stat PATH [STATE|data]: reports a file; what all files are asked follows at the section's end (kr_stats). STATE:
+# instead of what it finds. data: a database, which may be long and begin with anything.
+kr_stat() {
+  kr_link=
+  [ ! -L "$1" ] || kr_link=$(readlink "$1" 2>/dev/null)
+  kr_state "$1"
+  case $KR_STATE in missing | dangling) ;; *) KR_STATS=$KR_STATS$NL$1 ;; esac
+  case $KR_STATE:${2:-} in ok:) KR_TEXTS=$KR_TEXTS$NL$1 ;; esac
+  case ${2:-} in '' | data) ;; *) KR_STATE=$2 ;; esac
+  printf 'file\t%s\t%s\t%s\n' "$1" "$KR_STATE" "$kr_link"
+}
+
+# kr_body PATH COMMAND…: what may leave the node of that file's content.
+kr_body() {
+  printf '%s body - %s\n' "$KR_EDGE" "$1"
+  shift
+  "$@" 2>/dev/null </dev/null
+  printf '\n%s\n' "$KR_EDGE"
+}
+
+# kr_stats: of all files that the section reported, in one call each: size, mode, owner and time; which are full of NUL
+# bytes; the certificates in those of KR_PEMS; the content of those of KR_GUARDED.
+KR_STATS='' KR_TEXTS='' KR_PEMS='' KR_GUARDED=''
+kr_stats() {
+  kr_ifs=$IFS
+  IFS=$NL
+  set -f
+  # shellcheck disable=SC2086 # lists of paths
+  {
+    [ -z "$KR_STATS" ] || stat -L -c "meta$TAB%n$TAB%s$TAB%a$TAB%U:%G$TAB%Y" $KR_STATS 2>/dev/null
+    [ -z "$KR_TEXTS" ] || kr_out nul grep -LE '[[:print:][:space:]]' $KR_TEXTS
+    [ -z "$KR_PEMS" ] || awk "$KR_CERTIFICATES" /dev/null $KR_PEMS 2>/dev/null
+    [ -z "$KR_GUARDED" ] || kr_guard $KR_GUARDED
+  }
+  set +f
+  IFS=$kr_ifs
+  KR_STATS='' KR_TEXTS='' KR_PEMS='' KR_GUARDED=''
+}
+
+# kr_file PATH: with its content (first 256 KiB). Of a manifest with a key in it only whether it is
+# a Pod leaves the node.
+kr_file() {
+  case $KR_SECRET in
+    *"$NL$1$NL"*)
+      if grep -qE "kind[\"']?: *[\"']?Pod" "$1" 2>/dev/null; then kr_stat "$1" withheld; else kr_stat "$1"; fi ;;
+    *)
+      kr_stat "$1"
+      [ "$KR_STATE" != ok ] || kr_body "$1" head -c 262144 "$1" ;;
+  esac
+}
+
+# kr_pem PATH: only the certificates in it, whatever else is in the file (a torn one may have a key before its end).
+# guard:            kr_pem FILE; kr_stats
+# leaves the node:  -----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIBATAK\n-----END CERTIFICATE-----
+# stays:            -----BEGIN EC PRIVATE KEY-----\nhunter2\n-----END EC PRIVATE KEY-----
+# stays:            -----BEGIN CERTIFICATE-----\nMIIB\n-----BEGIN PRIVATE KEY-----\nhunter2
+kr_pem() {
+  kr_stat "$1"
+  [ "$KR_STATE" != ok ] || KR_PEMS=$KR_PEMS$NL$1
+}
+# shellcheck disable=SC2016 # fields of awk
+KR_CERTIFICATES='
+  FNR == 1 { on = 0 }
+  /-BEGIN CERTIFICATE-/ { on = 1; b = ""; next }
+  /-BEGIN / { on = 0 } # behind a torn one
+  /-END CERTIFICATE-/ { if (on) print "val\tpem\t" FILENAME "|" b; on = 0; next }
+  on { gsub(/[\r \t]/, ""); b = b $0 }'
+
+# kr_kubeconfig PATH: its record, with what may leave the node (see kubeconfig.sh). Into KR_CRT and KR_OWN the files of
+# its user's certificate and key, if it names them and does not hold them.
+kr_kubeconfig() {
+  kr_said=
+  [ ! -f "$1" ] || kr_said=$(kr_conf_word "$1" "")
+  kr_l=${kr_said%%"$NL"*}
+  kr_said=${kr_said#"$kr_l"}
+  kr_said=${kr_said#"$NL"}
+  KR_CRT=${kr_l%"$TAB"*} KR_OWN=${kr_l#*"$TAB"}
+  case $KR_CRT$KR_OWN in '' | /*) ;; *) KR_CRT=$(kr_beside "$1" "$KR_CRT") KR_OWN=$(kr_beside "$1" "$KR_OWN") ;; esac
+  case $kr_said in
+    withheld) kr_stat "$1" withheld ;;
+    '') kr_stat "$1" ;;
+    *) kr_stat "$1"; kr_body "$1" printf %s "$kr_said" ;;
+  esac
+}
+
+# kr_openssl WORD…: into KR_HALF the public key that openssl prints for these words, in one line of base64.
+kr_openssl() {
+  KR_HALF=
+  for kr_part in $(openssl "$@" 2>/dev/null); do
+    case $kr_part in *-* | KEY | PUBLIC) ;; *) KR_HALF=$KR_HALF$kr_part ;; esac
+  done
+}
+
+# kr_public PATH [-in PATH]: the public half of a private key, of that file or of stdin; the key itself never leaves the
+# node.
+kr_public() {
+  kr_name=$1
+  shift
+  if ! kr_have openssl; then printf 'key\t%s\tno_openssl\t\n' "$kr_name"; return; fi
+  kr_openssl pkey -pubout "$@"
+  if [ -n "$KR_HALF" ]; then printf 'key\t%s\tok\t%s\n' "$kr_name" "$KR_HALF"
+  else printf 'key\t%s\tunparsable\t\n' "$kr_name"; fi
+}
+
+kr_key() {
+  kr_state "$1"
+  if [ "$KR_STATE" = ok ]; then kr_public "$1" -in "$1"; else printf 'key\t%s\t%s\t\n' "$1" "$KR_STATE"; fi
+}
+
+# kr_log_tail COMPONENT [UNIT]: the newest container log of a kube-system static pod, as kubelet left it on disk;
+# NAME.log its path (the file's name counts the restarts), NAME.tail its end. Of a unit what is in the journal of this
+# boot, and NAME.unit_state what systemd says of it.
+kr_log_tail() {
+  if [ -n "${2:-}" ]; then
+    kr_val "$1.log" "journalctl -u $2"
+    kr_out "$1.unit_state" kr_unit_state "$2"
+    kr_out "$1.tail" kr_unit_log "$2" 40
+    return
+  fi
+  for _ in 1 2; do # the kubelet deletes a log as soon as the next container has exited
+    kr_pod_log "$1"
+    [ -n "$KR_LOG" ] || return 0
+    kr_val "$1.log" "$KR_LOG"
+    kr_stat "$KR_LOG" data
+    kr_out "$1.tail" kr_redacted tail -n 40 "$KR_LOG"
+    [ ! -e "$KR_LOG" ] || break
+  done
+}
+
+# kr_s_client WORD…: one TLS connection. Nothing is verified by it: what is served is inspected, not used. Without an
+# empty list of CAs openssl reads all of the system's first, which costs five times the handshake.
+kr_s_client() {
+  (
+    SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null
+    export SSL_CERT_FILE SSL_CERT_DIR
+    kr_limit 2 openssl s_client "$@" 2>/dev/null
+  )
+}

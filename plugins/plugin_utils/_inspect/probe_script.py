@@ -1,0 +1,56 @@
+"""The probe: one POSIX sh text for one SSH round trip, made of a section for each layer."""
+
+from __future__ import annotations
+
+import secrets
+import shlex
+from collections.abc import Iterable, Mapping
+
+from .._sh.files import read_script, script_path
+
+__all__ = ["DISCOVERY", "LIMITS", "SECOND", "assemble"]
+
+_FIRST = (
+    *("probe_lib", "redact", "process", "kubeconfig", "unit_log", "api", "reclaimable", "list", "rows", "encryption"),
+    *("own_api", "configs", "connections", "units", "discover", "settings", "platform", "secrets", "pods", "pod_needs"),
+    "ending",
+)
+
+# Seconds a section may take before it becomes "could not tell" as a whole; of full disks host looks through every file.
+LIMITS: dict[str, int] = {
+    "host": 25,
+    "runtime": 15,
+    "pki": 15,
+    "kubelet": 12,
+    "etcd": 15,
+    "apiserver": 12,
+    "rbac": 15,
+    "controllers": 18,
+}
+# The same for the second look, which only a node with a problem and its peers get (second_look.py).
+SECOND: dict[str, int] = {"changes": 25, "stored": 30}
+# And what comes before them: where this node keeps its things. Without an answer to that there is none at all.
+DISCOVERY = 15
+
+# Sections that are longer than one file.
+_MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
+
+
+def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None, factor: int = 1) -> str:
+    """The sh text for these sections.
+
+    overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
+    FSYNCS, HASH, HASHES: what this run knows of etcd (etcd_earlier.py); COMPARE: set to compare its members at any size;
+    PEERS: set if there are other control plane nodes;
+    CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
+    NODE: the name of the node whose mirror pods are wanted.
+    factor: scales all time limits.
+    """
+    limits = LIMITS | SECOND
+    names = [s for s in limits if s in set(sections)]
+    head = [f"KR_SET_{key}={shlex.quote(value)}" for key, value in sorted((overrides or {}).items()) if value]
+    head.append(f"KR_DISCOVERY={DISCOVERY * factor} KR_FACTOR={factor}")
+    head.append(f"KR_EDGE={secrets.token_hex(8)}")  # begins every mark of the answer: see records.py
+    head.append("KR_SECTIONS=" + shlex.quote(" ".join(f"{name}:{limits[name] * factor}" for name in names)))
+    layers = (file for name in names for file in (*_MORE.get(name, ()), name))
+    return "\n".join([*head, *(read_script(script_path(f"{name}.sh")) for name in (*_FIRST, *layers, "main"))])

@@ -1,0 +1,256 @@
+"""Facts of layer rbac: roles and bindings as one master's apiserver shows them, or only their names as its etcd does."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+
+from ..apiserver.webhooks import Blocked, Webhook, blocked, endpoints, webhooks
+from ..lists import Listed, read_lists, why_unread
+from ..pki.certificates import fingerprints
+from ..records import Section
+from .rbac_defaults import known, names_holder
+
+__all__ = ["AggregatedApi", "AuthConfig", "RbacFacts", "RbacObject", "parse"]
+
+_AUTOUPDATE = "rbac.authorization.kubernetes.io/autoupdate"
+_WEBHOOKS = ("validatingwebhookconfigurations", "mutatingwebhookconfigurations")
+_KINDS = ("ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding")
+_KEY = re.compile(r"/(clusterroles|clusterrolebindings|roles|rolebindings|configmaps)/(.+)$")
+_OF_RESOURCE = {
+    "clusterroles": "ClusterRole",
+    "clusterrolebindings": "ClusterRoleBinding",
+    "roles": "Role",
+    "rolebindings": "RoleBinding",
+    "configmaps": "ConfigMap",
+}
+_WHY = {
+    "skipped": "the first control plane node was to read them",
+    "none": "this node has no control plane components",
+    "no_tool": "there is no curl on the node to query it with",
+    "not_listening": "kube-apiserver is not listening",
+    "asking": "kube-apiserver does not let any credential on this node read roles",
+}
+
+
+@dataclass(frozen=True)
+class RbacObject:
+    """A role or binding that a fresh cluster has too. meaning: JSON of rules, or of roleRef and subjects; empty: not reported."""
+
+    meaning: str = ""
+    autoupdate: bool = True  # false: a starting kube-apiserver leaves it as it is
+    untouched: bool = False  # its rules or subjects are as a kube-apiserver wrote them; false also if that is unknown
+
+
+@dataclass(frozen=True)
+class AuthConfig:
+    """ConfigMap kube-system/extension-apiserver-authentication: whom aggregated API servers trust."""
+
+    keys: tuple[str, ...] = ()
+    broken: tuple[str, ...] = ()  # keys whose value is no certificate, or no JSON list
+    client_cas: tuple[str, ...] = ()  # sha256 of each certificate
+    front_proxy_cas: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class AggregatedApi:
+    """An APIService that another server serves."""
+
+    name: str
+    service: str
+    available: str  # True, or "False (Reason)"
+
+
+@dataclass(frozen=True)
+class RbacFacts:
+    """The cluster's roles, as this master reports them."""
+
+    source: str = ""  # api: with contents | etcd: names only | empty: nothing could be read
+    why: str = ""  # why it is not read through the API
+    refused: tuple[str, ...] = ()  # "<kubeconfig>: @code=403" of those that may not
+    version: str = ""  # of kube-apiserver, without v; empty: not reported
+    modes: tuple[str, ...] = ()  # --authorization-mode; empty: a file says it
+    objects: dict[str, RbacObject] = field(
+        default_factory=dict
+    )  # "<Kind> [<namespace>/]<name>" of those a defaults has
+    config_maps: tuple[str, ...] = ()  # namespace/name in kube-system and kube-public
+    auth_config: AuthConfig | None = None  # None: it is not there, or was not reported (source is not api)
+    aggregated: tuple[AggregatedApi, ...] = ()
+    webhooks: tuple[Webhook, ...] = ()
+    blocked: tuple[Blocked, ...] = ()
+    terminating: tuple[str, ...] = ()  # namespaces that are being deleted
+    oldest: datetime | None = None  # when the first of the objects was created; None: only names are known
+    skipped: bool = False  # another control plane node was to read them
+    # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked.
+    unread: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def enforced(self) -> bool:
+        """Whether RBAC is among the authorizers; a configuration file says so nearly always."""
+        return not self.modes or "RBAC" in self.modes
+
+
+def parse(section: Section) -> RbacFacts:
+    """Typed facts from the section's records. Raises ValueError if an answer is not what this API gives."""
+    modes = tuple(word for word in section.value("modes").split(",") if word)
+    state = section.value("api")
+    if state == "asked":
+        values = _by_api(section)
+    elif "keys" in section.outputs:
+        values = _by_etcd(section.outputs["keys"].text)
+    else:
+        values = {}
+    refused = section.all("refused")
+    failure = section.value("unanswered").removeprefix("@code=000 ").replace("@code=", "HTTP ")
+    first = f"kube-apiserver did not send the roles: {failure}" if failure else _WHY.get(state, state)
+    why = "" if state == "asked" else "; ".join([first, *refused])
+    return RbacFacts(refused=refused, modes=modes, why=why, skipped=state == "skipped", **values)
+
+
+def _lists(section: Section, name: str, count: int) -> list[Listed]:
+    return read_lists(section.outputs[name].text if name in section.outputs else "", count)
+
+
+def _by_api(section: Section) -> dict[str, Any]:
+    """The order of the lists is that of kr_rbac_objects."""
+    lists = _lists(section, "objects", 15)
+    roles, maps, configurations = lists[:6], lists[8:10], lists[11:13]
+    auth, version, apis, spaces, events = (lists[place] for place in (6, 7, 10, 13, 14))
+    if why := why_unread((*roles, *maps)):
+        raise ValueError(f"not all requests succeeded ({why})")
+    objects: dict[str, RbacObject] = {}
+    created: list[str] = []
+    kinds = (_KINDS[0], _KINDS[1], _KINDS[2], _KINDS[2], _KINDS[3], _KINDS[3])
+    for kind, listed in zip(kinds, roles, strict=True):
+        for item in _objects(listed):
+            key = f"{kind} {_name(item['metadata'])}"
+            created.append(str(item["metadata"].get("creationTimestamp") or ""))
+            if known(key) or names_holder(item):
+                objects[key] = _object(item)
+    names = [
+        f"{namespace}/{row[0]}"
+        for namespace, listed in zip(("kube-system", "kube-public"), maps, strict=True)
+        for row in _rows(listed)
+    ]
+    services = section.all("webhook_service")
+    backends = _lists(section, "endpoints", 2 * len(services)) if services else []
+    ready = endpoints(services, [(each.code, list(_entries(each))) for each in backends])
+    hooks = [
+        each
+        for plural, listed in zip(_WEBHOOKS, configurations, strict=True)
+        for each in webhooks(plural, _objects(listed), ready)
+    ]
+    failures = list(_objects(events))
+    workloads = _lists(section, "workloads", 2) if failures else []
+    unread = {
+        "auth_config": auth.why if auth.code != 404 else "",
+        "aggregated": apis.why,
+        "webhooks": why_unread(configurations),
+        "services": why_unread(each for each in backends if each.code != 404),
+        "blocked": why_unread((events, *workloads)),
+    }
+    return {
+        "source": "api",
+        "webhooks": () if unread["webhooks"] else tuple(hooks),
+        "blocked": blocked(failures, _workloads(workloads)),
+        "terminating": tuple(row[0] for row in _rows(spaces) if row[1] == "Terminating"),
+        "objects": objects,
+        "config_maps": tuple(names),
+        "oldest": datetime.fromisoformat(first.replace("Z", "+00:00"))
+        if (first := min(filter(None, created), default=""))
+        else None,
+        "auth_config": None if auth.why else _auth_config(next(_objects(auth)).get("data") or {}),
+        "version": "" if version.why else str(json.loads("".join(version.lines))["gitVersion"]).removeprefix("v"),
+        "aggregated": tuple(AggregatedApi(row[0], row[1], row[2]) for row in _rows(apis) if row[1] != "Local"),
+        "unread": {name: why for name, why in unread.items() if why},
+    }
+
+
+def _workloads(lists: list[Listed]) -> dict[str, tuple[int, int]]:
+    return {
+        f"{kind}/{row[0]}": (int(row[1]), int(row[2]))
+        for kind, listed in zip(("ReplicaSet", "DaemonSet"), lists, strict=False)
+        for row in _rows(listed)
+    }
+
+
+def _entries(listed: Listed) -> Iterator[dict[str, Any]]:
+    """One at a time: there may be thousands. A line is a row or an item, or a whole list of them."""
+    for line in listed.lines:
+        entry = json.loads(line)
+        key = next((key for key in ("rows", "items", "kvs") if key in entry), "")
+        yield from (entry[key] or ()) if key else (entry,)
+
+
+def _objects(listed: Listed) -> Iterator[dict[str, Any]]:
+    """Those in the rows of a table, the items of a list, or the one that was asked for."""
+    return (entry["object"] if "cells" in entry else entry for entry in _entries(listed))
+
+
+def _name(meta: dict[str, Any]) -> str:
+    return f"{meta['namespace']}/{meta['name']}" if "namespace" in meta else str(meta["name"])
+
+
+def _object(item: dict[str, Any]) -> RbacObject:
+    meaning = {key: item[key] for key in ("rules", "aggregationRule", "roleRef", "subjects") if item.get(key)}
+    notes = item["metadata"].get("annotations") or {}
+    own = (
+        e.get("fieldsV1") or {}
+        for e in item["metadata"].get("managedFields") or ()
+        if e.get("manager") == "kube-apiserver"
+    )
+    untouched = any("f:rules" in fields or "f:subjects" in fields for fields in own)
+    return RbacObject(json.dumps(meaning, sort_keys=True), notes.get(_AUTOUPDATE) != "false", untouched)
+
+
+def _rows(listed: Listed) -> list[list[str]]:
+    return [[str(cell) for cell in entry["cells"]] for entry in _entries(listed) if "cells" in entry]
+
+
+def _auth_config(data: dict[str, str]) -> AuthConfig:
+    broken = []
+    cas: dict[str, tuple[str, ...]] = {}
+    for key, value in sorted(data.items()):
+        if key.endswith("ca-file"):
+            cas[key] = fingerprints(value)
+            if not cas[key]:
+                broken.append(key)
+        elif not _is_list(value):
+            broken.append(key)
+    return AuthConfig(
+        keys=tuple(sorted(data)),
+        broken=tuple(broken),
+        client_cas=cas.get("client-ca-file", ()),
+        front_proxy_cas=cas.get("requestheader-client-ca-file", ()),
+    )
+
+
+def _is_list(text: str) -> bool:
+    try:
+        return isinstance(json.loads(text), list)
+    except ValueError:
+        return False
+
+
+def _by_etcd(text: str) -> dict[str, Any]:
+    lists = read_lists(text, 8)
+    if why_unread(lists):
+        return {}
+    objects: dict[str, RbacObject] = {}
+    config_maps = []
+    for listed in lists:
+        for item in _entries(listed):
+            found = _KEY.search(base64.b64decode(item.get("key", "")).decode("utf-8", errors="replace"))
+            if not found:
+                continue
+            kind, name = _OF_RESOURCE[found.group(1)], found.group(2)
+            if kind == "ConfigMap":
+                config_maps.append(name)
+            elif known(f"{kind} {name}"):
+                objects[f"{kind} {name}"] = RbacObject()
+    return {"source": "etcd", "objects": objects, "config_maps": tuple(config_maps)}

@@ -1,0 +1,256 @@
+"""Reads what the probe printed: sections of raw records, no judgement.
+
+Its first line is "@kuberevive 2 EDGE". A line that begins with EDGE, a word made for this one inspection, is a mark:
+section NAME | done (of a section) | late SECONDS | out NAME, packed NAME, body BYTES PATH (a text follows, up to the next
+mark; of an out that is rc N) | uid, kubelet, distribution, lacks, stuck | end.
+All other lines are records, tabs between their fields (see probe_lib.sh):
+val KEY VALUE | file PATH STATE LINK | meta PATH SIZE MODE OWNER MTIME | key PATH STATE PUBLIC-KEY | content PATH
+"""
+
+from __future__ import annotations
+
+import base64
+import binascii
+import gzip
+import hashlib
+import zlib
+from dataclasses import dataclass, field, replace
+
+from .excerpt import excerpt
+
+__all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "printable", "read_probe"]
+
+
+class ProbeError(ValueError):
+    """The answer is not one of our probe's; the message says what is wrong with it."""
+
+
+@dataclass(frozen=True)
+class FileFact:
+    """A file as it is on the node. content is only there if the probe was asked for it, and never holds a key."""
+
+    path: str
+    # ok | empty | nul | missing | dangling | unreadable | not_a_file
+    # in_image: no hostPath of its pod holds it | torn: its last line has no end (only asked of the kubelet's flags)
+    # withheld: it is there, in a form in which its keys cannot be separated from the rest | not reported: not inspected
+    state: str
+    size: int = 0
+    mode: str = ""  # octal, e.g. "600"
+    owner: str = ""  # user:group
+    mtime: int = 0  # epoch seconds
+    link: str = ""  # where it points, for a symbolic link
+    content: str = ""
+
+    @property
+    def usable(self) -> bool:
+        """Whether there is something in it to read. Raises ValueError if it was not inspected: unknown is not empty."""
+        if self.state == "not reported":
+            raise ValueError(f"the probe did not report {self.path}")
+        return self.state == "ok"
+
+
+@dataclass(frozen=True)
+class Output:
+    """What a command on the node printed, both streams together. rc -1: it did not finish."""
+
+    rc: int
+    text: str
+
+
+@dataclass
+class Section:
+    """The raw records of one section."""
+
+    name: str
+    state: str = "missing"  # ok | timeout | missing
+    values: dict[str, str] = field(default_factory=dict)
+    lists: dict[str, list[str]] = field(default_factory=dict)  # every value of a key that came more than once
+    files: dict[str, FileFact] = field(default_factory=dict)
+    keys: dict[str, tuple[str, str]] = field(default_factory=dict)  # path -> (state, sha256 of the public half)
+    outputs: dict[str, Output] = field(default_factory=dict)
+    bodies: dict[str, tuple[str, int]] = field(default_factory=dict)  # path -> (content, bytes that were read or -1)
+    promised: set[str] = field(default_factory=set)  # paths whose content is reported, if it can be
+
+    def value(self, key: str, default: str = "") -> str:
+        """The last value of a key."""
+        return self.values.get(key, default)
+
+    def all(self, key: str) -> tuple[str, ...]:
+        """Every value of a key, in order."""
+        return tuple(self.lists.get(key, ()))
+
+    def number(self, key: str, default: int = 0) -> int:
+        """A whole number; the default if it is missing or no number."""
+        try:
+            return int(self.values.get(key, ""))
+        except ValueError:
+            return default
+
+    def file(self, path: str) -> FileFact:
+        """The file at that path; state "not reported" if the probe did not mention it."""
+        return self.files.get(path, FileFact(path=path, state="not reported"))
+
+    @property
+    def withheld(self) -> str:
+        """Path of a file whose content was not sent, or empty."""
+        return next((path for path, fact in self.files.items() if fact.state == "withheld"), "")
+
+
+@dataclass
+class ProbeAnswer:
+    """A whole answer: its sections, and whether it is complete."""
+
+    sections: dict[str, Section]
+    complete: bool
+    uid: str = ""  # who the probe ran as; "0" is root
+    kubelet: bool = True  # whether anything of a kubelet is on the machine
+    distribution: str = ""  # set if it is not a kubeadm node
+    stuck: str = ""  # seconds after which discovery of the node's files timed out, or empty
+    lacks: tuple[str, ...] = ()  # tools that the probe cannot do without and that are missing
+    runs: tuple[str, ...] = ()  # see Node.runs
+
+
+def read_probe(text: str) -> ProbeAnswer:
+    """Turn the probe's answer into sections. Raises ProbeError if it is not an answer of this probe at all."""
+    lines = printable(text).split("\n")  # and at nothing else: a name on the node may hold any other kind of line break
+    for number, line in enumerate(lines):
+        if line.startswith("@kuberevive 2 "):
+            return _Reader(line.split()[2]).read(lines[number + 1 :])
+    head = excerpt(" ".join(text.split()), 120)
+    raise ProbeError(f"the node did not return the expected data; its answer begins with: {head or 'nothing at all'}")
+
+
+def printable(text: str) -> str:
+    """With "?" for each byte that was not UTF-8: after a power loss, a file may have the blocks of any other."""
+    return text.encode(errors="replace").decode()
+
+
+def _unpacked(text: str) -> str:
+    """Empty if it cannot be unpacked: what has to be in it is missed then, and its parser says so."""
+    try:
+        return gzip.decompress(_bytes(text)).decode("utf-8", errors="replace")
+    except (ValueError, OSError, EOFError, zlib.error):
+        return ""
+
+
+def _int(text: str, default: int = 0) -> int:
+    try:
+        return int(text.strip())
+    except ValueError:
+        return default
+
+
+def _bytes(text: str) -> bytes:
+    try:
+        return base64.b64decode(text, validate=False)
+    except (binascii.Error, ValueError):
+        return b""
+
+
+class _Reader:
+    """Reads an answer mark by mark. What stands between them is a text as it is, or records."""
+
+    def __init__(self, edge: str) -> None:
+        self._edge = edge
+        self._marks: dict[str, str] = {}
+        self._sections: dict[str, Section] = {}
+        self._section = Section("")
+        self._text: list[str] = []
+        self._of = ""  # what the lines that follow are: empty for records, else the mark that began the text
+
+    def read(self, lines: list[str]) -> ProbeAnswer:
+        for line in lines:
+            if line.startswith(self._edge):
+                self._mark(line[len(self._edge) + 1 :])
+                if "end" in self._marks:
+                    break
+            elif self._of:
+                self._text.append(line)
+            elif line:
+                self._record(line.split("\t"))
+        marks = self._marks
+        for section in self._sections.values():
+            _finish(section)
+        return ProbeAnswer(
+            self._sections,
+            "end" in marks,
+            marks.get("uid", ""),
+            marks.get("kubelet", "yes") != "no",
+            marks.get("distribution", ""),
+            marks.get("stuck", ""),
+            tuple(marks.get("lacks", "").split()),
+            tuple(marks.get("runs", "").split()),
+        )
+
+    def _mark(self, mark: str) -> None:
+        kind, __, value = mark.partition(" ")
+        if self._of:
+            self._take_text(kind, value)
+        if kind == "section":
+            self._section = self._sections.setdefault(value, Section(value))
+        elif kind in ("out", "packed", "body"):
+            self._of = mark
+        elif kind == "done":
+            self._section.state = "ok"
+        elif kind == "late":
+            self._section.state = "timeout"
+        elif kind not in ("", "rc"):
+            self._marks[kind] = value
+
+    def _take_text(self, ended_by: str, value: str) -> None:
+        kind, __, name = self._of.partition(" ")
+        text = "\n".join(self._text)
+        self._of, self._text = "", []
+        if kind == "out":
+            self._section.outputs[name] = Output(_int(value, -1) if ended_by == "rc" else -1, text)
+        elif kind == "packed":
+            self._section.outputs[name] = Output(0, _unpacked(text))
+        else:
+            size, __, path = name.partition(" ")
+            self._section.bodies[path] = (text, _int(size, -1))
+
+    def _record(self, fields: list[str]) -> None:
+        kind, section = fields[0], self._section
+        if kind == "val" and len(fields) >= 3:
+            value = "\t".join(fields[2:])
+            section.values[fields[1]] = value
+            section.lists.setdefault(fields[1], []).append(value)
+        elif kind == "file" and len(fields) == 4:
+            section.files[fields[1]] = FileFact(fields[1], fields[2], link=fields[3])
+        elif kind == "meta" and len(fields) == 6 and fields[1] in section.files:
+            path, size, mode, owner, mtime = fields[1:]
+            file = section.files[path]
+            section.files[path] = replace(file, size=_int(size), mode=mode, owner=owner, mtime=_int(mtime))
+        elif kind == "key" and len(fields) == 4:
+            section.keys[fields[1]] = (fields[2], hashlib.sha256(_bytes(fields[3])).hexdigest() if fields[3] else "")
+        elif kind == "content" and len(fields) == 2:
+            section.promised.add(fields[1])
+
+
+def _finish(section: Section) -> None:
+    """Puts together what was asked of all files at once."""
+    for path in section.outputs.pop("nul", Output(0, "")).text.splitlines():
+        if path in section.files:
+            section.files[path] = replace(section.files[path], state="nul")
+    for path, (text, seen) in section.bodies.items():
+        file = section.files.get(path)
+        if file is not None and file.state == "ok":
+            # If awk saw fewer bytes than there are, it has left out NULs; one more is the end of a last line that has none.
+            content = text + "\0" if 0 <= seen < file.size else text.removesuffix("\n" * (seen == file.size + 1))
+            section.files[path] = replace(file, content=content)
+    for path in section.promised - set(section.bodies):
+        if section.state == "ok" and section.files[path].state == "ok":
+            section.files[path] = replace(section.files[path], state="withheld")
+    _certificates(section)
+
+
+def _certificates(section: Section) -> None:
+    """The certificates of all files come together, each in one line."""
+    texts: dict[str, str] = {}
+    for entry in section.lists.pop("pem", ()):
+        path, __, body = entry.rpartition("|")
+        lines = "\n".join(body[i : i + 64] for i in range(0, len(body), 64))
+        texts[path] = texts.get(path, "") + f"-----BEGIN CERTIFICATE-----\n{lines}\n-----END CERTIFICATE-----\n"
+    for path, text in texts.items():
+        if path in section.files:
+            section.files[path] = replace(section.files[path], content=text)

@@ -1,1 +1,0 @@
-"""How an action does a step on its node, and on others."""

@@ -1,0 +1,20 @@
+"""Finishes an interrupted repair of CoreDNS or kube-proxy."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..pods.pod_replacement import Replacer
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Put the objects back first, so that new pods of kube-proxy read them."""
+    yield work.outcome(work.pipe("api.sh x509.sh admin.sh addon_lib.sh addon_finish.sh", step.args), step.title)
+    if "replaces" in step.args:
+        yield from Replacer(work, step.args).replace_all()
+        yield work.outcome(work.pipe("mark.sh", {"finished": step.args["pod_marks"]}), step.title)

@@ -1,0 +1,20 @@
+"""Changes the API server in the ConfigMap of kube-proxy, and replaces its pods."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..pods.pod_replacement import Replacer
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """The mark stays until all pods are replaced, so that addon_finish can continue."""
+    answer = work.pipe("api.sh x509.sh admin.sh object_lib.sh addon_lib.sh proxy_server.sh", step.args)
+    yield work.outcome(answer, step.title)
+    yield from Replacer(work, step.args).replace_all()
+    yield work.outcome(work.pipe("mark.sh", {"finished": [answer.values["mark"]]}), step.title)

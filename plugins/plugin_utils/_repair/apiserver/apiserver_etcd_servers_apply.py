@@ -1,0 +1,25 @@
+"""Removes etcd members that will not come back from the flags of kube-apiserver, in the manifest and in kubeadm's configuration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..rbac.kubeadm_stored import edit_stored
+from ..step_report import Part
+from ..work import Work
+from .etcd_servers_plan import without_servers
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """First the manifest of this node; once its API server is ready again, the ConfigMap kubeadm-config."""
+
+    def edit(old: str) -> str:
+        new = without_servers(old, step.args["gone"])
+        return "" if new == old else new
+
+    yield work.outcome(work.pipe("api.sh apiserver_manifest.sh", step.args), step.title)
+    why = " in the same way, so that the next kubeadm upgrade keeps it"
+    yield edit_stored(work, {**step.args, "why": why}, step.title, "ClusterConfiguration", edit)

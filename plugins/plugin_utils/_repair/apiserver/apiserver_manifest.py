@@ -1,0 +1,57 @@
+"""What the repairs share that replace the manifest of kube-apiserver (`apiserver_manifest.sh`)."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from typing import Any
+
+from ..._inspect.records import FileFact
+from ...model import Cluster, Node
+from ..registry import Refuse
+from .apiserver_plan import asking_args, keep_keys, urging_args
+
+__all__ = ["encoded", "replacing_args", "rewritable", "sha256"]
+
+
+def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
+    """The manifest. Refuses unless it may be replaced now. what: the part that is to be changed, for the operator."""
+    api = node.apiserver
+    if api is None or api.manifest is None or not api.manifest.usable:
+        raise Refuse("the manifest of kube-apiserver could not be read")
+    if api.manifest.size > len(api.manifest.content.encode()) or "blanked" in api.manifest.content:
+        raise Refuse(
+            f"{api.manifest.path} contains environment variables or secrets, which never leave the node, so it cannot be rewritten:"
+            f" change {what} manually"
+        )
+    if api.manifest_held:
+        raise Refuse(f"an earlier run moved the manifest of kube-apiserver away ({api.manifest_held})", later=True)
+    if node.kubelet is not None and not node.kubelet.running:
+        raise Refuse("the kubelet is not running, so it would not start the changed kube-apiserver", later=True)
+    keep_keys(node, cluster)
+    return api.manifest
+
+
+def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) -> dict[str, Any]:
+    """The arguments of the script, without any file beside the manifest."""
+    return {
+        **asking_args(node),
+        **urging_args(node, cluster),
+        **dict.fromkeys(("authn_file", "authn", "authn_sha256", "patch_file", "patch", "ca_key"), ""),
+        "file": manifest.path,
+        "sha256": sha256(manifest.content),
+        "content": encoded(text),
+        "new_sha256": sha256(text),
+        "mode": manifest.mode or "600",
+        "owner": manifest.owner or "root:root",
+    }
+
+
+def sha256(text: str) -> str:
+    """As sha256sum prints it."""
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def encoded(text: str) -> str:
+    """In base64."""
+    return base64.b64encode(text.encode()).decode()

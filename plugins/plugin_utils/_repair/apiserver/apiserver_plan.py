@@ -1,0 +1,310 @@
+"""Repairs of layer apiserver: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from ipaddress import ip_address
+from typing import Any
+from urllib.parse import urlsplit
+
+from ..._diagnose.apiserver.working_apiservers import is_serving
+from ..._diagnose.controllers.controllers import is_rejected
+from ..._diagnose.edits.components import unit_of
+from ..._diagnose.encryption.encryption import last_keys
+from ..._diagnose.kubelet.serving_csr import expected
+from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
+from ..._diagnose.start_needs import lacks
+from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ..._inspect.pki.pki import Served
+from ..._inspect.text.flags import flag_values
+from ...model import Cluster, Finding, Node
+from ..etcd.etcd_start import unheld
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__ = [
+    "asking_args",
+    "common_server",
+    "keep_keys",
+    "loopback",
+    "own_url",
+    "peer_url",
+    "restart_args",
+    "same_host",
+    "urging_args",
+]
+
+_APISERVER = "kube-apiserver"
+_KEYS = "apiserver.encryption_keys_lost"  # a consent
+
+
+def asking_args(node: Node) -> dict[str, Any]:
+    """How this node's own kube-apiserver is queried (see api.sh): its name and address, the CA, the client certificate."""
+    api = node.apiserver
+    places = {"conf_dir": node.layout.conf_dir, "admin_conf": node.layout.admin_conf}
+    if api is None or not api.present:
+        return {**dict.fromkeys(("address", "port", "ca", "cert", "key", "at", "tls"), ""), **places}
+    own = f"{api.client_ca.rpartition('/')[0]}/apiserver-kubelet-client"
+    flags = flag_values(api.flags)
+    return {
+        "address": api.address,
+        "port": api.port,
+        "ca": api.client_ca,
+        "cert": flags.get("kubelet-client-certificate", f"{own}.crt"),
+        "key": flags.get("kubelet-client-key", f"{own}.key"),
+        "at": api.at,
+        "tls": api.tls_file,
+        **places,
+    }
+
+
+def own_url(api: ApiserverFacts) -> str:
+    """https://ADDRESS:PORT of that kube-apiserver."""
+    return f"https://{api.endpoint}"
+
+
+def common_server(node: Node, cluster: Cluster) -> str:
+    """What takes the place of the server in admin.conf, if that only works on this node: the first API server. Else empty."""
+    admin = node.pki.cert("admin.conf") if node.pki is not None else None
+    if admin is None or not loopback(admin.server):
+        return ""
+    apis = (m.apiserver for m in cluster.masters if m.apiserver is not None and m.apiserver.present)
+    return next((url for url in map(own_url, apis) if not loopback(url)), "")
+
+
+def same_host(one: str, other: str) -> bool:
+    """Whether two URLs have the same host; an IPv6 address can be written in several ways."""
+    try:
+        first, second = (urlsplit(url).hostname or "" for url in (one, other))
+        return first == second or ip_address(first) == ip_address(second)
+    except ValueError:
+        return False
+
+
+def loopback(url: str) -> bool:
+    """Whether the host of this URL is a loopback address."""
+    return url.partition("//")[2].startswith(("127.", "localhost:", "[::1]:"))
+
+
+def peer_url(peer: Node, cluster: Cluster) -> str:
+    """The URL of its kube-apiserver. If other masters may answer there, too: URL|ADDRESS, with an address that only it has.
+
+    Empty if no such address is known.
+    """
+    api = peer.apiserver
+    if api is None:
+        return ""
+    if not any(_shares(m, api.address) for m in cluster.masters if m is not peer):
+        return own_url(api)
+    # Each etcd member has its own address; for one master, that can be the address that several API servers advertise.
+    client_urls = peer.etcd.client_urls if peer.etcd is not None else ()
+    others = {url for m in cluster.masters if m is not peer and m.etcd is not None for url in m.etcd.client_urls}
+    own = expected(peer, cluster)
+    hosts = [urlsplit(url).hostname or "" for url in client_urls if url not in others]
+    hosts += [] if isinstance(own, str) else [h for h in own.addresses if h != api.address]
+    real = next((h for h in hosts if _reaches(h)), "")
+    return f"{own_url(api)}|{real}" if real else ""
+
+
+def _shares(master: Node, address: str) -> bool:
+    """Whether this master may answer at that address: it advertises it, too, or currently holds the virtual IP."""
+    seen = master.kubelet.addresses if master.kubelet is not None else ()
+    advertised = master.apiserver.address if master.apiserver is not None else ""
+    return address == advertised or any(address == one for __, one in seen)
+
+
+def _reaches(host: str) -> bool:
+    """Whether it is an IP address, which curl needs to connect elsewhere, and not a loopback address."""
+    try:
+        return not ip_address(host).is_loopback
+    except ValueError:
+        return False
+
+
+def keep_keys(node: Node, cluster: Cluster) -> None:
+    """Refuses what restarts a kube-apiserver that may have the only copy of an encryption key."""
+    if _KEYS not in cluster.allow and (why := last_keys(node, cluster)):
+        raise Refuse(why, _KEYS)
+
+
+def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> dict[str, Any]:
+    """Arguments of component_restart.sh. Refuses if the restart is impossible."""
+    runtime, kubelet, api = node.runtime, node.kubelet, node.apiserver
+    units = [unit_of(node, name) or "-" for name in components]
+    if runtime is None or kubelet is None or api is None:
+        raise Refuse("the container runtime, the kubelet or kube-apiserver could not be inspected")
+    if "-" in units and not kubelet.running:
+        raise Refuse(f"the kubelet is not running, so it would not start {' and '.join(components)} again", later=True)
+    if "-" in units and runtime.kind == "none":
+        raise Refuse("no container runtime was found on this node")
+    return {
+        "components": list(components),
+        "units": units,
+        "runtime": runtime.kind,
+        "socket": runtime.socket,
+        **asking_args(node),
+        "started": [str(_started(node, name)) for name in components],
+        "working": "yes" if any(_works(node, cluster, name) for name in components) else "",
+        **urging_args(node, cluster),
+    }
+
+
+def urging_args(node: Node, cluster: Cluster) -> dict[str, str]:
+    """For kr_urge_kubelet: the kubelet may be restarted if it runs and can start again. It then starts etcd, too."""
+    is_running = node.kubelet is not None and node.kubelet.running and not node.kubelet.standalone
+    may_reset = is_running and not unheld(node, cluster) and not lacks(node, cluster, "kubelet")
+    return {"may_reset": "yes" if may_reset else ""}
+
+
+def _started(node: Node, component: str) -> int:
+    if component == _APISERVER:
+        return node.apiserver.started if node.apiserver else 0
+    each = node.controllers.controller(component) if node.controllers else None
+    return each.started if each else 0
+
+
+def _works(node: Node, cluster: Cluster, component: str) -> bool:
+    if component == _APISERVER:
+        return is_serving(node, cluster)
+    if component == "etcd":
+        return node.etcd is not None and bool(node.etcd.linearizable)
+    facts = node.controllers
+    each = facts.controller(component) if facts else None
+    return each is not None and facts is not None and bool(each.started) and not is_rejected(each, facts.now)
+
+
+def _stale(node: Node, served: Served) -> bool:
+    file = node.pki.cert(served.file) if node.pki else None
+    return bool(
+        served.component == _APISERVER and served.sha256 and file and file.sha256 and served.sha256 != file.sha256
+    )
+
+
+def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if node.apiserver is not None and node.apiserver.manifest_held:
+        raise Refuse(
+            "an earlier run moved the manifest of kube-apiserver away; once it is restored, kube-apiserver starts with the"
+            " certificate on disk"
+        )
+    if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, cluster, "etcd"):
+        raise Refuse("kube-apiserver would not become ready before etcd is restarted", later=True)
+    keep_keys(node, cluster)
+    return Planned("restart kube-apiserver and wait until it is ready", restart_args(node, cluster, (_APISERVER,)))
+
+
+def _waited(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Until then, kube-apiserver may still reload the new file by itself."""
+    return not finding.settling
+
+
+def _restarted(node: Node, args: Mapping[str, Any]) -> Node:
+    """The certificate served is the one on disk."""
+    if node.pki is None:
+        return node
+    served = tuple(
+        replace(s, sha256=file.sha256, not_after=file.not_after)
+        if _stale(node, s) and (file := node.pki.cert(s.file)) is not None
+        else s
+        for s in node.pki.served
+    )
+    return with_loaded(replace(node, pki=replace(node.pki, served=served)), (_APISERVER,))
+
+
+def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Only if the cause is repaired; otherwise the container would exit again and the back-off would start over."""
+    causes = sorted({f.cause for f in findings if f.cause})
+    if causes:
+        raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
+    if node.kubelet is not None and not node.kubelet.running:
+        raise Refuse("the kubelet is not running; its start resets CrashLoopBackOff anyway")
+    return Planned(
+        "restart the kubelet to reset CrashLoopBackOff",
+        {
+            "kubelet_started": node.apiserver.kubelet_started if node.apiserver else 0,
+            "healthz": node.kubelet.healthz_at if node.kubelet else "",
+            "unheld": unheld(node, cluster),  # the container in back-off may be etcd
+        },
+    )
+
+
+def _reset(node: Node, args: Mapping[str, Any]) -> Node:
+    """No container is in back-off: all that exited did so before this kubelet started."""
+    api, controllers = node.apiserver, node.controllers
+    if api is not None:
+        api = replace(api, kubelet_started=api.now)
+    if controllers is not None:
+        controllers = replace(controllers, kubelet_started=controllers.now)
+    return replace(node, apiserver=api, controllers=controllers)
+
+
+# They query the node's own services, hence api.sh. The limit is enough for three components, one after the other.
+_RESTART, _RESET = "api.sh component_restart.sh", "api.sh kubelet_backoff_reset.sh"
+register(
+    StepKind(
+        "component_restart",
+        "apiserver",
+        10,
+        _plan_restart,
+        _restarted,
+        answers=(
+            Case("pki.served_cert_stale", when=_waited),
+            Case("pki.keys_not_loaded", when=has_not_loaded(_APISERVER)),
+        ),
+        scripts=_RESTART,
+        limit=1200,
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart kube-apiserver so that it uses the certificates and keys on disk.
+
+Stops the container with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts a new one.
+A systemd unit is restarted by systemd with the same time limits.
+
+Waits until the new kube-apiserver is ready at its own address and its certificate is valid.
+
+Refused if the unit is masked. For a static pod, refused if the kubelet is not running (it would not be started
+again) or if the node has no client of the container runtime.
+""",
+    )
+)
+register(
+    StepKind(
+        "kubelet_backoff_reset",
+        "apiserver",
+        20,
+        _plan_reset,
+        _reset,
+        answers=("apiserver.crash_loop_backoff",),
+        scripts=_RESET,
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart the kubelet to reset CrashLoopBackOff.
+
+The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
+containers.
+
+Only planned if the cause of the crashes is repaired.
+""",
+    )
+)
+# The same for the controllers, once the API server that they need is ready.
+register(
+    StepKind(
+        "controller_backoff_reset",
+        "controllers",
+        5,
+        _plan_reset,
+        _reset,
+        answers=("controllers.crash_loop_backoff",),
+        scripts=_RESET,
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart the kubelet to reset the CrashLoopBackOff of controllers.
+
+The kubelet keeps the back-off delay of up to five minutes only in memory. Its restart does not affect running
+containers.
+
+Only planned if the cause of the crashes of kube-controller-manager or kube-scheduler is repaired; usually, that
+was an API server that did not answer.
+""",
+    )
+)

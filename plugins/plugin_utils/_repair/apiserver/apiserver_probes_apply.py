@@ -1,0 +1,35 @@
+"""Repairs the kubelet's probes of kube-apiserver, in the manifest and in kubeadm's configuration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from ...model import Step
+from ..kubelet.manifests.manifest_edit import ManifestError, edit_cluster_configuration
+from ..rbac.kubeadm_stored import edit_stored
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """First the manifest of this node; once its API server is ready again, the ConfigMap kubeadm-config."""
+    args = dict(step.args)
+    kubeadm = dict(args.pop("kubeadm", {}))
+    yield work.outcome(work.pipe("api.sh apiserver_manifest.sh", args), step.title)
+    if kubeadm.get("remove") or kubeadm.get("add"):
+        yield _update_kubeadm(work, args, kubeadm, step.title)
+
+
+def _update_kubeadm(work: Work, args: dict[str, Any], kubeadm: dict[str, Any], title: str) -> Part:
+    def edit(old: str) -> str:
+        new = edit_cluster_configuration(old, tuple(kubeadm["remove"]), dict(kubeadm["add"]), kubeadm["mount"])
+        return "" if new == edit_cluster_configuration(old) else new
+
+    why = " in the same way, so that the next kubeadm upgrade keeps it"
+    try:
+        return edit_stored(work, {**args, "why": why}, title, "ClusterConfiguration", edit)
+    except ManifestError as error:
+        return Part(lines=(f"the ClusterConfiguration in kubeadm-config was not changed: {error}",))

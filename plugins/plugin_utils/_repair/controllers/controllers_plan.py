@@ -1,0 +1,118 @@
+"""Repairs of layer controllers: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.controllers.controllers import COMPONENTS, is_rejected, outdated
+from ..._diagnose.controllers.leases import heartbeats, names_of
+from ..._diagnose.lists import why_unlisted
+from ..._diagnose.pki.shared_keys import has_not_loaded, with_loaded
+from ...model import Cluster, Finding, Node
+from ..apiserver.apiserver_plan import restart_args
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+_MANAGER = "kube-controller-manager"
+# A kube-controller-manager that becomes the leader marks all nodes without a heartbeat as unhealthy. If enough other nodes are
+# healthy, it evicts their pods five minutes later. So it is restarted last (T8).
+_ENOUGH = 0.8
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    facts = node.controllers
+    if facts is None:
+        raise Refuse("the controllers of this node could not be inspected")
+    wanted = {c.name for c in facts.controllers if is_rejected(c, facts.now) or outdated(c, node.pki)}
+    wanted |= set(COMPONENTS).intersection(node.pki.not_loaded if node.pki is not None else ())
+    expired = _expired(node, cluster, wanted)
+    if expired:
+        raise Refuse(f"the client certificate in {expired} has expired and must be renewed first", later=True)
+    later = ""
+    if _MANAGER in wanted and (why := _too_early(cluster)):
+        if not cluster.predicted:
+            raise Refuse(why, later=True)
+        later = f", once {_ENOUGH:.0%} of the nodes send heartbeats"
+    # The controller-manager last.
+    args = restart_args(node, cluster, tuple(sorted(wanted, reverse=True)))
+    return Planned(f"restart {' and '.join(args['components'])} with the current certificates{later}", args)
+
+
+def _expired(node: Node, cluster: Cluster, names: set[str]) -> str:
+    for cert in node.pki.certs if node.pki else ():
+        if cert.expired(cluster.now) and f"kube-{cert.name.removesuffix('.conf')}" in names:
+            return cert.path
+    return ""
+
+
+def _too_early(cluster: Cluster) -> str:
+    """Why no kube-controller-manager should become the leader now, or empty."""
+    beats = heartbeats(cluster)
+    if beats is None:
+        return "leases could not be read from any kube-apiserver, so it is unknown which nodes are healthy"
+    leader = beats.component(_MANAGER)
+    if leader is not None and leader.fresh:
+        return ""  # there is another leader: this one becomes a standby again
+    if why := why_unlisted(cluster, "nodes"):
+        return f"it is unknown which nodes are healthy: {why}"
+    reachable = [n for n in cluster.nodes if n.reachable]
+    pulses = [beats.node(n) for n in reachable]
+    # And those that were not inspected (--limit, or not in the inventory), as long as they are Ready.
+    seen = {name for n in cluster.nodes for name in names_of(n)}
+    others = [name for name, there in beats.nodes.items() if name not in seen and there.ready == "True"]
+    pulses += [beats.pulses.get(("kube-node-lease", name)) for name in others]
+    alive = sum(pulse is not None and pulse.fresh for pulse in pulses)
+    # An unreachable host may be one of them, under another name than in the inventory.
+    unknown = sum(not n.reachable and beats.object(n) is None for n in cluster.nodes)
+    total = max(alive, len(reachable), len(pulses) - unknown)
+    if alive >= _ENOUGH * total:
+        return ""
+    return (
+        f"only {alive} of {total} reachable nodes send heartbeats, and a kube-controller-manager that becomes the leader "
+        f"would evict the pods of the others; it is restarted once {_ENOUGH:.0%} of the nodes do"
+    )
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = node.controllers
+    if facts is None:
+        return node
+    again = set(args.get("components", ()))
+    controllers = tuple(
+        replace(
+            c, started=max(facts.now, c.kubeconfig_mtime), renewed=False, unauthorized_at=None, unauthorized_line=""
+        )
+        if c.name in again
+        else c
+        for c in facts.controllers
+    )
+    return with_loaded(replace(node, controllers=replace(facts, controllers=controllers)), again)
+
+
+# It queries the node's own services, hence api.sh. The limit is enough for two components, one after the other.
+register(
+    StepKind(
+        "controller_restart",
+        "controllers",
+        10,
+        _plan,
+        _effect,
+        answers=("controllers.unauthorized", Case("pki.keys_not_loaded", when=has_not_loaded(*COMPONENTS))),
+        scripts="api.sh component_restart.sh",
+        limit=1200,
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart kube-controller-manager and kube-scheduler after their kubeconfigs were renewed.
+
+Both read their kubeconfig only at startup. After a renewal, they keep running with the expired certificate, and
+the API server rejects them (401) until they are restarted.
+
+Stops the containers with crictl, docker or ctr (TERM, then KILL after 30 seconds); the kubelet starts new ones.
+Units are restarted by systemd. kube-controller-manager is restarted last, and only if there is another leader or
+at least 80 % of the reachable nodes send heartbeats, because a new leader evicts the pods of the others.
+
+Waits until the new ones are running and the API server accepts them.
+""",
+    )
+)

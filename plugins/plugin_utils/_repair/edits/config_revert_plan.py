@@ -1,0 +1,281 @@
+"""Repair config_revert: takes back a bad edit of a manifest, a unit, or the configuration of the kubelet or the runtime."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+from ..._diagnose.edits.changes import CHANGED_BEFORE, changes_of
+from ..._diagnose.edits.components import seen_of, unit_of
+from ..._diagnose.edits.failure import COMPONENTS, RUNTIME, failure_of
+from ..._diagnose.kubelet.kubelet_exit import needed_to_start
+from ..._diagnose.kubelet.static_pods import upgraded
+from ..._diagnose.network.lost_addresses import former, lost, marked, moves_to
+from ..._diagnose.nodes.node_names import may_be_taken, reported_names
+from ..._diagnose.start_needs import is_running
+from ..._inspect.runtime.runtimes import abilities
+from ...model import Cluster, Finding, Node, once
+from ..apiserver.apiserver_plan import asking_args, keep_keys, urging_args
+from ..etcd.etcd_start import start_problem, unheld, unheld_of_etcd, unheld_of_kubelet
+from ..kubelet.kubelet_flags import is_obsolete
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from .config_syntax import parses
+from .config_usual import usual_flags, usual_lines
+from .config_ways import Trouble, Way, ways_of
+from .hand_written import CONSENT, is_torn
+from .line_changes import Hunk, hunks, shown
+
+__all__: list[str] = []
+
+_API = "kube-apiserver"
+_GENERATED = "kubelet.manifest_generated"  # a consent
+_CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+_PHASES = {RUNTIME: "runtime", "kubelet": "kubelet", "etcd": "etcd", _API: "apiserver"}
+_NODE = (RUNTIME, "kubelet")
+# The findings that a bad edit can cause, with the components whose files may have it.
+_ABOUT: dict[str, tuple[str, ...]] = {
+    **dict.fromkeys(("runtime.down", "runtime.config_empty", "runtime.cri_not_loaded"), (RUNTIME,)),
+    **dict.fromkeys(("kubelet.down", "kubelet.config_missing", "kubelet.flag_rejected"), ("kubelet",)),
+    **dict.fromkeys(("kubelet.drop_in_missing", "kubelet.kubeconfig_missing"), ("kubelet",)),
+    **dict.fromkeys(("kubelet.cgroup_driver", "runtime.cgroup_driver", "node.not_ready"), _NODE),
+    **dict.fromkeys(("etcd.manifest_broken", "etcd.member_unreachable"), ("etcd",)),
+    **dict.fromkeys(("apiserver.manifest_broken", "apiserver.flag_rejected"), (_API,)),
+    **dict.fromkeys(("apiserver.down", "apiserver.not_ready"), (_API,)),
+    **dict.fromkeys(("controllers.manifest_broken", "controllers.down", "controllers.lease_stale"), _CONTROLLERS),
+}
+# These usually have another cause. An edit of any component only counts if they name a value that it has brought.
+_IF_NAMED = (
+    *("kubelet.named_file_missing", "kubelet.pods_stuck", "runtime.image_missing"),
+    *(
+        "kubelet.endpoint_unresolved",
+        "kubelet.endpoint_unreachable",
+        "kubelet.host_name_changed",
+        "host.address_changed",
+    ),
+    *("host.service_disabled", "kubelet.network_config_missing", "node.canary_failed", "kubelet.upgrade_unfinished"),
+)
+_BACK_OFF = ("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff")  # only how a failure shows
+_VALUE = re.compile(r"""[^\s"'=,]{4,}""")
+# With these, the kubelet does not start whatever its configuration is, so no way could be verified.
+_OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
+
+
+@once
+def _trouble(cluster: Cluster, host: str, component: str) -> Trouble:
+    node = cluster.node(host)
+    usual = usual_flags(node, component), tuple(usual_lines(node, component))
+    return Trouble(changes_of(cluster, node, component), failure_of(cluster, node, component), *usual)
+
+
+@once
+def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
+    """None if the component has another repair, which needs no consent."""
+    node = cluster.node(host)
+    if node.history is None or is_torn(cluster, node, component):
+        return ()
+    if marked(node) or (former(node, cluster) and (moves_to(node, cluster) or not lost(node))):
+        return ()  # its edits are a part of a move to a new address
+    kubelet = node.kubelet if component == "kubelet" else None
+    if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
+        return ()
+    trouble = _trouble(cluster, host, component)
+    if component in upgraded(node, cluster) and any(
+        "/kubeadm-backup" in each.where for each in trouble.changes.references
+    ):
+        return ()  # upgrade_undo
+    return () if component in _NODE and _may_start(cluster, node, trouble) else ways_of(trouble)
+
+
+def _may_start(cluster: Cluster, node: Node, trouble: Trouble) -> bool:
+    """Whether a unit is only stopped, or fails for a known reason that is not in its files."""
+    failure = trouble.failure
+    if failure is None or failure.is_own or not all(parses(each.form, each.text) for each in trouble.files.values()):
+        return False
+    seen = seen_of(cluster, node, failure.component)
+    return failure.rule is not None or (seen is not None and seen.is_stopped)
+
+
+def _components(finding: Finding, cluster: Cluster) -> list[str]:
+    """Those whose files explain the finding. None if something else does."""
+    code, __, host = finding.cause.partition("@")
+    about = _ABOUT.get(finding.code, ())
+    if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
+        return []  # another control plane node may have the file
+    if code and code not in _BACK_OFF:
+        about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
+        return [each for each in about if _is_suspect(cluster, finding, each)]
+    named = [each for each in COMPONENTS if _is_named(cluster, finding, each)]
+    if finding.code == "kubelet.pods_stuck" and finding.severity == "critical" and not named:
+        # The runtime's errors about a pod seldom name the setting that causes them.
+        about = (RUNTIME,) if _trouble(cluster, finding.host, RUNTIME).changes.suspects else ()
+    return [each for each in about if _is_suspect(cluster, finding, each)] or named
+
+
+def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
+    """Of the two controllers, one may work."""
+    is_down = component not in _CONTROLLERS or _trouble(cluster, finding.host, component).failure is not None
+    return is_down and bool(_ways(cluster, finding.host, component))
+
+
+def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
+    # Our own hint names each recent flag, whether or not it has anything to do with the problem.
+    summary = finding.summary.partition(CHANGED_BEFORE)[0] if finding.code in _IF_NAMED else finding.summary
+    said = " ".join((summary, *finding.evidence))
+    for way in _ways(cluster, finding.host, component):
+        for path, text in way.texts.items():
+            old = _trouble(cluster, finding.host, component).files[path].text
+            gone = {each.rpartition("://")[2] for each in set(_VALUE.findall(old)) - set(_VALUE.findall(text or ""))}
+            if any(re.search(rf"(?<![\w.-]){re.escape(each)}(?![\w-])", said) for each in gone if each):
+                return True
+    return False
+
+
+def _by_an_edit(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A manifest is generated again if that is what the operator has allowed."""
+    if finding.code.endswith(".manifest_broken") and cluster.allow & {CONSENT, _GENERATED} == {_GENERATED}:
+        return False
+    return bool(_components(finding, cluster))
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The consent is for all components of the node. A step has those of one phase: the next phase plans the others again."""
+    named = {each for finding in findings for each in _components(finding, cluster)}
+    components = [each for each in COMPONENTS if each in named]
+    phase = _PHASES.get(components[0], "controllers")
+    due = [each for each in components if _PHASES.get(each, "controllers") == phase]
+    waits_for = " ".join(filter(None, (_check_start(node, cluster, each) for each in due)))
+    if CONSENT not in cluster.allow:
+        diff = tuple(line for each in components for line in _diff(cluster, node, each))
+        raise Refuse(f"this would {_title(cluster, node, components)}", CONSENT, diff=diff)
+    parts = [{**_args(node, cluster, each), "suspected": _suspected(node, cluster, each, findings)} for each in due]
+    args = {"components": parts, "unheld": waits_for}
+    return Planned(_title(cluster, node, due), args, CONSENT, phase)
+
+
+def _suspected(node: Node, cluster: Cluster, component: str, findings: tuple[Finding, ...]) -> dict[str, str]:
+    """Return code and cause of the findings by which the change is judged; none if the component's start proves it."""
+    # A member without a quorum keeps its finding until the other members are repaired, too.
+    if not is_running(node, component) or (component == "etcd" and not (node.etcd and node.etcd.linearizable)):
+        return {}
+    own = (each for each in findings if component in _components(each, cluster))
+    return {each.code: each.cause for each in own if each.code != "node.canary_failed"}  # no inspection runs a canary
+
+
+def _title(cluster: Cluster, node: Node, components: list[str]) -> str:
+    return ", and ".join(_ways(cluster, node.name, each)[0].title for each in components)
+
+
+def _diff(cluster: Cluster, node: Node, component: str) -> list[str]:
+    trouble, lines = _trouble(cluster, node.name, component), list[str]()
+    for number, way in enumerate(_ways(cluster, node.name, component)):
+        lines += [f"If that does not help, instead: {way.title}"] * bool(number) + _shown(trouble, way)
+    return lines
+
+
+def _hunks(trouble: Trouble, way: Way) -> dict[str, list[Hunk]]:
+    return {path: hunks(trouble.files[path].text, text or "") for path, text in way.texts.items()}
+
+
+def _shown(trouble: Trouble, way: Way) -> list[str]:
+    return [line for path, each in _hunks(trouble, way).items() for line in shown(path, each)]
+
+
+def _check_start(node: Node, cluster: Cluster, component: str) -> str:
+    """Refuses if the component must not be started, or could not be. Returns the hosts whose etcd must be held before."""
+    runtime, kubelet = node.runtime, node.kubelet
+    if runtime is None or kubelet is None or (node.is_master and node.etcd is None):
+        raise Refuse("the container runtime, the kubelet and etcd must be inspected first", later=True)
+    if component == RUNTIME:
+        if runtime.active == "active" and not runtime.keeps_containers:
+            raise Refuse(
+                "restarting Docker would stop all containers, because live-restore is off: correct its files manually"
+            )
+        return unheld(node, cluster)
+    if component in ("kubelet", "etcd") and (problem := start_problem(node, cluster)):
+        raise Refuse(problem)
+    if component == "kubelet":
+        for name in reported_names(node):
+            if why := may_be_taken(node, name, cluster):
+                raise Refuse(f"the kubelet would register as {name}, but {why}")
+    elif not unit_of(node, component) and not kubelet.running:
+        raise Refuse(f"the kubelet is not running, so it would not start {component}", later=True)
+    if component == _API:
+        keep_keys(node, cluster)
+    if component == "etcd":
+        return unheld_of_etcd(node, cluster)
+    return unheld_of_kubelet(node, cluster) if component == "kubelet" else ""
+
+
+def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
+    trouble, ways, unit = (
+        _trouble(cluster, node.name, component),
+        _ways(cluster, node.name, component),
+        unit_of(node, component),
+    )
+    runtime, etcd = node.runtime, node.etcd if component == "etcd" else None
+    return {
+        "sums": {path: trouble.files[path].sha256 for way in ways for path in way.texts},
+        "ways": [
+            {
+                "title": way.title,
+                "hunks": {path: [list(each) for each in own] for path, own in _hunks(trouble, way).items()},
+                "removes": [path for path, text in way.texts.items() if text is None],
+                "port": _port(trouble, way, component),
+                "diff": _shown(trouble, way),
+            }
+            for way in ways
+        ],
+        "etcd_manifest": etcd.manifest.path if etcd and etcd.manifest else "",
+        "etcd_wal": etcd.wal_dir if etcd else "",
+        "node": {
+            **asking_args(node),
+            **urging_args(node, cluster),
+            "component": component,
+            "unit": unit,
+            "program": (abilities(unit).program or unit) if component == RUNTIME else component,
+            "runtime": unit if component == RUNTIME else "",
+            "socket": runtime.socket if runtime and not runtime.shim else "",
+            "healthz": node.kubelet.healthz_at if node.kubelet else "",
+        },
+    }
+
+
+def _port(trouble: Trouble, way: Way, component: str) -> str:
+    """Where it has to listen with that way; empty: that says nothing about it."""
+    text = "\n".join(each or "" for each in {**{p: f.text for p, f in trouble.files.items()}, **way.texts}.values())
+    if component == _API:
+        return str(["6443", *re.findall(r"^[^#\n]*--secure-port[= ](\d+)", text, re.MULTILINE)][-1])
+    urls = (
+        re.findall(r"^[^#\n]*--listen-client-urls[= ][^\s,]+:(\d+)", text, re.MULTILINE) if component == "etcd" else []
+    )
+    return "".join(urls[-1:])
+
+
+register(
+    StepKind(
+        "config_revert",
+        "runtime",
+        1,
+        _plan,
+        answers=tuple(Case(code, when=_by_an_edit) for code in (*_ABOUT, *_IF_NAMED)),
+        limit=300,
+        alone=lambda args: any(each["node"]["component"] not in _NODE for each in args["components"]),
+        leads_to=("kubelet", "etcd", "apiserver", "controllers"),
+        undo=Undoing(
+            "if_named",
+            "the component would fail again. The files of etcd are only restored while the other members have a quorum",
+        ),
+        doc="""Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime.
+
+Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that keeps most of the
+edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the component complains about, or returns
+to a configuration that is known to work.
+
+The files are backed up. If the component does not come up and stay up, they are restored.
+So they are if the component was running before, and the findings stay for a minute.
+
+What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken back if a
+configuration that is known to work says so.
+""",
+    )
+)

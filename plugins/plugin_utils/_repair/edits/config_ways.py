@@ -1,0 +1,256 @@
+"""The ways in which a bad edit of a component's files can be taken back: first the one that keeps most of it. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+
+from ..._diagnose.edits.changes import Changes, ConfigFile, Difference, Reference
+from ..._diagnose.edits.failure import Failure, Place
+from ..._inspect.text.manifests import ManifestUnreadable, pod_of
+from . import config_guesses as guesses
+from .config_guards import is_about_data, is_alike, risky_changes
+from .config_harmless import PROTECTION
+from .config_syntax import mended, parses, without_broken_lines
+from .line_changes import lines_of, text_of
+
+__all__ = ["Trouble", "Way", "ways_of"]
+
+_MOST = 3  # each may take a minute to fail
+_PLACES = 2  # of a failure, that are tried
+# A backup or a peer may be from before the data was moved or encrypted, or before the node was hardened.
+_LAST_RUN = ("mirror_pod", "container")
+# Only if etcd complains about it: that flag is for one start, another version may have converted its data, and a database that
+# has grown into a quota of gigabytes would refuse all writes with a smaller one.
+_OF_ETCD = re.compile(r"force-new-cluster|image: \S*/etcd|(?i:quota.backend.bytes)\W+\d{10}")
+# What a pod can do without. Its other settings are only taken back as a reference has them.
+_OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readinessProbe")
+
+
+@dataclass(frozen=True)
+class Way:
+    """Other contents for some files of a component."""
+
+    title: str
+    texts: Mapping[str, str | None]  # by path, without secrets; None: the file is removed
+    is_known_to_work: bool = False  # or else a guess
+
+
+@dataclass(frozen=True)
+class Trouble:
+    """All that is known about a component that may be badly configured."""
+
+    changes: Changes
+    failure: Failure | None  # None: it runs, but does not do its work
+    flags: Mapping[str, str]  # see config_usual
+    lines: tuple[str, ...]
+
+    @property
+    def files(self) -> dict[str, ConfigFile]:
+        """Those that can be changed, by path."""
+        return {each.path: each for each in self.changes.files if each.state == "ok" and each.sha256 and each.text}
+
+
+def ways_of(trouble: Trouble) -> tuple[Way, ...]:
+    """Return the reverts to try. Each one parses, and a guess only changes what is known to be harmless."""
+    files, found = trouble.files, list[Way]()
+    for way in _all(trouble):
+        texts = {path: _readable(files[path], text) for path, text in way.texts.items()}
+        texts = {
+            path: text for path, text in texts.items() if text is None or lines_of(text) != lines_of(files[path].text)
+        }
+        is_whole = all(text is None or _is_whole(files[path].form, text) for path, text in texts.items())
+        is_safe = way.is_known_to_work or not any(
+            _risks(trouble, files[path], text or "") for path, text in texts.items()
+        )
+        if texts and is_whole and is_safe and all(_meaning(texts) != _meaning(each.texts) for each in found):
+            found.append(replace(way, texts=texts))
+    surest = [each for each in found if each.is_known_to_work][-1:]
+    others = [each for each in found if each not in surest][: _MOST - len(surest)]
+    return tuple(each for each in found if each in (*surest, *others))
+
+
+def _risks(trouble: Trouble, file: ConfigFile, text: str) -> list[str]:
+    """Return the settings that the new text changes, and that may protect the cluster or its data."""
+    existing = [each.path for each in trouble.changes.files if each.state in ("ok", "withheld")]
+    return risky_changes(file.form, file.text, text, trouble.failure.message if trouble.failure else "", existing)
+
+
+def _meaning(texts: Mapping[str, str | None]) -> dict[str, list[str]]:
+    return {path: [line for line in lines_of(text or "") if line.strip()] for path, text in texts.items()}
+
+
+def _is_whole(form: str, text: str) -> bool:
+    try:
+        return bool(pod_of(text)) if form == "manifest" else parses(form, text)
+    except ManifestUnreadable:
+        return False
+
+
+def _readable(file: ConfigFile, text: str | None) -> str | None:
+    """Without one of its lines, JSON may have a comma too many."""
+    return text if text is None or parses(file.form, text) else mended(file.form, text) or text
+
+
+def _all(trouble: Trouble) -> Iterator[Way]:
+    files, failure = trouble.files, trouble.failure
+    places = [each for each in (failure.places if failure else ()) if _is_in(each, files)][:_PLACES]
+    suspect = [
+        each for each in files.values() if each.path in trouble.changes.recent or not parses(each.form, each.text)
+    ]
+    for file in suspect:
+        yield from _guess(f"correct the syntax of {file.path}", file, mended(file.form, file.text))
+    for place in places:
+        yield from _keeping(trouble, files[place.file], place)
+    for place in places:
+        yield from _taken_back(trouble, place)
+    yield from _as_before(trouble)
+    for place in places:
+        yield from _giving_up(trouble, files[place.file], place)
+    for file in suspect:
+        best = trouble.changes.best(file.path)
+        if file.form == "manifest" and failure and (best is None or best.source == "backup"):
+            text = guesses.as_usual(file.text, trouble.flags, trouble.lines, failure.message)
+            yield from _guess(f"correct {file.path} as such manifests usually are", file, text)
+        yield from _guess(
+            f"remove what cannot be read from {file.path}", file, without_broken_lines(file.form, file.text)
+        )
+
+
+def _is_in(place: Place, files: Mapping[str, ConfigFile]) -> bool:
+    return place.file in files and 0 < place.line <= len(lines_of(files[place.file].text))
+
+
+def _guess(title: str, file: ConfigFile, text: str | None) -> Iterator[Way]:
+    if text:
+        yield Way(title, {file.path: text})
+
+
+def _keeping(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
+    """Ways that keep the flag."""
+    at, message = place.line - 1, trouble.failure.message if trouble.failure else ""
+    named = [
+        each.path for each in trouble.changes.files if each.state in ("ok", "withheld") and f"={each.path}" in file.text
+    ]
+    if file.form == "manifest" and any(path in lines_of(file.text)[at] for path in named):
+        yield from _guess(f"mount the file of {place.key} in {file.path}", file, guesses.mounted(file.text, named))
+    if respelt := guesses.respelt(file.text, at, place.key, trouble.flags):
+        yield from _guess(f"correct {place.key} in {file.path}", file, respelt)
+    else:
+        text = guesses.without_item(file.text, at, place.key, message)
+        yield from _guess(f"take back a part of {place.key} in {file.path}", file, text)
+
+
+def _giving_up(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
+    """A usual flag gets its usual value; any other flag or setting is removed."""
+    at, key = place.line - 1, place.key
+    if usual := trouble.flags.get(key):
+        yield from _guess(
+            f"give {key} its usual value in {file.path}", file, guesses.with_flag(file.text, at, key, f"{key}={usual}")
+        )
+    elif key and key not in trouble.flags and (file.form != "manifest" or key.startswith(_OPTIONAL)):
+        yield from _guess(f"take back {key} in {file.path}", file, guesses.without(file.form, file.text, at, key))
+
+
+def _taken_back(trouble: Trouble, place: Place) -> Iterator[Way]:
+    """Only that flag or setting as in the best reference in which it differs."""
+    file = trouble.files[place.file]
+    best = trouble.changes.best(file.path)
+    # An older backup may hold just the mistake that a repair has taken back.
+    for reference in (each for each in trouble.changes.references if each is best or each.source != "backup"):
+        own = [each for each in reference.differences if each.file == file.path and each.is_restorable]
+        here = [each for each in own if each.new is not None and _is_at(each, place)]
+        if not here:
+            continue
+        # A misspelt name is two differences, and it would be no repair only to remove it.
+        meant = [each for each in own if each.new is None and any(is_alike(each.key, one.key, 0.7) for one in here)]
+        text = None if meant else _one_flag_back(file.text, here[0], place)
+        text, whole = text or _reverted(file.text, [*here, *meant]), _reverted(file.text, own)
+        # Half of an edit has never run: OIDC without its required claim lets everybody in.
+        has_run = not risky_changes(file.form, whole, text)
+        yield Way(f"take back {place.key or f'line {place.line}'} in {file.path}", {file.path: text}, has_run)
+        if not has_run and len({_topic(each) for each in _risks(trouble, file, whole)}) == 1:
+            yield Way(f"return {file.path} to {_source(reference)}", {file.path: whole}, is_known_to_work=True)
+        return
+
+
+def _topic(setting: str) -> str:
+    """Return the first word of a setting's name, such as oidc or audit."""
+    return re.split(r"[-._]|(?<=[a-z])(?=[A-Z])", setting.removeprefix("ETCD_"))[0]
+
+
+def _is_at(difference: Difference, place: Place) -> bool:
+    return difference.line == place.line or bool(place.key and difference.key.startswith(f"{place.key}."))
+
+
+def _one_flag_back(text: str, difference: Difference, place: Place) -> str | None:
+    """Of a line with several. None if the old line has a flag that the new one lacks, perhaps by a misspelling."""
+    old, new = difference.old or "", difference.new or ""
+    if new.count("--") < 2 or any(word.partition("=")[0] + "=" not in new for word in old.split() if "=" in word):
+        return None
+    before = guesses.flag_in(old, place.key)
+    return guesses.with_flag(text, place.line - 1, place.key, before[0] if before else "")
+
+
+def _as_before(trouble: Trouble) -> Iterator[Way]:
+    """All files that were changed recently, each as its best reference has it."""
+    files, by_file = trouble.files, dict[str, list[Difference]]()
+    references: dict[str, Reference] = {}
+    for reference, each in trouble.changes.suspects:
+        if each.file in files and each.is_restorable and _is_trusted(trouble, reference, each):
+            by_file.setdefault(each.file, []).append(each)
+            references[each.file] = reference
+    texts = {
+        path: None
+        if path in references[path].added
+        and not is_about_data(files[path].text)
+        and not _loses_protection(trouble, files[path], "")
+        else _reverted(files[path].text, own)
+        for path, own in by_file.items()
+    }
+    sources = " and ".join(dict.fromkeys(_source(each) for each in references.values()))
+    yield Way(f"return {' and '.join(texts)} to {sources}", texts, is_known_to_work=True)
+
+
+def _is_trusted(trouble: Trouble, reference: Reference, difference: Difference) -> bool:
+    """Return whether a line may be taken back although the component does not complain about that line."""
+    lines, file = f"{difference.old or ''}\n{difference.new or ''}", trouble.files[difference.file]
+    if _OF_ETCD.search(lines):
+        return False
+    if reference.source in _LAST_RUN:
+        return True
+    # A healthy peer has the deleted line today, while a backup may have a line that was deleted to harden the node.
+    is_in_use = reference.source == "peer" and difference.new is None
+    return not is_about_data(lines) and (
+        is_in_use or not _loses_protection(trouble, file, _reverted(file.text, [difference]))
+    )
+
+
+def _loses_protection(trouble: Trouble, file: ConfigFile, text: str) -> bool:
+    return any(PROTECTION.search(each) for each in _risks(trouble, file, text))
+
+
+def _source(reference: Reference) -> str:
+    names = {
+        "peer": "the configuration of",
+        "backup": "the backup",
+        "archive": "the backup",
+        "configmap": "the ConfigMap",
+    }
+    return f"{names[reference.source]} {reference.where}" if reference.source in names else "what ran before"
+
+
+def _reverted(text: str, differences: Iterable[Difference]) -> str:
+    lines = lines_of(text)
+    own = {number: [line] for number, line in enumerate(lines, 1)}
+    before: dict[int, list[str]] = {}
+    for each in differences:
+        old = [] if each.old is None else [each.old]
+        if each.new is None:
+            before.setdefault(min(each.line, len(lines) + 1), []).extend(old)
+        else:
+            own[each.line] = old
+    return text_of(
+        line for number in range(1, len(lines) + 2) for line in (*before.get(number, ()), *own.get(number, ()))
+    )

@@ -1,0 +1,95 @@
+"""Whether a damaged file has anything of its author's to lose. Only then does it take a consent to replace it. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+
+from ..._diagnose.edits.components import control_plane_facts
+from ..._diagnose.kubelet.kubelet_flags_file import has_cut_flags
+from ..._inspect.records import FileFact
+from ...model import Cluster, Node, once
+from ..registry import Refuse
+from .line_changes import hunks, shown
+
+__all__ = ["CONSENT", "is_hand_written", "is_torn", "main_file", "need_consent"]
+
+CONSENT = "config.revert"
+# Blocks of another file, or none. The probe ends a text in which it has found a NUL with a tab and a quote.
+_NOT_TEXT = re.compile(r'[\x00-\x08\x0e-\x1a\x1c-\x1f]|\n\t"\n?\0?$')
+_OF_THE_PACKAGE = ['disabled_plugins = ["cri"]']  # all that Docker's package of containerd has
+# Besides comments: what kubeadm and the kubelet write into etcd's manifest or kubelet.conf on some nodes only.
+_NOT_COMPARED = re.compile(r"\s*(#|$)| *- --initial-cluster-state=| {4}namespace: |preferences: \{\}")
+_PEERS = 8  # different texts that one is compared with
+
+
+def is_hand_written(file: FileFact | None, others: Iterable[str]) -> bool:
+    """False if it is missing, empty, not text, or only the beginning of one of the others, which are whole."""
+    if file is None or file.state != "ok" or _NOT_TEXT.search(file.content):
+        return False
+    own = _settings(file.content)
+    return own not in ([], _OF_THE_PACKAGE) and not any(_begins(own, _settings(each), file) for each in others)
+
+
+def need_consent(cluster: Cluster, file: FileFact | None, new: str, source: str) -> str:
+    """Refuses to replace a file that somebody wrote, unless that is allowed. Returns the consent that it took, if any."""
+    if file is None or file.content == new or not is_hand_written(file, [new]):
+        return ""
+    if CONSENT not in cluster.allow:
+        diff = tuple(shown(file.path, hunks(file.content, new)))
+        raise Refuse(f"{file.path} was edited by hand, and this would replace it with {source}", CONSENT, diff=diff)
+    return CONSENT
+
+
+def is_torn(cluster: Cluster, node: Node, component: str) -> bool:
+    """Whether the manifest or the configuration of the component was lost or cut off, and not edited."""
+    file = main_file(node, component)
+    if component == "kubelet" and node.kubelet is not None and (has_cut_flags(node.kubelet) or _is_login_cut(node)):
+        return True
+    return file is not None and file.state != "missing" and not is_hand_written(file, _texts(cluster, component))
+
+
+def main_file(node: Node, component: str) -> FileFact | None:
+    """The configuration of the kubelet or the runtime, or the manifest of a component, with what is known of its content."""
+    if component in ("runtime", "kubelet"):
+        facts = node.runtime if component == "runtime" else node.kubelet
+        return facts.config if facts is not None and not getattr(facts, "config_secret", False) else None
+    pod = control_plane_facts(node, component)
+    file = pod.manifest if pod is not None else None
+    if file is None or file.content or node.kubelet is None:
+        return file
+    return replace(file, content=next((each.content for each in node.kubelet.pods if each.path == file.path), ""))
+
+
+def _is_login_cut(node: Node) -> bool:
+    """Whether the kubelet's kubeconfig is unusable, and only the beginning of a peer's."""
+    history = node.history
+    if node.kubelet is None or not node.kubelet.kubeconfig_problem or history is None or "kubelet" not in history.peers:
+        return False
+    theirs = [each.text for each in history.peers["kubelet"].files if each.form == "kubeconfig"]
+    own = [each for each in history.files.get("kubelet", ()) if each.form == "kubeconfig" and each.text]
+    # The probe ends the last line of a kubeconfig, also if the file does not.
+    return any(not is_hand_written(FileFact(each.path, "ok", content=each.text.rstrip()), theirs) for each in own)
+
+
+@once
+def _texts(cluster: Cluster, component: str) -> tuple[str, ...]:
+    files = (main_file(node, component) for node in cluster.nodes)
+    return tuple(dict.fromkeys(file.content for file in files if file is not None and file.content))[:_PEERS]
+
+
+def _settings(text: str) -> list[str]:
+    return [line.rstrip() for line in text.split("\n") if not _NOT_COMPARED.match(line)]
+
+
+def _begins(own: list[str], other: list[str], file: FileFact) -> bool:
+    """By the names of the settings: each node has values of its own. The last line may end anywhere."""
+    *whole, last = (re.split("[=:]", line)[0] for line in own)
+    theirs = [re.split("[=:]", line)[0] for line in other]
+    if len(theirs) < len(own) or theirs[: len(whole)] != whole:
+        return False
+    is_cut = not file.content.endswith("\n")
+    if len(theirs) == len(own):
+        return is_cut and other[-1] != own[-1] and other[-1].startswith(own[-1])
+    return is_cut or theirs[len(whole)] == last

@@ -1,0 +1,98 @@
+"""Encryption at rest on several masters: fetches configurations with their keys, reads records page by page, writes a configuration."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ..._diagnose.encryption.encryption_records import Record, read
+from ..._inspect.backup import BACKUP
+from ..._inspect.etcd.etcd_gateway import coded
+from ..step_report import Part
+from ..transfer.archived import archived
+from ..transfer.keyring import Keyring, KeyringError
+from ..work import StepRefused, Work
+
+__all__ = ["EncryptionClient", "NotRead", "record_of"]
+
+_RESTART = 900  # seconds until kube-apiserver is stopped and ready again
+_AT_ONCE = 5000  # records per answer, which the controller keeps in memory
+
+
+class NotRead(Exception):
+    """The records could not be read; the message says why."""
+
+
+class EncryptionClient:
+    """For one step; the keys are only in its keyring."""
+
+    def __init__(self, work: Work) -> None:
+        self.work = work
+        self.keyring = Keyring()
+
+    def fetch(self, host: str, path: str) -> None:
+        """Adds all configurations of that master to the keyring. Raises KeyringError."""
+        if host == BACKUP:
+            self._fetch_saved()
+            return
+        answer = self.keyring.fetch(
+            host, lambda cert: self.work.pipe("seal.sh encryption_keys.sh", {"file": path, "cert": cert}, at=host), path
+        )
+        if "cut" in answer.values:
+            self.keyring.unread[host] = f"only 40 of its {answer.values['cut']} configurations were read"
+
+    def _fetch_saved(self) -> None:
+        """That of the first master in the backup: its trial has shown that each one has all keys."""
+        backup = self.work.store.backup()
+        for machine in [each for each in (backup.index.machines if backup else ()) if each.encryption][:1]:
+            try:
+                self.keyring.put(BACKUP, machine.encryption, archived(self.work, machine.name, machine.encryption))
+            except StepRefused as error:
+                raise KeyringError(str(error)) from None
+
+    def put(self, args: Mapping[str, Any], what: str, content: bytes, title: str) -> Part:
+        """Write the configuration on a master and restart its kube-apiserver.
+
+        what: its description for the operator; title: of the step. args: those of restart_args and of the file, and host if it is
+        not the step's own.
+        """
+        at, sent = str(args.get("host") or ""), {**args, "what": what, "content": coded(content)}
+        written = self.work.outcome(self.work.pipe("api.sh encryption_config.sh", sent, at=at), title)
+        if written.failed:
+            return written
+        answer = self.work.pipe("api.sh component_restart.sh", dict(args), _RESTART, at)
+        return written.then(self.work.outcome(answer, title))
+
+    def records(
+        self, peer: Mapping[str, Any], places: Mapping[str, tuple[str, ...]]
+    ) -> Iterator[tuple[str, list[Record], str]]:
+        """(resource, up to 5000 records, revision), all of the same revision. Raises NotRead."""
+        revision = ""
+        for resource, prefixes in places.items():
+            for prefix in prefixes:
+                end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
+                args = {**_of_peer(peer), "count": _AT_ONCE, "end": coded(end)}
+                start = coded(prefix)
+                while start:
+                    sent = {**args, "start": start, "revision": revision or "0"}
+                    answer = self.work.pipe("encryption_scan.sh", sent, at=str(peer["peer"]))
+                    if not answer.done or "revision" not in answer.values:
+                        raise NotRead(answer.why)
+                    revision, start = answer.values["revision"], answer.values["next"]
+                    yield resource, [record_of(line) for line in answer.rest if line.startswith("r ")], revision
+
+
+def _of_peer(args: Mapping[str, Any]) -> dict[str, Any]:
+    return {k: v for k, v in args.items() if k in ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")}
+
+
+def record_of(line: str) -> Record:
+    """Parses a line of encryption_scan.sh."""
+    __, name, head, tail = (*line.split(" "), "", "", "")[:4]
+    text = base64.b64decode(name).decode("utf-8", errors="replace")
+    return read(text, _bytes(head), b"" if tail in ("", "-") else _bytes(tail))
+
+
+def _bytes(text: str) -> bytes:
+    return base64.b64decode(text[: len(text) // 4 * 4])

@@ -1,0 +1,223 @@
+"""Repairs of encryption at rest: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.encryption.encryption import encryption_of, meaning, ranges, rules_at, truth, unknown
+from ..._diagnose.etcd import etcd_membership
+from ..._diagnose.etcd.etcd_access import no_reference
+from ..._inspect.encryption.encryption import Candidate, EncryptionFacts, EncryptionProof
+from ...codec import from_plain, to_plain
+from ...model import Cluster, Finding, Node
+from ..apiserver.apiserver_plan import keep_keys, restart_args
+from ..edits.hand_written import CONSENT
+from ..etcd.etcd_args import peer_args
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+
+__all__: list[str] = []
+
+
+def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    facts = encryption_of(node)
+    if facts is None or facts.file is None:
+        raise Refuse(
+            "kube-apiserver on this node has no --encryption-provider-config: add this flag to its manifest first"
+        )
+    found = truth(cluster)
+    if found.candidate is None:
+        raise Refuse(f"the right encryption configuration could not be determined: {found.why}")
+    peer = etcd_membership.reference(cluster)
+    if peer is None:
+        raise Refuse(f"{no_reference(cluster)}, so the required snapshot cannot be taken")
+    put = _put_args(node, facts, facts.file.path, found.candidate, cluster)
+    args = {**put, **peer_args(peer), "proven": to_plain(found.candidate)}
+    where = f"{found.candidate.path} of {found.candidate.host}"
+    return Planned(
+        f"restore the encryption configuration of kube-apiserver on {node.name} from {where}, and restart it", args
+    )
+
+
+def _put_args(
+    node: Node, facts: EncryptionFacts, path: str, source: Candidate | None, cluster: Cluster
+) -> dict[str, Any]:
+    """The arguments of EncryptionClient.put for a master. Refuses if its API server cannot be restarted."""
+    keep_keys(node, cluster)
+    mode, owner = _owned(facts, source, cluster)
+    return {
+        **restart_args(node, cluster, ("kube-apiserver",)),
+        "started": ["0"],  # restart it even if the process is new: it read the old file
+        "unserved": True,
+        "file": path,
+        "mode": mode,
+        "owner": owner,
+    }
+
+
+def _owned(facts: EncryptionFacts, source: Candidate | None, cluster: Cluster) -> tuple[str, str]:
+    """Mode and owner: of the old file, else of the source, else 600 and root."""
+    if source is None:
+        return "600", "root:root"
+    other = encryption_of(cluster.node(source.host)) if source.current else None
+    for file in (facts.file, other.file if other is not None else None):
+        if file is not None and file.mode and file.owner:
+            return file.mode, file.owner
+    return "600", "root:root"
+
+
+def _not_mixed(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """If the masters wrote with different keys, no single configuration is right."""
+    found = truth(cluster)
+    return found.candidate is not None or not found.mixed
+
+
+def _has_text(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Then somebody may have added a key to it."""
+    facts = encryption_of(node)
+    return facts is not None and facts.file is not None and facts.file.state == "ok"
+
+
+def _is_proven(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Then the modification time is the only reason for a restart."""
+    found = truth(cluster).candidate
+    return found is not None and meaning(rules_at(node, cluster)) == meaning(found.rules)
+
+
+def _synced(node: Node, args: Mapping[str, Any]) -> Node:
+    """Its configuration is the one that decrypts the records."""
+    facts = encryption_of(node)
+    if facts is None or facts.file is None or node.apiserver is None:
+        return node
+    file = replace(facts.file, state="ok", mode=str(args["mode"]), owner=str(args["owner"]))
+    rules = from_plain(Candidate, dict(args["proven"])).rules
+    after = replace(facts, file=file, rules=rules, problem="", withheld="")
+    started = max(node.apiserver.started, file.mtime) if node.apiserver.started else 0
+    return replace(node, apiserver=replace(node.apiserver, encryption=after, started=started))
+
+
+def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if outside := ", ".join(m.name for m in cluster.masters if m.outside):
+        raise Refuse(
+            f"the API servers of all control plane nodes must be restarted, but --limit excludes {outside}: run without it"
+        )
+    proof, peer = cluster.encryption, _serving(cluster)
+    if proof is None or peer is None:
+        raise Refuse("no control plane node has both a running kube-apiserver and an etcd member that reaches a quorum")
+    unread = unknown(proof)
+    if unread:
+        raise Refuse(f"the keys of all control plane nodes are needed, but not all could be read: {unread}")
+    why = _not_merged(proof)
+    if why:
+        raise Refuse(f"{why}: such configurations cannot be merged automatically")
+    rules = [rule for c in proof.candidates if c.current for rule in c.rules]
+    masters = []
+    for each in cluster.masters:
+        try:
+            masters.append(_master_args(each, proof, cluster))
+        except Refuse as no:
+            raise Refuse(f"{each.name}: {no.reason}", later=no.later) from None
+    args = {**peer_args(peer), "masters": masters, "places": ranges(rules, _prefix(cluster))}
+    return Planned("re-encrypt all records in etcd with one key, and configure it on all control plane nodes", args)
+
+
+def _not_merged(proof: EncryptionProof) -> str:
+    """Why the configurations of the masters cannot be merged into one with all keys, or empty."""
+    current = [c for c in proof.candidates if c.current]
+    rules = [rule for c in current for rule in c.rules]
+    kinds = {p.kind for rule in rules for p in rule.providers}
+    if any(len(c.rules) != 1 for c in current):
+        return "a configuration has several entries under resources, each with its own keys"
+    if len({frozenset(rule.resources) for rule in rules}) > 1:
+        return "the configurations do not cover the same resources"
+    if any("*" in name for rule in rules for name in rule.resources):
+        return "a configuration covers resources by a wildcard"
+    if proof.kms or "kms" in kinds:
+        return "some records are encrypted by a KMS plugin"
+    unseen = sorted({name for rule in rules for name in rule.resources} - set(proof.seen))
+    if unseen:
+        return f"etcd contains no records of {', '.join(unseen)}; they may be stored under another prefix, and their key would be lost"
+    plain = any(o.provider == "identity" for o in proof.others)
+    if plain and not all(any(p.kind == "identity" for p in rule.providers) for rule in rules):
+        return "some records are not encrypted, and not all configurations can read them (provider identity)"
+    return ""
+
+
+def _serving(cluster: Cluster) -> Node | None:
+    """The master on which the records are read and rewritten."""
+    known = etcd_membership.reference(cluster)
+    for node in (known, *cluster.masters) if known is not None else ():
+        serves = node.apiserver is not None and node.apiserver.listening
+        if serves and not etcd_membership.not_of_cluster(node, cluster):
+            return node
+    return None
+
+
+def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> dict[str, Any]:
+    """The arguments of the parts that run on one master. Refuses if that is impossible."""
+    facts = encryption_of(node)
+    if not node.reachable or facts is None or facts.file is None or node.apiserver is None:
+        raise Refuse("the encryption configuration of its kube-apiserver could not be read")
+    source = next((c for c in proof.candidates if c.current and c.rules), None)
+    return {
+        **_put_args(node, facts, facts.file.path, source, cluster),
+        "host": node.name,
+        "confs": node.layout.admin_confs,
+    }
+
+
+def _prefix(cluster: Cluster) -> str:
+    return next((f.prefix for n in cluster.masters if (f := encryption_of(n)) is not None), "/registry")
+
+
+register(
+    StepKind(
+        "encryption_rewrite",
+        "apiserver_encryption",
+        5,
+        _plan_rewrite,
+        answers=(Case("apiserver.encryption_mixed_keys", consent="apiserver.encryption_mixed_keys"),),
+        alone=True,
+        undo=Undoing("never", "records in etcd were encrypted again with another key"),
+        doc="""Re-encrypt records that API servers wrote with different keys, so that one key decrypts all of them.
+
+First, all control plane nodes get a configuration with all keys. Then kube-apiserver rewrites all records that are
+not encrypted with the most frequent key. Then all control plane nodes get the configuration with only this key. The
+API servers are restarted one at a time, each once the one before it is ready.
+
+If the padding of a record is valid with another key of the same name by accident, the record is rewritten directly
+in etcd, in a transaction that only succeeds if the record is unchanged.
+
+The next run continues after an interrupted one. Keys are only kept in the memory of this process.
+""",
+    )
+)
+register(
+    StepKind(
+        "encryption_config_sync",
+        "apiserver_encryption",
+        10,
+        _plan_sync,
+        _synced,
+        answers=(
+            "apiserver.encryption_config_missing",
+            Case("apiserver.encryption_config_invalid", when=critical, consent=CONSENT, asks=_has_text),
+            Case("apiserver.encryption_key_differs", when=_not_mixed),
+            Case(
+                "apiserver.encryption_config_not_loaded",
+                consent="apiserver.encryption_config_not_loaded",
+                asks=_is_proven,
+            ),
+        ),
+        alone=True,
+        undo=Undoing("never", "an API server with the earlier configuration could not decrypt all records"),
+        doc="""Restore the encryption configuration of an API server that decrypts the records in etcd.
+
+Fetches the configuration from the control plane node whose keys decrypt the records, encrypted for a temporary
+certificate. Backs up the old file, writes the new one with the same mode and owner, and restarts kube-apiserver.
+
+Keys are only kept in the memory of this process, never in a result, an argument or a file on the controller.
+""",
+    )
+)

@@ -1,0 +1,82 @@
+"""The arguments with which the scripts of the etcd repairs find and query a member."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..._diagnose.etcd.etcd_servers import asks_others_too
+from ..._inspect.etcd.etcd import EtcdFacts
+from ..._inspect.runtime.runtime import RuntimeFacts
+from ...model import Node
+from ..registry import Refuse
+
+__all__ = ["MEMBER_SCRIPTS", "api_args", "member_of", "own_args", "peer_args"]
+
+MEMBER_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_user.sh etcd_member.sh"  # args["do"] selects the action
+
+
+def member_of(node: Node) -> EtcdFacts:
+    """Its etcd member; an absent one if the node could not be inspected."""
+    return node.etcd if node.etcd is not None else EtcdFacts(present=False)
+
+
+def own_args(node: Node) -> dict[str, Any]:
+    """The arguments of the scripts on the member's own node. An API server that can use other members is left running."""
+    facts = member_of(node)
+    left_alone = asks_others_too(node) and not facts.apiserver_held
+    manifest = facts.manifest.path if facts.manifest else ""
+    runtime = node.runtime if node.runtime is not None and _may_answer(node.runtime) else None
+    return {
+        "runtime": runtime.kind if runtime else "",
+        "socket": runtime.socket if runtime else "",
+        "name": facts.name,
+        "data_dir": facts.data_dir,
+        "user": facts.blocked.user,
+        "peer_urls": list(facts.peer_urls),
+        "client_urls": list(facts.client_urls),
+        "manifest": _home(manifest, facts),
+        "apiserver_manifest": "" if left_alone else _home(facts.apiserver_manifest, facts),
+        "held_dir": facts.held_dir,
+        "endpoint": facts.endpoint,
+        "ca": facts.ca_file,
+        "cert": facts.cert_file,
+        "key": facts.key_file,
+        "wal_files": facts.wal_files,
+        "readd": facts.readd,
+        "unit": facts.unit,
+        "join_file": facts.join_files[0] if facts.join_files else "",
+        "apiserver_unit": "" if left_alone else facts.apiserver_unit,
+        # One that waits for etcd has no requests to finish, and ignores TERM.
+        "apiserver_grace": 15 if node.apiserver is None or node.apiserver.serves else 2,
+    }
+
+
+def _may_answer(runtime: RuntimeFacts) -> bool:
+    """One that runs may only have been slow. A question to a stopped Docker would start it."""
+    return runtime.active == "active" if runtime.answers is None else runtime.answers
+
+
+def api_args(node: Node) -> dict[str, str]:
+    """The same for its API server, even if it can use other members: after a restored quorum it would wait for lost changes."""
+    facts = member_of(node)
+    return {"apiserver_manifest": _home(facts.apiserver_manifest, facts), "apiserver_unit": facts.apiserver_unit}
+
+
+def _home(path: str, facts: EtcdFacts) -> str:
+    """The path of a manifest in the manifests directory, even if it was moved away."""
+    return f"{facts.manifests_dir}/{path.rpartition('/')[2]}" if path else ""
+
+
+def peer_args(peer: Node) -> dict[str, Any]:
+    """How a step queries etcd through the member on that master. Refuses if it cannot be queried."""
+    facts = member_of(peer)
+    if facts.closed:
+        raise Refuse(f"this repair has to query the member on {peer.name}, but {facts.closed}")
+    return {
+        "peer": peer.name,
+        "peer_endpoint": facts.endpoint,
+        "peer_ca": facts.ca_file,
+        "peer_cert": facts.cert_file,
+        "peer_key": facts.key_file,
+        "peer_data_dir": facts.data_dir,
+    }

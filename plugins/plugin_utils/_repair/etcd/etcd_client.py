@@ -1,0 +1,210 @@
+"""Queries etcd through the JSON gateway of a member, from the node of that member; the answers are parsed on the controller."""
+
+from __future__ import annotations
+
+import base64
+import json
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ..._diagnose.etcd.etcd_replacement import silent
+from ..._inspect.etcd import etcd_gateway as gateway
+from ..._inspect.etcd.etcd_content import SMALL
+from ..._inspect.etcd.etcd_gateway import Member, Reply
+from ..._transport.answer import Answer
+from ..._transport.waiting import for_size, scaled, wait
+from ..step_report import Part
+from ..work import StepRefused, Work
+from .etcd_progress import EtcdProgress
+
+__all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot", "snapshot_into"]
+
+CANARY = "/kuberevive/canary"
+_LOCK = "/kuberevive/members"
+# A timeout, or the closed connection with which etcd 3.4 rejects a revision. Other errors: its peer URL does not let us in.
+_NOT_NOW = re.compile(r"curl: \((28|52)\)")
+_FRESH = "kuberevive_fresh_snapshot"
+_TTL = 180  # seconds after which the lock of an interrupted run expires
+
+
+class PartFailed(AnsibleError):
+    """A part of the step failed; the message says why."""
+
+
+class EtcdClient:
+    """Through the step's peer, with the certificates of that member. args: those of peer_args."""
+
+    def __init__(self, work: Work, args: dict[str, Any]) -> None:
+        self.work = work
+        self.args = args
+        self.peer = str(args["peer"])
+
+    def ask(self, urls: Sequence[str], path: str, body: str = "{}", limit: int = 6) -> list[Reply]:
+        """The same request to each client URL, one after the other."""
+        wanted = ("peer_ca", "peer_cert", "peer_key")
+        values = {name: self.args[name] for name in wanted}
+        values |= {"urls": list(urls), "path": path, "body": body, "limit": str(limit)}
+        answer = self.work.pipe("etcd_call.sh", values, 60 + limit * len(urls), at=self.peer)
+        if answer.refused:
+            raise StepRefused(*answer.refused)
+        raw = [answer.values.get(f"reply_{i}", "") for i in range(len(urls))]
+        return [gateway.reply(base64.b64decode(text).decode("utf-8", errors="replace")) for text in raw]
+
+    def ask_peer(self, path: str, body: str = "{}", limit: int = 6) -> Reply:
+        """One request to the peer's own member."""
+        return self.ask([str(self.args["peer_endpoint"])], path, body, limit)[0]
+
+    def hashes(self, urls: Sequence[str], revision: int, size: int) -> list[Reply]:
+        """Of the data of these members up to that revision; 0: all of it. size: bytes of their databases.
+
+        404: etcd 3.4, which has no hash at its peer URL either.
+        """
+        body, limit = json.dumps({"revision": revision}), for_size(30, size)
+        if size >= SMALL:
+            self.ask(urls, "/v3/maintenance/hash", "{}", limit)  # see kr_etcd_warm_up in etcd_content.sh
+        answers = self.ask(urls, "/v3/maintenance/hashkv", body, limit)
+        if all(answer.http != 404 for answer in answers):
+            return answers
+        listed = gateway.members(self.ask_peer("/v3/cluster/member/list"))
+        peers = {url: each.peer_urls[0] for each in listed for url in each.client_urls if urls.count(url) == 1}
+        again = zip(peers, self.ask(list(peers.values()), "/members/hashkv", body, limit), strict=True)
+        told = {url: answer for url, answer in again if answer.ok or _NOT_NOW.match(answer.error)}
+        return [told.get(url, answer) for url, answer in zip(urls, answers, strict=True)]
+
+    def answering(self, urls: Sequence[str]) -> list[str]:
+        """The URLs at which there is a process. Only a refused connection or a timeout is none, not a failed TLS handshake."""
+        answers = self.ask(urls, "/health", limit=4) if urls else []
+        return [url for url, answer in zip(urls, answers, strict=True) if not silent(answer)]
+
+    def db_size(self) -> int:
+        """Size of the peer's database in bytes; 0: unknown."""
+        status = gateway.status(self.ask_peer("/v3/maintenance/status"))
+        return status.db_size if status else 0
+
+    def progress(self) -> EtcdProgress:
+        """Of the peer's member, while it starts."""
+        return EtcdProgress(self.work, self.peer, str(self.args.get("peer_data_dir") or ""))
+
+    def members(self) -> tuple[Member, ...]:
+        """The member list of the peer. Refuses without one."""
+        answer = self.ask_peer("/v3/cluster/member/list")
+        listed = gateway.members(answer)
+        if not listed:
+            raise StepRefused(
+                "no_list", f"the etcd member list could not be read on {self.peer}: {answer.error or answer.http}"
+            )
+        return listed
+
+    def reads(self, urls: Sequence[str], limit: int = 5) -> list[Reply]:
+        """A linearizable read through each URL: only a member that reaches a quorum answers."""
+        return self.ask(urls, "/v3/kv/range", f'{{"key":"{gateway.coded(CANARY)}"}}', limit)
+
+    def why_unread(self, urls: list[str]) -> str:
+        """Why the first of these answers no linearizable read; empty: it does."""
+        answer = self.reads(urls)[0]
+        return "" if answer.ok else answer.error or str(answer.http)
+
+    def writes(self) -> str:
+        """Writes a value through the peer's own member, reads it and removes it. The problem, or empty."""
+        key, value = gateway.coded(CANARY), gateway.coded(self.work.store.run_id)
+        put = self.ask_peer("/v3/kv/put", json.dumps({"key": key, "value": value}))
+        got = self.reads([str(self.args["peer_endpoint"])])[0]
+        self.ask_peer("/v3/kv/deleterange", json.dumps({"key": key}))
+        if not put.ok:
+            return put.error or str(put.http)
+        read = [str(kv.get("value")) for kv in got.data.get("kvs") or ()]
+        return "" if read == [value] else "the value that was read differs"
+
+    def disarm(self, alarm: str) -> bool:
+        """Disarms that alarm (NOSPACE, CORRUPT) of all members; whether it was raised."""
+        alarms = self.ask_peer("/v3/maintenance/alarm", '{"action":"GET"}').data.get("alarms") or ()
+        found = [each for each in alarms if each.get("alarm") == alarm]
+        for each in found:
+            self.ask_peer("/v3/maintenance/alarm", json.dumps({**each, "action": "DEACTIVATE"}))
+        return bool(found)
+
+    def healthy(self, members: Iterable[Member], skip: Iterable[str]) -> set[str]:
+        """IDs of the voters that answer a linearizable read, without those with the skipped peer URLs.
+
+        The answer's header has the ID of the member, because all members may have the client URL of the same load balancer.
+        """
+        skipped = set(skip)
+        asked = [m for m in members if m.client_urls and not m.learner and not set(m.peer_urls) & skipped]
+        replies = self.reads([m.client_urls[0] for m in asked])
+        return {m.id for m in asked} & {gateway.answered_by(answer) for answer in replies if answer.ok}
+
+    @contextmanager
+    def list_locked(self, size: int = 0) -> Iterator[None]:
+        """Locks the member list, for all peers, so that it cannot change between the check and the change.
+
+        size: bytes of the database, if the check compares the members.
+        """
+        held: list[str] = []
+        seconds = for_size(_TTL, size)
+        why = wait(seconds + 20, lambda: self._lock(held, scaled(seconds)))
+        if why:
+            raise StepRefused("busy", why)
+        try:
+            yield
+        finally:
+            self._give_up(held)
+
+    def _lock(self, held: list[str], seconds: int) -> str:
+        """One attempt: the reason of a failure, or empty and the ID of the lease in held."""
+        granted = self.ask_peer("/v3/lease/grant", json.dumps({"TTL": str(seconds)}))
+        lease = str(granted.data.get("ID") or "")
+        if not granted.ok or not lease:
+            return f"the etcd member list could not be locked, because etcd granted no lease: {granted.error or granted.http}"
+        key, owner = gateway.coded(_LOCK), gateway.coded(f"{self.work.store.run_id} for {self.work.host}")
+        body = {
+            "compare": [{"key": key, "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
+            "success": [{"request_put": {"key": key, "value": owner, "lease": lease}}],
+            "failure": [{"request_range": {"key": key}}],
+        }
+        answer = self.ask_peer("/v3/kv/txn", json.dumps(body))
+        held[:] = [lease]
+        if answer.ok and answer.data.get("succeeded"):
+            return ""
+        self._give_up(held)
+        return f"another run is changing the etcd members: {_holder(answer)}" if answer.ok else answer.error
+
+    def _give_up(self, held: list[str]) -> None:
+        with suppress(AnsibleError, StepRefused):  # the lease expires anyway
+            self.ask_peer("/v3/lease/revoke", json.dumps({"ID": held[0]}))
+
+
+def _holder(answer: Reply) -> str:
+    ranges = [r.get("response_range") or {} for r in answer.data.get("responses") or ()]
+    return (
+        ", ".join(base64.b64decode(kv["value"]).decode() for r in ranges for kv in r.get("kvs") or ()) or "unknown run"
+    )
+
+
+def did(changed: bool, *lines: str) -> Part:
+    """The result of a part."""
+    return Part(changed, lines)
+
+
+def snapshot(work: Work, args: dict[str, Any]) -> Part:
+    """A verified etcd snapshot on the peer; one of the last ten minutes is reused. args: those of peer_args."""
+    saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
+    return replace(saved, changed=False)  # a backup is no change
+
+
+def snapshot_into(work: Work, args: dict[str, Any], directory: str) -> str:
+    """The path of a new one in that directory of the peer. Raises PartFailed."""
+    answer = _saved(work, args, into=directory)
+    if "snapshot" not in answer.values:
+        raise PartFailed(f"{args['peer']}: {answer.late or answer.why}")
+    return answer.values["snapshot"]
+
+
+def _saved(work: Work, args: dict[str, Any], **more: str) -> Answer:
+    wanted = ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")
+    values = {name: args[name] for name in wanted} | {"db_size": str(EtcdClient(work, args).db_size())}
+    return work.pipe("etcd_snapshot.sh", {**values, **more}, at=str(args["peer"]))

@@ -1,0 +1,93 @@
+"""Repair etcd_alarm_disarm: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.etcd.etcd_corruption import agreement, by_cluster
+from ..._diagnose.etcd.etcd_membership import LOST, condition
+from ..._diagnose.etcd.etcd_stale_members import gone_hosts
+from ..._inspect.etcd.etcd import EtcdFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from .etcd_args import peer_args
+
+__all__ = ["plan_disarm"]
+
+_CONSENT = "etcd.data_corrupt"
+
+
+def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Refused unless a majority has the same data, and all other members are stopped."""
+    found = agreement(cluster)
+    if not found.is_majority:
+        raise Refuse(
+            f"only {len(found.same)} of {len(found.voters)} etcd members are known to have the same data: an operator must decide which is"
+            " right"
+        )
+    same, stopped = ", ".join(found.same), [name for name in found.other if _is_stopped(cluster.node(name), cluster)]
+    other = ", ".join(name for name in found.other if name not in stopped)
+    if other and _CONSENT not in cluster.allow:
+        known = ((name, facts_of(cluster.node(name), EtcdFacts).status) for name in (*found.other, *found.same))
+        revisions = ", ".join(
+            f"{name} is at revision {status.revision}" for name, status in known if status is not None
+        )
+        raise Refuse(
+            f"the etcd data of {other} differs from that of {same}, which is the same: replace {other}? {revisions}",
+            _CONSENT,
+        )
+    if other:
+        raise Refuse(f"the etcd member of {other} has to be stopped first", later=True)
+    urls = {url for name in found.same for url in facts_of(cluster.node(name), EtcdFacts).peer_urls}
+    rest = [member for member in found.voters if not urls & set(member.peer_urls)]
+    out = {
+        url for n in cluster.etcd_hosts if n.etcd is not None and _is_stopped(n, cluster) for url in n.etcd.peer_urls
+    }
+    gone = gone_hosts(found.voters, cluster)
+    if unknown := [m.name or m.id for m in rest if not out & set(m.peer_urls) and m.id not in gone]:
+        raise Refuse(
+            f"the etcd data of {', '.join(unknown)} could not be compared with that of {same}: make sure that it answers"
+        )
+    title = f"disarm the CORRUPT alarm of etcd, because the data of {same} is the same"
+    members = [url for name in found.same for url in facts_of(cluster.node(name), EtcdFacts).client_urls[:1]]
+    silent = [url for member in rest for url in (*member.client_urls, *member.peer_urls)]
+    return Planned(title, {**peer_args(node), "urls": members, "silent": silent})
+
+
+def _is_stopped(node: Node, cluster: Cluster) -> bool:
+    """Whether it is kept from starting until it is replaced."""
+    facts = facts_of(node, EtcdFacts)
+    return bool(facts.manifest_held) and facts.status is None and condition(node, cluster).state in LOST
+
+
+def _by_their_ids(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A majority is only counted among clusters with different IDs."""
+    return len(by_cluster(cluster)) > 1
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    if node.etcd is None or node.etcd.status is None:
+        return node
+    return replace(node, etcd=replace(node.etcd, linearizable=True, status=node.etcd.status.disarmed("CORRUPT")))
+
+
+register(
+    StepKind(
+        "etcd_alarm_disarm",
+        "etcd",
+        4,  # before etcd_defragment: the alarm rejects a compaction, too
+        plan_disarm,
+        _effect,
+        answers=("etcd.data_corrupt", Case("etcd.members_disagree", when=_by_their_ids)),
+        undo=Undoing("never", "the alarm would stop the cluster again"),
+        doc="""Disarm the CORRUPT alarm of etcd.
+
+Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are replaced.
+
+If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with the consent
+C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is kept.
+""",
+    )
+)

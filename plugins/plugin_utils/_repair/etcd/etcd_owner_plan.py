@@ -1,0 +1,57 @@
+"""Repair etcd_data_owner: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._inspect.etcd.etcd import EtcdFacts
+from ..._inspect.etcd.etcd_log import Blocked
+from ...model import Cluster, Finding, Node, facts_of
+from ..kubelet.kubelet_start import plan_own_start
+from ..registry import Planned, StepKind, Undoing, register
+from .etcd_start import unheld_of_etcd
+
+__all__: list[str] = []
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    facts = facts_of(node, EtcdFacts)
+    args = {"data_dir": facts.data_dir, "wal_dir": facts.wal_dir, "user": facts.blocked.user, "unit": facts.unit}
+    args["unheld"] = unheld_of_etcd(node, cluster)  # also without a restart: etcd is tried again and again
+    kubelet = node.kubelet
+    restart = not facts.unit and kubelet is not None and kubelet.healthy
+    if restart:
+        plan_own_start(node, cluster, ())
+    args["healthz"] = kubelet.healthz_at if restart and kubelet is not None else ""
+    return Planned(
+        f"give {facts.data_dir} to user {facts.blocked.user}, as whom etcd runs", {**args, "restart": restart}
+    )
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(node, EtcdFacts)
+    return replace(node, etcd=replace(facts, blocked=Blocked(user=facts.blocked.user), log_tail=(), log_previous=()))
+
+
+register(
+    StepKind(
+        "etcd_data_owner",
+        "etcd",
+        6,
+        _plan,
+        _effect,
+        answers=("etcd.data_owner_wrong",),
+        scripts="kubelet_lib.sh etcd_user.sh etcd_data_owner.sh",
+        limit=300,
+        undo=Undoing("never", "etcd would not start; the earlier owners are in etcd-owners in the backup directory"),
+        doc="""Give the data of an etcd member to the user that etcd runs as.
+
+That is the user that the manifest (C(runAsUser)) or the systemd unit (C(User=)) names. Directories get the mode 0700. The earlier owners
+and modes are written to C(etcd-owners) in the backup directory. The content is not changed.
+
+Restarts the kubelet, because it would wait up to five minutes before it started etcd again.
+""",
+    )
+)

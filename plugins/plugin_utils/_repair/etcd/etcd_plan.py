@@ -1,0 +1,330 @@
+"""Repairs of layer etcd: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Literal
+
+from ..._diagnose.etcd import etcd_membership as view
+from ..._diagnose.etcd.etcd_log import inconsistent_consent
+from ..._diagnose.host.file_systems import disk_with
+from ..._diagnose.network.lost_addresses import lost
+from ..._diagnose.node_gates import is_short_of_room
+from ..._diagnose.pki.certificate_names import is_foreign
+from ..._diagnose.pki.certificates import broken, managed
+from ..._diagnose.pods.pod_needs import image_donors
+from ..._diagnose.rbac.rbac import started_empty
+from ..._inspect.host.units import HOLD
+from ...model import Cluster, Finding, Node
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+from .etcd_args import MEMBER_SCRIPTS, member_of, own_args, peer_args
+
+__all__ = [
+    "plan_hold",
+    "quorum_peer",
+    "unusable_certificate",
+    "with_new_data",
+]
+
+_SNAPSHOTS = "/var/lib/kuberevive"
+_ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
+
+
+def _why(node: Node, cluster: Cluster) -> dict[str, Any]:
+    """The evidence that a hold saves next to the manifest, because the log and the member's answers are lost with the process."""
+    seen = view.condition(node, cluster)
+    return {"why": f"{seen.state} {' '.join(seen.evidence).strip()[:500]}"} if seen.state in view.LOST else {"why": ""}
+
+
+def _peer(node: Node, cluster: Cluster) -> Node | None:
+    """The member that the step uses: one that reaches a quorum, else the usable one with the most data."""
+    if known := view.equals(cluster, without=node.name):
+        return next((n for n in known if not is_short_of_room(n, _SNAPSHOTS)), known[0])
+    good = [n for n in cluster.etcd_hosts if n.name != node.name and view.condition(n, cluster).state == "good"]
+    return max(good, key=lambda n: (member_of(n).status is not None, member_of(n).db_used), default=None)
+
+
+def quorum_peer(node: Node, cluster: Cluster) -> Node:
+    """The member through which that of this node is changed. Refuses unless the others can have a quorum without it."""
+    count = view.quorum(cluster)
+    others = tuple(name for name in count.good if name != node.name and not lost(cluster.node(name)))
+    if count.voters <= 1 and not others:
+        raise Refuse("this is the only etcd member, so no other one has its data (see etcd.quorum_lost)", is_final=True)
+    # A node that could not be inspected may have a healthy member: if one member reaches a quorum, the step queries all voters.
+    if len(others) < count.needed and view.reference(cluster, without=node.name) is None:
+        known = f"{len(others)} of {count.voters} are usable ({', '.join(others) or 'none'})"
+        raise Refuse(f"the other etcd members have no quorum: {known}, needed: {count.needed}")
+    peer = _peer(node, cluster)
+    if peer is None:
+        raise Refuse("no other etcd member with data can be reached")
+    return peer
+
+
+def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if started_empty(cluster):
+        raise Refuse(
+            "the other etcd members belong to a new, empty cluster (etcd.cluster_empty): restore its data first"
+        )
+    facts = member_of(node)
+    if not facts.parses or not facts.data_dir or not facts.peer_urls or not facts.name:
+        raise Refuse(f"{facts.source} does not specify the member's name, data directory and peer URL")
+    if not facts.rejoinable and facts.unit:
+        where = ", ".join(facts.join_files) or "no file of the unit"
+        raise Refuse(
+            f"--initial-cluster and --initial-cluster-state of {facts.source} can only be changed safely if both are set in"
+            f" the same file; found in {where}"
+        )
+    if not facts.rejoinable:
+        raise Refuse(
+            "the etcd manifest has no separate line that begins with '- --initial-cluster=', so it cannot be changed safely: add one"
+        )
+    if facts.dangling:
+        raise Refuse(
+            f"{facts.dangling} is a broken symbolic link: restore its target first, it may contain the etcd data"
+        )
+    if facts.data_unreadable:
+        raise Refuse(f"{facts.data_dir} could not be inspected: {facts.data_unreadable}")
+    if facts.own_wal:
+        raise Refuse(
+            f"the etcd data is in {facts.data_dir} and the WAL in {facts.wal_dir}: it is only replaced automatically if both are in one"
+            " directory"
+        )
+    if gone := next((each.address for each in lost(node) if each.component == "etcd"), ""):
+        raise Refuse(
+            f"a new etcd member could not start, because {node.name} no longer has the address {gone}", later=True
+        )
+    peer = quorum_peer(node, cluster)
+    others_lost = [
+        n.name for n in cluster.etcd_hosts if n.name != node.name and view.condition(n, cluster).state in view.LOST
+    ]
+    title = f"replace the etcd member of {node.name} through the member on {peer.name}"
+    if facts.db_revision and (status := member_of(peer).status):
+        title += f" (revision {facts.db_revision} by revision {status.revision})"
+    args = {**own_args(node), **_why(node, cluster), **peer_args(peer), "lost": [node.name, *others_lost]}
+    listed = view.entry_of(member_of(node).peer_urls, member_of(peer).members)
+    args["entry"] = listed.id if listed else ""
+    args["peers"] = image_donors(node, cluster)
+    # Not refused here, because an earlier phase usually repairs it.
+    args["cannot_join"] = unusable_certificate(node, cluster, "etcd-peer")
+    if view.condition(node, cluster).state in view.LOST:
+        args["readd"] = (
+            ""  # if it has lost its data again since it was re-added, it is re-added once more, with a new ID
+        )
+    code = next((f.code for f in findings if f.code in ("etcd.member_data_lost", "etcd.data_dir_empty")), "")
+    if listed and code and code not in cluster.allow and _is_older(node, cluster):
+        args["history"] = {
+            "database": f"{facts.data_dir}/member/snap/db",
+            "revision": facts.db_revision,
+            "consent": code,
+        }
+    return Planned(title, args)
+
+
+def unusable_certificate(node: Node, cluster: Cluster, name: Literal["etcd-peer", "etcd-server"]) -> str:
+    """Why a member that starts with this certificate would be rejected by its peers or clients; empty: no reason is known."""
+    cert = next((c for c in managed(node) if c.name == name), None) if node.pki is not None else None
+    urls = member_of(node).peer_urls if name == "etcd-peer" else member_of(node).client_urls
+    if cert is None or cert.state == "in_image" or not all(url.startswith("https:") for url in urls):
+        return ""
+    if is_foreign(cert, node):
+        return f"{cert.path} was not signed by the CA of etcd"
+    return f"{cert.path} has expired" if cert.expired(cluster.now) else broken(cert)
+
+
+def _is_older(node: Node, cluster: Cluster) -> bool:
+    """Whether the quorum has passed the last revision of its unusable data. The step compares their histories."""
+    facts, peer, seen = member_of(node), view.reference(cluster, without=node.name), view.condition(node, cluster)
+    status = member_of(peer).status if peer is not None else None
+    if status is None:
+        return False
+    is_older = 0 < facts.db_revision <= status.revision
+    return is_older and seen.state == "unusable" and not seen.differs and not view.elsewhere(node, facts)
+
+
+def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """If the directory is empty, no data can be lost, nor if the cluster no longer has this member, nor if a quorum of its cluster
+    has gone on from the last revision in its database.
+    """
+    facts, peer = member_of(node), view.reference(cluster, without=node.name)
+    seen = view.condition(node, cluster)
+    if seen.has_more:
+        return True  # also when the quorum has gone on to a higher revision
+    if peer is not None and view.entry_of(facts.peer_urls, member_of(peer).members) is None:
+        return False
+    if _is_older(node, cluster):
+        return False
+    return not seen.disposable and not seen.differs  # it was agreed to before the member was stopped
+
+
+def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Keep its etcd from starting, and the API server that uses it."""
+    if any(finding.code == "etcd.data_inconsistent" for finding in findings):
+        raise Refuse(
+            f"it is unknown whose data is right: decide whether that of {node.name} is to be given up",
+            inconsistent_consent(node.name),
+        )
+    facts = member_of(node)
+    if not facts.parses or not facts.held_dir:
+        raise Refuse(f"{facts.source} could not be read")
+    full = _full(node, facts.held_dir)
+    if full:
+        raise Refuse(f"{full} is full, so the etcd manifest cannot be moved away: free some space first")
+    # Even if the member cannot be replaced: with an empty directory, a first member would start a new cluster. Another member would
+    # be filled by a survivor and form a quorum with it, without the data that only lost or unreachable members had committed.
+    args = {**own_args(node), **_why(node, cluster), "do": "hold"}
+    api = " and kube-apiserver" if args["apiserver_manifest"] or args["apiserver_unit"] else ""
+    return Planned(f"keep etcd{api} on {node.name} from starting until its member is replaced", args)
+
+
+def _full(node: Node, directory: str) -> str:
+    """The mount on which not even a directory can be created, or empty."""
+    above, disks = directory.rpartition("/")[0], node.host.disks if node.host is not None else ()
+    disk = next((each for each in disks if above in each.holds), None) or disk_with(node, above)  # it may not exist yet
+    return disk.mount if disk is not None and (disk.free < _ROOM or (disk.inodes and not disk.inodes_free)) else ""
+
+
+def _held(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = member_of(node)
+    held = str(args["held_dir"])
+    manifest = replace(facts.manifest, path=f"{held}/{_base(args['manifest'])}") if facts.manifest else None
+    apiserver = f"{held}/{_base(args['apiserver_manifest'])}" if args.get("apiserver_manifest") else ""
+    after = replace(
+        facts,
+        manifest=manifest,
+        manifest_held=manifest.path if manifest else f"{facts.unit}: {HOLD}",
+        apiserver_held=apiserver or (f"{args['apiserver_unit']}: {HOLD}" if args.get("apiserver_unit") else ""),
+        apiserver_manifest=apiserver or facts.apiserver_manifest,
+        listening=False,
+        status=None,
+        linearizable=None,
+    )
+    state, __, line = str(args.get("why", "")).partition(" ")
+    return replace(node, etcd=replace(after, held_state=state, held_line=line))
+
+
+def _base(path: Any) -> str:
+    return str(path).rpartition("/")[2]
+
+
+def _released(node: Node, args: Mapping[str, Any]) -> Node:
+    """The node after its etcd member was allowed to start again."""
+    facts = member_of(node)
+    manifest = replace(facts.manifest, path=str(args["manifest"])) if facts.manifest else None
+    home = str(args.get("apiserver_manifest") or facts.apiserver_manifest)
+    after = replace(
+        facts, manifest=manifest, manifest_held="", apiserver_held="", apiserver_manifest=home, held_state=""
+    )
+    return replace(node, etcd=after)
+
+
+def with_new_data(node: Node, args: Mapping[str, Any]) -> Node:
+    """The step has verified a read through the member. What it logged and answered before is obsolete."""
+    node = _released(node, args)
+    after = replace(member_of(node), readd="", log_tail=(), log_previous=(), status=None, members=(), linearizable=True)
+    return replace(node, etcd=after)
+
+
+def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Refused beside a cluster of one, which a restore that was cut short may have left: the held ones would be a second quorum."""
+    if busy := next((n.name for n in cluster.etcd_hosts if n.host is not None and n.host.is_being_repaired), ""):
+        raise Refuse(
+            f"a repair of an earlier run is still running on {busy}, and may be restoring etcd: run again when it has ended"
+        )
+    alone = [
+        n for n in cluster.etcd_hosts if n is not node and n.etcd and n.etcd.linearizable and len(n.etcd.members) == 1
+    ]
+    if name := next((n.name for n in alone if view.condition(n, cluster).state != "rogue"), ""):
+        raise Refuse(
+            f"etcd on {name} answers as a cluster with one member: an operator must decide which data is right"
+        )
+    title = f"let etcd and kube-apiserver on {node.name} start again, because the etcd data is usable"
+    unheld = " ".join(view.fillable(node, cluster))
+    return Planned(title, {**own_args(node), "do": "release", "unheld": unheld})
+
+
+def _good_after_all(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return view.condition(node, cluster).state == "good" and not member_of(node).readd
+
+
+# Two components are stopped; systemd or the kubelet may be slow to start them.
+register(
+    StepKind(
+        "etcd_hold",
+        "etcd_hold",
+        10,
+        plan_hold,
+        _held,
+        answers=("etcd.start_unsafe", "etcd.data_inconsistent"),
+        scripts=MEMBER_SCRIPTS,
+        limit=900,
+        holds=True,
+        undo=Undoing("needless"),
+        doc="""Keep an etcd member from starting before it is replaced.
+
+Stops the kubelet, moves the manifests of etcd and kube-apiserver from the manifests directory to
+C(kuberevive-held) next to it, stops both processes, and starts the kubelet again if it was running.
+
+A systemd unit gets a drop-in C(90-kuberevive-hold.conf) with a condition that is always false, so that it does not
+start after a reboot either.
+
+Otherwise, a first member without data would start as a new, empty cluster, and an API server without etcd would
+keep the kubelet from starting etcd.
+""",
+    )
+)
+register(
+    StepKind(
+        "etcd_release",
+        "etcd",
+        10,
+        _plan_release,
+        _released,
+        answers=(Case("etcd.replacement_unfinished", when=_good_after_all),),
+        scripts=MEMBER_SCRIPTS,
+        limit=900,
+        undo=Undoing("needless"),
+        doc="""Let an etcd member start again that was kept from starting.
+
+Moves the unchanged manifests of etcd and kube-apiserver back to the manifests directory. For systemd units, removes
+the drop-in that keeps them from starting, and starts them.
+
+Only planned if the data of the member is usable after all, for example because its disk was mounted in the
+meantime.
+""",
+    )
+)
+register(
+    StepKind(
+        "etcd_member_replace",
+        "etcd",
+        20,
+        _plan_replace,
+        with_new_data,
+        answers=(
+            "etcd.member_removed",
+            "etcd.replacement_unfinished",
+            Case("etcd.data_dir_empty", consent="etcd.data_dir_empty", asks=_may_lose),
+            Case("etcd.member_data_lost", consent="etcd.member_data_lost", asks=_may_lose),
+        ),
+        limit=900,
+        undo=Undoing(
+            "never",
+            "the cluster does not accept the replaced member any more; its data is still in the backup directory",
+        ),
+        doc="""Replace an etcd member that has lost its data, after verifying the quorum.
+
+Waits until the other members have a quorum, checks that there is enough disk space for the new data, and saves a
+verified snapshot on a healthy member. Then removes the lost member, adds it again as a learner, starts it with an
+empty data directory and promotes it to a voting member.
+
+The old C(member) directory is moved away. In the manifest, or in the file that configures the unit, only
+C(--initial-cluster) and C(--initial-cluster-state) are changed.
+
+At the end, all members must have the same data, and a value must be written and read through the new member. Only
+then can its API server start again.
+
+The next run continues after an interrupted one. Refused if the play works on several hosts at once (C(serial)).
+""",
+    )
+)

@@ -1,0 +1,103 @@
+"""Repair etcd_defragment: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.etcd.etcd_access import no_reference
+from ..._diagnose.etcd.etcd_corruption import agreement, alarmed
+from ..._diagnose.etcd.etcd_membership import equals
+from ..._diagnose.host.file_systems import disk_with
+from ..._diagnose.sizes import human
+from ...model import Cluster, Finding, Node
+from ..registry import Planned, Refuse, StepKind, Undoing, register
+from .etcd_args import peer_args
+from .etcd_corrupt_plan import plan_disarm
+
+__all__: list[str] = []
+
+_RAISE = "etcd.quota_raise"
+_SPARE = 64 << 20  # bytes that must stay free on the disk while both the old and the new file exist
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    readers = _readers(node, cluster)
+    if not readers:
+        raise Refuse(no_reference(cluster))
+    room: dict[str, int] = {}  # by member ID; how much the new file needs is only known after the compaction
+    for each in readers:
+        if (free := _free(each)) is None or each.etcd is None or each.etcd.status is None:
+            continue
+        room[each.etcd.status.member_id] = free - _SPARE
+        if free < _SPARE:
+            raise Refuse(
+                f"not enough disk space on {each.name} to defragment etcd, which writes a new copy of its database: free some first"
+            )
+    if _RAISE not in cluster.allow and not any(finding.severity == "critical" for finding in findings):
+        raise Refuse("the quota of etcd is nearly full: delete objects, or raise the quota?", _RAISE)
+    known = [(each, each.etcd) for each in cluster.etcd_hosts if each.etcd is not None]
+    largest = next((facts.resources[0] for __, facts in known if facts.resources), None)
+    args = {
+        **peer_args(readers[0]),
+        "room": room,
+        "members": {  # on whose nodes the kubelet may be suspended
+            facts.status.member_id: peer_args(each)
+            for each, facts in known
+            if facts.status is not None and not each.outside
+        },
+        "raise": _RAISE in cluster.allow,
+        "quota": min((facts.quota for __, facts in known if facts.status is not None), default=0),
+        "manifests": [
+            [facts.manifest.path, facts.peer_urls, peer_args(each)] for each, facts in known if facts.manifest
+        ],
+        "largest": f"{largest.path} ({human(largest.size)})" if largest else "",
+    }
+    return Planned("compact and defragment etcd, and disarm its NOSPACE alarm", args)
+
+
+def _readers(node: Node, cluster: Cluster) -> list[Node]:
+    """The members that serve requests when it is this step's turn."""
+    if alarmed(cluster, "CORRUPT") is None:
+        return equals(cluster)
+    try:
+        plan_disarm(node, cluster, ())
+    except Refuse as no:
+        raise no.after("the CORRUPT alarm must be disarmed first") from None
+    return [cluster.node(name) for name in agreement(cluster).same]
+
+
+def _free(node: Node) -> int | None:
+    """Free bytes on the disk of its database; None: unknown."""
+    disk = disk_with(node, node.etcd.data_dir if node.etcd is not None else "")
+    return disk.free if disk else None
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    if node.etcd is None or node.etcd.status is None:
+        return node
+    return replace(node, etcd=replace(node.etcd, status=node.etcd.status.disarmed("NOSPACE")))
+
+
+register(
+    StepKind(
+        "etcd_defragment",
+        "etcd",
+        5,
+        _plan,
+        _effect,
+        answers=("etcd.no_space",),
+        undo=Undoing("never", "the history that it compacted is gone"),
+        doc="""Compact and defragment etcd after its NOSPACE alarm.
+
+Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one
+member at a time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20 seconds the
+kubelet of its node is suspended until it has finished. Members are not defragmented if only a higher quota helps.
+
+At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the consent
+C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a time, and only while all
+members answer. Without it, the task fails and names the resource that takes the most.
+""",
+    )
+)

@@ -1,0 +1,85 @@
+"""Whether a step may start something that also starts etcd: the kubelet, the container runtime, a unit."""
+
+from __future__ import annotations
+
+from ..._diagnose.backoff import etcd_overdue
+from ..._diagnose.etcd import etcd_membership as view
+from ..._diagnose.node_gates import exclusion
+from ...model import Cluster, Node
+from ..registry import Refuse
+from .etcd_args import member_of
+from .etcd_plan import plan_hold
+
+__all__ = ["start_args", "start_problem", "unheld", "unheld_of_etcd", "unheld_of_kubelet"]
+
+
+def start_problem(node: Node, cluster: Cluster) -> str:
+    """Why the kubelet must not be started on this master, because it would start etcd; empty: it can be started."""
+    facts = member_of(node)
+    if facts.manifest is None or facts.manifest_held:
+        return ""
+    seen = view.condition(node, cluster)
+    if seen.state == "unknown" and facts.data_unreadable and facts.status is None:
+        return f"the kubelet would start etcd, whose data could not be inspected ({facts.data_unreadable})"
+    if seen.state in view.LOST and (why := _not_held(node, cluster)):
+        return (
+            f"the kubelet would start etcd before its member is replaced, and etcd cannot be kept from starting: {why}"
+        )
+    loose = ", ".join(_loose(cluster))
+    if loose and not view.quorum(cluster).possible and seen.state not in view.LOST:
+        return (
+            f"the kubelet would start etcd, which would fill the lost member of {loose} and form a quorum with it; the etcd of {loose}"
+            " cannot be kept from starting"
+        )
+    return ""
+
+
+def start_args(node: Node, cluster: Cluster) -> dict[str, str]:
+    """What the script that starts the kubelet checks again. The lost members must be held by then; this is planned before."""
+    facts = member_of(node)
+    lost = view.condition(node, cluster).state in view.LOST
+    return {
+        "etcd_manifest": facts.manifest.path if facts.manifest and not facts.manifest_held else "",
+        "etcd_wal": facts.wal_dir,
+        "etcd_lost": "yes" if lost else "",
+        "etcd_loose": "" if lost or facts.manifest is None else " ".join(view.fillable(node, cluster)),
+        "etcd_overdue": "yes" if etcd_overdue(node) else "",
+    }
+
+
+def unheld(node: Node, cluster: Cluster) -> str:
+    """Masters whose lost members must be held before this node's container runtime starts: a running kubelet then starts etcd."""
+    return unheld_of_kubelet(node, cluster) if view.kubelet_is_running(node) else ""
+
+
+def unheld_of_kubelet(node: Node, cluster: Cluster) -> str:
+    """The same before its kubelet may start, for example at the next boot."""
+    args = start_args(node, cluster)
+    if not args["etcd_manifest"]:
+        return ""
+    return node.name if args["etcd_lost"] else args["etcd_loose"]
+
+
+def unheld_of_etcd(node: Node, cluster: Cluster) -> str:
+    """The same before a step that lets etcd itself work again, which may be a unit."""
+    if not member_of(node).unit:
+        return unheld(node, cluster)
+    return node.name if view.may_start_empty(cluster, node.name) else " ".join(view.fillable(node, cluster))
+
+
+def _loose(cluster: Cluster) -> list[str]:
+    """Masters whose lost member can start at any time and cannot be held."""
+    return [
+        n.name
+        for n in cluster.etcd_hosts
+        if view.may_start_empty(cluster, n.name) and (exclusion(n, holds=True) or _not_held(n, cluster))
+    ]
+
+
+def _not_held(node: Node, cluster: Cluster) -> str:
+    """Why its etcd cannot be kept from starting; empty: that is possible."""
+    try:
+        plan_hold(node, cluster, ())
+    except Refuse as no:
+        return no.reason
+    return ""

@@ -1,0 +1,53 @@
+"""Repair etcd_learner_promote: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...._diagnose.etcd import etcd_membership as view
+from ...._diagnose.etcd.etcd_access import no_reference
+from ....model import Cluster, Finding, Node
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..etcd_args import member_of, own_args, peer_args
+
+__all__: list[str] = []
+
+
+def _plan_promote(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    peer = view.reference(cluster, without=node.name) or view.reference(cluster)
+    if peer is None:
+        raise Refuse(no_reference(cluster))
+    return Planned(f"promote the etcd learner of {node.name} to a voting member", {**own_args(node), **peer_args(peer)})
+
+
+def _runs_as_learner(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A learner that was never started cannot be in sync with the leader."""
+    status, peer = member_of(node).status, view.reference(cluster)
+    entry = view.entry_of(member_of(node).peer_urls, member_of(peer).members) if peer is not None else None
+    return status is not None and entry is not None and status.member_id == entry.id
+
+
+def _promoted(node: Node, args: Mapping[str, Any]) -> Node:
+    wanted = set(args["peer_urls"])
+    facts = member_of(node)
+    members = tuple(replace(m, learner=False) if wanted & set(m.peer_urls) else m for m in facts.members)
+    return replace(node, etcd=replace(facts, members=members))
+
+
+register(
+    StepKind(
+        "etcd_learner_promote",
+        "etcd",
+        30,
+        _plan_promote,
+        _promoted,
+        answers=(Case("etcd.learner_stuck", when=_runs_as_learner),),
+        undo=Undoing("never", "a voting member cannot become a learner again"),
+        doc="""Promote an etcd learner to a voting member.
+
+Waits until it is in sync with the leader. A learner does not count for the quorum.
+""",
+    )
+)

@@ -1,0 +1,17 @@
+"""Promotes an etcd learner to a voting member."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...step_report import Part
+from ...work import Work
+from .etcd_members import EtcdMembers
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Through the step's peer."""
+    yield EtcdMembers(work, step.args).promote()

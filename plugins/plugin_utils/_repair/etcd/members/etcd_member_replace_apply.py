@@ -1,0 +1,39 @@
+"""Replaces a lost etcd member: removes it, adds it again as a learner, starts it with an empty data directory, and promotes it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...runtime.image_copy_apply import copy_held
+from ...step_report import Part
+from ...work import StepRefused, Work
+from ..etcd_args import MEMBER_SCRIPTS
+from ..etcd_client import snapshot
+from ..restore.etcd_history import same_history
+from .etcd_members import EtcdMembers
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Each part checks the current state, so that a run continues after an interrupted one."""
+    if why := step.args.get("cannot_join"):  # its learner would keep every other member from being replaced
+        raise StepRefused("certificate", f"a new member could not join, because {why}: repair that first")
+    etcd = EtcdMembers(work, step.args)
+
+    def own(do: str, **more: str) -> Part:
+        return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "do": do, **more}), step.title)
+
+    yield from copy_held(work, step)
+    if not etcd.is_promoted():  # one of two voters would not pass the gate, and nothing is to be removed any more
+        etcd.gate()
+        if history := step.args.get("history"):
+            yield same_history(etcd, **history)
+        yield own("room", db_size=str(etcd.db_size()))
+        yield snapshot(work, step.args)
+        yield from etcd.readd()
+    yield own("start", **etcd.added())
+    yield etcd.promote()
+    yield etcd.prove()  # before the last part: if it fails, the next run finds the replacement unfinished and verifies it again
+    yield own("finish")

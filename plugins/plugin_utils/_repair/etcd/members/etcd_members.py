@@ -1,0 +1,301 @@
+"""Changes the etcd member list, one member at a time: through a healthy member, and only after verifying the quorum."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from ...._diagnose.etcd import etcd_replacement as decide
+from ...._diagnose.etcd.etcd_membership import entry_of, namesake
+from ...._inspect.etcd import etcd_gateway as gateway
+from ...._transport.waiting import scaled, wait
+from ...step_report import Part
+from ...work import StepRefused, Work
+from ..etcd_client import CANARY, EtcdClient, PartFailed, did, snapshot
+from ..etcd_progress import EtcdProgress
+
+__all__ = ["EtcdMembers"]
+
+
+class EtcdMembers(EtcdClient):
+    """The member list of the step's peer. args: also the planned member (its name, peer_urls, client_urls)."""
+
+    _proven = ""  # what the last comparison of the members has shown
+
+    def __init__(self, work: Work, args: dict[str, Any]) -> None:
+        """T13: members are changed one at a time, so the play needs serial: 1."""
+        super().__init__(work, args)
+        if len(work.batch) > 1:
+            named = ", ".join(work.batch)
+            raise StepRefused(
+                "serial",
+                f"this play runs on {named} at once, but etcd members must be changed one at a time (serial: 1)",
+            )
+
+    def is_promoted(self) -> bool:
+        """Whether an earlier run has come so far that the new member votes. Not if the peer does not answer yet."""
+        if not self.args.get("readd"):
+            return False
+        entry = entry_of(self.args["peer_urls"], gateway.members(self.ask_peer("/v3/cluster/member/list")))
+        return entry is not None and entry.id == self.args["readd"] and not entry.learner
+
+    def gate(self) -> None:
+        """Wait for a quorum: the cluster may still be starting after its kubelets were started."""
+        why = wait(180, self._closed, self.progress())
+        if why:
+            raise StepRefused(
+                "quorum", f"etcd was not ready for this change within {scaled(180)} s, queried on {self.peer}: {why}"
+            )
+
+    def _closed(self, without: Sequence[str] = ()) -> str:
+        """Why no member may be removed now; empty: allowed. without: peer URLs of the member to remove, default: the step's own."""
+        gone = without or self.args["peer_urls"]
+        first = self.reads([str(self.args["peer_endpoint"])])[0]
+        if not first.ok:
+            return f"a linearizable read failed: {first.error or first.http}"
+        listed = self.members()
+        why = decide.gate(listed, gone, self.healthy(listed, gone))
+        if why:
+            return why
+        alarms = self.ask_peer("/v3/maintenance/alarm", '{"action":"GET"}', 10)
+        corrupt = [str(a.get("memberID")) for a in alarms.data.get("alarms") or () if a.get("alarm") == "CORRUPT"]
+        if corrupt:
+            which = f"etcd has raised the CORRUPT alarm for member {', '.join(corrupt)}"
+            raise StepRefused("corrupt", f"{which}: an operator must decide which data is right")
+        return (
+            ""
+            if alarms.ok or alarms.http == 404
+            else f"the etcd alarms could not be read: {alarms.error or alarms.http}"
+        )
+
+    def readd(self) -> Iterator[Part]:
+        """Remove the lost member and add it again as a learner, so that the quorum is never at risk."""
+        with self.list_locked(self.db_size()):
+            if not self.args.get("readd"):
+                self._agreed()
+            change = self._change()
+            if change.remove:
+                yield did(True, self._remove(change.remove))
+            if change.add:
+                yield did(True, self._add())
+
+    def _change(self) -> decide.Change:
+        """The required change of the list. Refuses if another run has changed it."""
+        why = self._closed()
+        if why:
+            raise StepRefused("quorum", why)
+        status = gateway.status(self.ask_peer("/v3/maintenance/status"))
+        if status is None or decide.version_of(status.version) < (3, 4):
+            raise StepRefused(
+                "version", f"etcd {status.version if status else '?'} does not support learners, which need version 3.4"
+            )
+        listed = self.members()
+        entry = entry_of(self.args["peer_urls"], listed)
+        other = namesake(str(self.args["name"]), self.args["client_urls"], listed) if entry is None else None
+        if other is not None:
+            where = ", ".join(other.peer_urls)
+            raise StepRefused(
+                "namesake",
+                f"the etcd member list has {other.name} with the peer URL {where}, which differs from that in its manifest",
+            )
+        readd = str(self.args.get("readd") or "")
+        change = decide.next_change(entry, readd)
+        why = decide.foreign(entry, change, str(self.args.get("entry") or ""), readd)
+        if why:
+            raise StepRefused("changed", why)
+        return change
+
+    def _agreed(self) -> None:
+        """Refuses where the members that stay have different data: a member with the right data may not start because of them."""
+        others = [m for m in self.members() if m.client_urls and not set(m.peer_urls) & set(self.args["peer_urls"])]
+        if len(others) > 1 and (why := wait(30, lambda: self._uncompared(others))):
+            raise StepRefused(
+                "not_compared", f"the data of the other etcd members could not be compared, because {why}: run again"
+            )
+
+    def _uncompared(self, others: Sequence[gateway.Member]) -> str:
+        """Why it is not known whether those of them that serve have the same data; empty: they have."""
+        urls = [m.client_urls[0] for m in others]
+        states = [gateway.status(answer) for answer in self.ask(urls, "/v3/maintenance/status")]
+        silent = [m for m, state in zip(others, states, strict=True) if state is None]
+        if silent and self.healthy(silent, ()):
+            return "a member that serves did not tell its revision"
+        hashes = self._hashes(urls, states)
+        if gateway.difference(hashes):
+            raise StepRefused(
+                "differ", "the data of the other etcd members differs: an operator must decide which is right"
+            )
+        return "" if any(answer.http == 404 for answer in hashes) else gateway.unproven(hashes)
+
+    def added(self) -> dict[str, str]:
+        """The ID of the added member, and its --initial-cluster."""
+        listed = self.members()
+        entry = entry_of(self.args["peer_urls"], listed)
+        if entry is None:
+            raise PartFailed(f"the new member is not in the etcd member list of {self.peer}")
+        cluster = decide.initial_cluster(listed, str(self.args["name"]), self.args["peer_urls"])
+        return {"member_id": entry.id, "initial_cluster": cluster}
+
+    def _remove(self, member: str) -> str:
+        # Without a quorum, this request hangs until its time limit. Afterwards, the list shows whether the member was removed.
+        answer = self.ask_peer("/v3/cluster/member/remove", json.dumps({"ID": member}), 20)
+        if any(m.id == member for m in self.members()):
+            raise StepRefused("remove", f"etcd member {member} could not be removed: {answer.error or answer.http}")
+        return f"removed the lost etcd member {member}"
+
+    def _add(self) -> str:
+        body = json.dumps({"peerURLs": list(self.args["peer_urls"]), "isLearner": True})
+
+        def attempt() -> str:
+            if entry_of(self.args["peer_urls"], self.members()) is not None:
+                return ""
+            answer = self.ask_peer("/v3/cluster/member/add", body, 15)
+            return "" if answer.ok else answer.error or str(answer.http)
+
+        why = wait(60, attempt)
+        if why:
+            raise PartFailed(f"etcd did not accept the new member within {scaled(60)} s: {why}; run again to continue")
+        return f"added etcd member {self.args['name']} as a learner"
+
+    def movable(self) -> gateway.Member:
+        """The entry of a member whose address has changed: at old_urls, or at peer_urls after an interrupted run."""
+        urls = [*self.args["old_urls"], *self.args["peer_urls"]]
+        entries = [m for m in self.members() if set(m.peer_urls) & set(urls)]
+        if [m.name for m in entries] != [self.args["name"]] or entries[0].learner:
+            raise StepRefused(
+                "no_entry", f"{self.args['name']} is not the only, voting etcd member at {' and '.join(urls)}"
+            )
+        if there := self.answering([url for url in self.args["old_urls"] if url not in self.args["peer_urls"]]):
+            raise StepRefused(
+                "alive", f"a process still answers at {', '.join(there)}: this machine may be a clone of that one"
+            )
+        return entries[0]
+
+    def move(self) -> Part:
+        """Give that entry the new peer URLs. The member keeps its ID, so the quorum stays what it is."""
+        wanted = list(self.args["peer_urls"])
+        with self.list_locked():
+            entry = self.movable()
+            if set(entry.peer_urls) == set(wanted):
+                return did(False, f"etcd member {entry.name} already has its new peer URL")
+            if why := self._closed(entry.peer_urls):
+                raise StepRefused("quorum", why)
+            answer = self.ask_peer("/v3/cluster/member/update", json.dumps({"ID": entry.id, "peerURLs": wanted}), 20)
+            if not any(m.id == entry.id and set(m.peer_urls) == set(wanted) for m in self.members()):
+                raise PartFailed(
+                    f"the peer URL of etcd member {entry.name} could not be changed: {answer.error or answer.http}"
+                )
+        return did(True, f"changed the peer URL of etcd member {entry.name} to {', '.join(wanted)}")
+
+    def promote(self) -> Part:
+        """Promote the learner to a voting member, once it is in sync with the leader."""
+        entry = entry_of(self.args["peer_urls"], self.members())
+        if entry is None:
+            raise StepRefused(
+                "no_entry", f"the etcd member list of {self.peer} has no member at {', '.join(self.args['peer_urls'])}"
+            )
+        if not entry.learner:
+            return did(False, f"etcd member {entry.name} is already a voting member")
+        member = entry.id
+        progress = EtcdProgress(self.work, self.work.host, str(self.args.get("data_dir") or ""), self.db_size())
+        if why := wait(120, lambda: self._promoted(member), progress):
+            stalled = f"is not in sync with the leader, and has made no progress for {scaled(120)} s"
+            return Part(failed=f"the new etcd member {member} {stalled}: {why}{progress.restarts}")
+        return did(True, f"promoted etcd member {self.args['name']} to a voting member")
+
+    def _promoted(self, member: str) -> str:
+        body = json.dumps({"ID": member})
+        answer = self.ask_peer("/v3/cluster/member/promote", body, 10)
+        if answer.ok:
+            return ""
+        listed = self.members()
+        if any(m.id == member and not m.learner for m in listed):
+            return ""
+        status = gateway.status(self.ask_peer("/v3/maintenance/status"))
+        leader = next((m for m in listed if status and m.id == status.leader and m.client_urls), None)
+        if "in sync" not in answer.error and leader is not None:
+            again = self.ask([leader.client_urls[0]], "/v3/cluster/member/promote", body, 10)[0]
+            return "" if again.ok else again.error
+        return answer.error or str(answer.http)
+
+    def prove(self) -> Part:
+        """All members have the same list and data, and a value can be written and read through the new member."""
+        why = wait(60, self._differs)
+        if why:
+            return Part(failed=f"the etcd members were not proven to have the same data within {scaled(60)} s: {why}")
+        why = self._canary()
+        if why:
+            return Part(failed=f"a value could not be written and read through etcd member {self.args['name']}: {why}")
+        return did(False, f"{self._proven}; a value was written and read through {self.args['name']}")
+
+    def _differs(self) -> str:
+        listed = self.members()
+        waiting = [m.name or m.id for m in listed if m.learner or not m.client_urls]
+        if waiting:
+            return f"not a voting member yet: {', '.join(waiting)}"
+        urls = [m.client_urls[0] for m in listed]
+        states = [gateway.status(answer) for answer in self.ask(urls, "/v3/maintenance/status")]
+        answered = [s for s in states if s is not None]
+        own = entry_of(self.args["peer_urls"], listed)
+        if own is None or own.id not in {s.member_id for s in answered}:  # its URL may be that of a load balancer
+            return f"{self.args['name']} does not answer"
+        if len({s.cluster_id for s in answered}) != 1:
+            return "their cluster IDs differ"
+        lowest = min(s.revision for s in answered)
+        hashes = self._hashes(urls, states)
+        silent = ", ".join(m.name for m, state in zip(listed, states, strict=True) if state is None)
+        but = f" (not compared, because they do not answer: {silent})" if silent else ""
+        self._proven = f"all etcd members have the same data{but}"
+        if any(answer.http == 404 for answer in hashes):
+            self._proven = (
+                f"the revisions of the etcd members are close, and this version has no hashes to compare{but}"
+            )
+            return "" if max(s.revision for s in answered) - lowest < 1000 else "their revisions differ by 1000 or more"
+        if found := gateway.difference(hashes):
+            return f"their data at revision {lowest} differs: {found}"
+        return gateway.unproven(hashes)
+
+    def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None]) -> list[gateway.Reply]:
+        """Of the data of each member that reported its state, up to the lowest revision among them."""
+        answered = [(url, state.revision) for url, state in zip(urls, states, strict=True) if state is not None]
+        lowest = min((revision for __, revision in answered), default=0)
+        size = max((state.db_size for state in states if state is not None), default=0)
+        return self.hashes([url for url, __ in answered], lowest, size)
+
+    def _canary(self) -> str:
+        listed = self.members()
+        entry = entry_of(self.args["peer_urls"], listed)
+        if entry is None or not entry.client_urls:
+            return "it is not in the member list"
+        url = [entry.client_urls[0]]
+        value = gateway.coded(self.work.store.run_id)
+        put = self.ask(url, "/v3/kv/put", json.dumps({"key": gateway.coded(CANARY), "value": value}), 8)[0]
+        got = self.reads([str(self.args["peer_endpoint"])])[0]
+        own = self.reads(url)[0]
+        self.ask(url, "/v3/kv/deleterange", json.dumps({"key": gateway.coded(CANARY)}), 8)
+        if not put.ok:
+            return put.error or str(put.http)
+        shared = any(
+            set(url) & set(m.client_urls) for m in listed if m.id != entry.id
+        )  # any member may answer behind a load balancer
+        if own.ok and not shared and gateway.answered_by(own) != entry.id:
+            return f"member {gateway.answered_by(own)} answers at {url[0]}"
+        read = [str(kv.get("value")) for answer in (got, own) for kv in answer.data.get("kvs") or ()]
+        return "" if read == [value, value] else "the value that was read differs"
+
+    def remove_stale(self) -> Iterator[Part]:
+        """Remove entries without a host: only if nothing answers at their URLs and the other members have a quorum."""
+        for entry in [m for m in self.members() if m.id in set(self.args["ids"])]:
+            urls = [*entry.client_urls, *entry.peer_urls]
+            if self.answering(urls):
+                raise StepRefused(
+                    "alive", f"etcd member {entry.id} is not removed, because a process answers at {', '.join(urls)}"
+                )
+            yield snapshot(self.work, self.args)
+            with self.list_locked():
+                why = self._closed(entry.peer_urls)
+                if why:
+                    raise StepRefused("quorum", why)
+                removed = self._remove(entry.id)
+            yield did(True, removed)

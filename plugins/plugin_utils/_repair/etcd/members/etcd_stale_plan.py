@@ -1,0 +1,78 @@
+"""Repair etcd_stale_remove: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...._diagnose.etcd import etcd_membership as view
+from ...._diagnose.etcd.etcd_stale_members import gone_hosts, nodes_at, stale_entries
+from ...._inspect.etcd.etcd import EtcdFacts
+from ....model import Cluster, Finding, Node, facts_of
+from ...lists import need_lists
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..etcd_args import own_args, peer_args
+
+__all__: list[str] = []
+
+
+def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    entries = stale_entries(cluster)
+    count = view.quorum(cluster)
+    if not entries:
+        raise Refuse("the etcd member list no longer has such an entry")
+    need_lists(cluster, "nodes")
+    gone = _gone(cluster)
+    if homes := {each.name for m in entries if m.id not in gone for each in nodes_at(m, cluster)}:
+        raise Refuse(
+            f"Node {', '.join(sorted(homes))} has this address: add the host to the inventory, or delete the Node if it no longer exists"
+        )
+    if len(count.good) < count.needed:
+        raise Refuse(
+            f"only {len(count.good)} of {count.voters} etcd members are usable ({', '.join(count.good)}), which is no quorum"
+        )
+    urls = [url for m in entries for url in (*m.client_urls, *m.peer_urls)]
+    args = {
+        **own_args(node),
+        **peer_args(node),
+        "ids": [m.id for m in entries],
+        "urls": urls,
+    }
+    return Planned(f"remove {', '.join(m.name or m.id for m in entries)} from the etcd member list", args)
+
+
+def _is_unexpected(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Whether the operator has not yet said of each entry that its machine will not come back."""
+    return bool({m.id for m in stale_entries(cluster)} - {*_gone(cluster)})
+
+
+def _gone(cluster: Cluster) -> dict[str, str]:
+    peer = view.reference(cluster)
+    return gone_hosts(peer.etcd.members, cluster) if peer is not None and peer.etcd is not None else {}
+
+
+def _removed(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(node, EtcdFacts)
+    return replace(node, etcd=replace(facts, members=tuple(m for m in facts.members if m.id not in args["ids"])))
+
+
+# Before a replacement: etcd accepts no new member while its list has an unhealthy voter.
+register(
+    StepKind(
+        "etcd_stale_remove",
+        "etcd",
+        15,
+        _plan_stale,
+        _removed,
+        answers=(Case("etcd.member_stale_entry", consent="etcd.member_stale_entry", asks=_is_unexpected),),
+        undo=Undoing("never", "the entry that it removed had no host"),
+        doc="""Remove entries without a host from the etcd member list.
+
+Also of a control plane node that the consent C(host.gone=HOST) names: it is unreachable, and will not come back.
+
+Only if nothing answers at their URLs and the other members have a quorum without them. Saves a verified snapshot
+first.
+""",
+    )
+)

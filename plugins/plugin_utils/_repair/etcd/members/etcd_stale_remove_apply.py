@@ -1,0 +1,17 @@
+"""Removes entries without a host from the etcd member list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...step_report import Part
+from ...work import Work
+from .etcd_members import EtcdMembers
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Through the step's peer."""
+    yield from EtcdMembers(work, step.args).remove_stale()

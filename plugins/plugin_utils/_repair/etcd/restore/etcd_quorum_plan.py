@@ -1,0 +1,324 @@
+"""Repair etcd_quorum_restore: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from ...._diagnose.etcd import etcd_membership as view
+from ...._diagnose.etcd.etcd_corruption import agreement
+from ...._diagnose.etcd.etcd_servers import hosts_of, users_of
+from ...._diagnose.etcd.etcd_sources import CONSENT, Source, revision_known, sources
+from ...._diagnose.etcd.etcd_split import clusters
+from ...._diagnose.etcd.etcd_stale_members import gone_hosts
+from ...._diagnose.etcd.salvage_text import losses, saved
+from ...._diagnose.network.lost_addresses import moves
+from ...._diagnose.node_gates import gone_consent
+from ...._diagnose.nodes.backups import backup_hint, of_when, other_backups, restore_consent
+from ...._diagnose.pki.certificate_names import ca_keys
+from ...._diagnose.pods.pod_needs import image_donors
+from ...._diagnose.rbac.rbac import START_EMPTY, started_empty
+from ...._inspect.etcd.etcd import EtcdFacts
+from ...._inspect.etcd.etcd_gateway import Member
+from ...._inspect.text.flags import initial_members
+from ....codec import to_plain
+from ....model import Cluster, Finding, Node, facts_of
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from ..etcd_args import api_args, peer_args
+from ..etcd_plan import plan_hold, unusable_certificate, with_new_data
+
+__all__: list[str] = []
+
+
+_OF_SNAPSHOT = "etcd.snapshot_restore=HOST:PATH"  # much more may be lost, with another file again
+_OF_DAMAGED = "etcd.snapshot_damaged"  # a consent
+_UNPROTECTED = "etcd.objects_unprotected"  # a consent
+_BUMP = 1_000_000_000  # revisions, as etcd.io recommends
+_BUSY = 1000  # revisions in a second: more than a cluster writes on average
+_OFFERS = {
+    "member": (
+        "etcd has lost its quorum. If no other member can be repaired, for example by mounting its disk, the cluster can continue with the "
+        "data of {host} alone: changes that only the others had stored are lost"
+    ),
+    "database": (
+        "no etcd member starts with its data. The cluster can continue with the database file of {host}, which may lack "
+        "the last changes before the failure"
+    ),
+    "newer": (
+        "etcd has lost its quorum, and the members that start lack many changes. The cluster can continue with the database file of "
+        "{host}, which has the highest revision"
+    ),
+    "has_quorum": (
+        "etcd can be restored from the snapshot {path} on {host} from {when}: the whole cluster returns to that time, and all later "
+        "changes are lost"
+    ),
+    "salvaged": "no etcd member starts with its data. The cluster can continue with what is left of the database and the log of {host}",
+    "split": (
+        "the cluster can continue with the data of {host}, or of any other host that the consent names. What only the others have is lost, "
+        "and so is what is written during the repair; their data is kept"
+    ),
+    "archived": "no node has newer data of etcd. The cluster can return to the backup {path} from {when}: all later changes are lost",
+    "snapshot": (
+        "the data of etcd is lost. The cluster can continue with the snapshot {path} on {host} from {when}: all "
+        "later changes are lost"
+    ),
+}
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    count, codes = view.quorum(cluster), {f.code for f in findings}
+    is_split = "etcd.members_disagree" in codes
+    apart = {name for names in clusters(cluster) for name in names} if is_split else set()
+    if unknown := [cluster.node(name) for name in count.unknown if name not in apart]:
+        raise _undecided(unknown, cluster)
+    facts = facts_of(node, EtcdFacts)
+    if is_split and facts.status is not None:
+        best = Source(node, "member", f"{facts.data_dir}/member/snap/db", facts.status.revision, facts.data_mtime)
+    else:
+        best = _best(node, cluster, snapshot_only=bool(codes & {"etcd.cluster_empty", "etcd.restore_asked"}))
+    if facts.own_wal:
+        raise Refuse(
+            f"the WAL of {node.name} is in {facts.wal_dir} and its other data in {facts.data_dir}: it is only restored automatically if"
+            " both are in one directory"
+        )
+    if not is_split and (strangers := _strangers(facts, cluster)):
+        raise Refuse(
+            f"etcd also has a member at {', '.join(strangers)}, which is no host of the inventory and may have newer data: "
+            "add its host to the group 'masters' or 'etcd'"
+        )
+    silent = [n for n in count.good if not revision_known(facts_of(cluster.node(n), EtcdFacts))]
+    if silent and len(count.good) > 1:
+        raise Refuse(f"the etcd member of {', '.join(silent)} does not answer, and may have newer data", later=True)
+    consent = _consent(best, cluster, findings)
+    others = [n for n in cluster.etcd_hosts if n.name != node.name and n.etcd is not None and n.etcd.here]
+    held = {n.name: {**plan_hold(n, cluster, ()).args, **api_args(n)} for n in others}
+    elsewhere = [n.name for n in cluster.masters if n.etcd is not None and not n.etcd.here and n.apiserver is not None]
+    own = {*facts.client_urls, *facts.peer_urls}  # the others may have the same URL of a load balancer
+    urls = [
+        u
+        for n in others
+        for u in (*facts_of(n, EtcdFacts).client_urls, *facts_of(n, EtcdFacts).peer_urls)
+        if u not in own
+    ]
+    is_foreign = "etcd.snapshot_foreign" in cluster.allow
+    is_earlier = facts.status is not None and best.revision <= facts.status.revision
+    args = {
+        # Of a cluster with a quorum nothing is stopped before the snapshot is proven, and its members start again if it fails.
+        "has_quorum": is_split or (view.reference(cluster) is not None and codes == {"etcd.restore_asked"}),
+        **plan_hold(node, cluster, ()).args,
+        **api_args(node),
+        **peer_args(node),
+        "source": best.kind,
+        "database": best.path,
+        "archived": best.is_archived,
+        "running": is_split,
+        "salvaged": to_plain(best.salvage) if best.is_salvaged else None,
+        "unprotected": _UNPROTECTED in cluster.allow,
+        "empty": not best.path,
+        "source_revision": best.revision if is_earlier and not is_foreign else 0,
+        "authorities": sorted({key for each in cluster.masters for key in ca_keys(each, "ca")}),
+        "foreign": is_foreign,
+        "moves": moves(cluster),
+        "bump": _bump(best, cluster),
+        "unfenced": not all(each.reachable for each in cluster.control_plane),
+    }
+    args["peers"] = image_donors(node, cluster)
+    # Not refused here, because an earlier phase usually repairs them.
+    args["certificates"] = _unusable(node, others if args["has_quorum"] else [], cluster)
+    title = f"restore the etcd quorum from the {best.kind} on {node.name} alone"
+    if best.is_archived:
+        title = f"restore etcd on {node.name} from {of_when(cluster)}"
+    elif not best.path:
+        title = f"start etcd on {node.name} as a new, empty cluster"
+    elif is_split:
+        title = f"continue with the etcd cluster of {node.name}, and add the other members to it"
+    elif args["has_quorum"]:
+        title = f"restore etcd from the snapshot on {node.name}, and add the other members again"
+    return Planned(title, {**args, "others": held, "other_urls": urls, "restart": elsewhere}, consent)
+
+
+def _unusable(source: Node, must_join: list[Node], cluster: Cluster) -> str:
+    """The certificates with which the restored member would serve no client, or stay alone. Connections outlive certificates.
+
+    must_join: none without a quorum, where a single member is better than none.
+    """
+    peers = [source, *must_join] if must_join else []
+    found = [(source, unusable_certificate(source, cluster, "etcd-server"))]
+    found += [(each, unusable_certificate(each, cluster, "etcd-peer")) for each in peers]
+    return "; ".join(f"on {each.name}, {why}" for each, why in found if why)
+
+
+def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
+    """Because these may have data that no other member has, and what the operator can do."""
+    risk = "because what only its etcd member has stored would be lost"
+    if node := next((each for each in nodes if each.reachable), None):
+        return Refuse(
+            f"it is unknown whether {node.name} has usable etcd data ({'; '.join(view.condition(node, cluster).evidence)}): resolve that"
+            f" first, {risk}. If its data is lost for good, shut it down and allow {gone_consent(node.name)}"
+        )
+    return Refuse(
+        f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data: make it reachable first, {risk}."
+        " Allow it if the machine will not come back",
+        " ".join(gone_consent(each.name) for each in nodes),
+    )
+
+
+def _bump(best: Source, cluster: Cluster) -> int:
+    """Beyond every revision that clients may have seen, also after an earlier restore, even one that was undone."""
+    running = (each.etcd.status.revision for each in cluster.etcd_hosts if each.etcd and each.etcd.status)
+    seen = max(best.newest, *running, *(each.revision for each in (best, *sources(cluster))))
+    was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.etcd_hosts)
+    # Machines that were lost again have no trace of an earlier restore from this backup. Only the time tells the two apart.
+    age = (cluster.now - cluster.backup.index.made).total_seconds() if best.is_archived and cluster.backup else 0
+    return seen - best.revision + _BUMP * (2 if was_rewound else 1) + _BUSY * max(0, int(age))
+
+
+def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
+    """The consent that names this source. Refuses without it, and says what would be lost."""
+    node = best.node
+    consent = CONSENT.replace("HOST", node.name)
+    if not best.path:
+        consent = START_EMPTY
+    elif best.is_archived:
+        consent = restore_consent(cluster)
+    elif best.kind == "snapshot":
+        consent = _OF_SNAPSHOT.replace("HOST", node.name).replace("PATH", "?".join(best.path.split()))
+    further = [each for each in _further_consents(best) if each not in cluster.allow]
+    if consent not in cluster.allow or further:
+        consent = " ".join((consent, *further))
+        if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
+            raise Refuse(
+                f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
+                f" newest",
+                later=True,
+            )
+        known = "; ".join(line for f in findings for line in f.evidence)
+        kind: str = "newer" if best.kind == "database" and view.quorum(cluster).good else best.kind
+        kind = (
+            "has_quorum" if view.reference(cluster) and any(f.code == "etcd.restore_asked" for f in findings) else kind
+        )
+        kind = "archived" if best.is_archived and kind != "has_quorum" else kind
+        if any(f.code == "etcd.members_disagree" for f in findings):
+            raise Refuse(f"{_OFFERS['split'].format(host=node.name)}. What is known: {known}", consent)
+        kind = "salvaged" if best.is_salvaged and best.kind == "database" and kind != "newer" else kind
+        offer = _OFFERS[kind].format(host=node.name, path=best.path, when=best.when)
+        content = _content(best)
+        others = other_backups(cluster.backup)
+        raise Refuse(f"{_rolled_back(cluster)}{offer} ({best.lacks}){others}.{content} What is known: {known}", consent)
+    return consent
+
+
+def _further_consents(best: Source) -> list[str]:
+    """Return the consents for what an operator cannot expect who names a source without having seen a report."""
+    is_unprotected = bool(best.unchecked) or (best.salvage is not None and best.salvage.is_unprotected)
+    return [_OF_DAMAGED] * (best.kind == "snapshot" and best.has_gaps) + [_UNPROTECTED] * is_unprotected
+
+
+def _content(best: Source) -> str:
+    """Return a sentence on what the file has and lacks, or nothing if the file is whole."""
+    if best.unchecked:
+        return (
+            f" The file has no checksum and could not be read ({best.unchecked}). If a part of it is missing,"
+            " Kubernetes deletes the objects and volumes whose owner or claim is lost."
+        )
+    if best.salvage is None or not best.is_salvaged:
+        return ""
+    return f" Of it, {'; '.join((saved(best.salvage), *losses(best.salvage)))}."
+
+
+def _rolled_back(cluster: Cluster) -> str:
+    """What an operator must know first: it is no ordinary loss."""
+    names = [n.name for n in cluster.etcd_hosts if view.condition(n, cluster).is_rolled_back]
+    newest = max(sources(cluster), key=lambda each: each.revision, default=None)
+    if not names or newest is None:
+        return ""
+    return (
+        f"the etcd data of {' and '.join(names)} was rolled back, for example to a snapshot of the virtual machine: no quorum with it can "
+        f"be trusted. The highest revision is {newest.revision}, on {newest.node.name}. "
+    )
+
+
+def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
+    """What the new data is made of. snapshot_only: what the members have is a new, empty cluster."""
+    found = next((each for each in sources(cluster, snapshot_only) if each.node is node), None)
+    named = str(cluster.settings.get("kuberevive_etcd_snapshot") or "")
+    if found is None and named:
+        raise Refuse(
+            f"{named} (kuberevive_etcd_snapshot) is a snapshot of etcd on no control plane node: correct the path"
+        )
+    if found is not None:
+        return found
+    is_empty = snapshot_only and started_empty(cluster) is not None
+    unread = "".join(f"; {path} of {host}: {each.why}" for (host, path), each in cluster.salvages.items() if each.why)
+    why = (
+        "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
+        if snapshot_only
+        else f"no etcd member has data with which it starts, and no snapshot was found{unread}: copy one to a control plane node, and set "
+        "kuberevive_etcd_snapshot to its path"
+    )
+    if snapshot_only and not is_empty:
+        raise Refuse(f"{why}{backup_hint(cluster)}")
+    if START_EMPTY not in cluster.allow:
+        raise Refuse(
+            f"{why}{backup_hint(cluster)}. If nothing is left anywhere, the cluster can begin anew, without any object",
+            START_EMPTY,
+        )
+    return Source(node, "database", "", 0, 0)
+
+
+def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
+    """Peer URLs in the member list that no inspected control plane node has."""
+    known = {url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls}
+    # Without a list: those that it was started with, and that an API server still uses.
+    initial = (Member(url, name, (url,)) for name, url in initial_members(facts.initial_cluster) if url)
+    listed = facts.known_members or tuple(m for m in initial if users_of(hosts_of(m.peer_urls), cluster))
+    gone = {*gone_hosts(listed, cluster), *(each.id for each in view.never_started(cluster))}
+    return [", ".join(m.peer_urls) for m in listed if not known & set(m.peer_urls) and m.id not in gone]
+
+
+register(
+    StepKind(
+        "etcd_quorum_restore",
+        "etcd",
+        12,
+        _plan,
+        with_new_data,
+        answers=(
+            *("etcd.quorum_lost", "etcd.cluster_empty", "etcd.restore_asked"),
+            Case("etcd.members_disagree", when=lambda finding, node, cluster: not agreement(cluster).is_majority),
+        ),
+        undo=Undoing(
+            "never",
+            "etcd has other data since then. The earlier data is in the backup directories: restore-etcd.yml can restore it",
+        ),
+        doc="""Restore a lost etcd quorum from one surviving member.
+
+Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
+itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a
+linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup directory.
+
+Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the other members
+to another control plane node if not.
+
+If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database file or a
+snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the highest revision, or
+from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not offered again. The backup of
+the run comes last, with the consent C(backup.restore=TIME).
+
+Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if the
+peer certificate of any member is.
+
+Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the committed requests
+in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also encrypted ones. Where
+that is not possible, it needs C(etcd.objects_unprotected). The original files are only read.
+
+If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the consent
+C(etcd.start_empty) lets the cluster begin anew.
+
+The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for it.
+
+Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
+
+Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with the name of
+the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other members also needs
+C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
+""",
+    )
+)

@@ -1,0 +1,192 @@
+"""Restores a lost etcd quorum: the data of one member becomes that of a cluster with one member; the others are replaced later."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import replace
+from typing import Any
+
+from ansible.errors import AnsibleError
+
+from ...._diagnose.etcd.etcd_replacement import heard
+from ...._diagnose.etcd.salvage_text import losses, saved
+from ...._inspect.etcd import etcd_gateway as gateway
+from ...._salvage.salvage import blank, examine
+from ...._salvage.stream import Hopeless
+from ...._transport.waiting import wait
+from ....model import Step
+from ...runtime.image_copy_apply import copy_held
+from ...step_report import Part
+from ...transfer.archived import stage, unpacked, workplace
+from ...work import StepRefused, Work
+from ..etcd_args import MEMBER_SCRIPTS
+from ..etcd_client import EtcdClient, PartFailed, did, snapshot_into
+from .etcd_history import later_changes
+from .etcd_keep import keep
+from .etcd_source import stored_members
+from .salvage import files_on, sender
+from .salvage_keys import keys_of
+
+__all__ = ["RESTART_CLIENTS", "apply"]
+
+_RESTORE = (
+    "unit_hold.sh image_pin.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_tools.sh etcd_restore.sh"
+)
+RESTART_CLIENTS = (
+    "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
+    "Ready: kubectl -n kube-system rollout restart daemonset/kube-proxy deployment/coredns (then the network plugin)"
+)
+_LIMIT = 1800  # seconds: the data is copied
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
+    if why := step.args.get("certificates"):
+        raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
+    make = next((each for name, each in _MAKERS.items() if step.args.get(name)), None)
+    if make is None:
+        yield from _restore(work, step, step.args)
+        return
+    with workplace(work, "", "restore") as place:
+        file, told = make(work, step, place)
+        yield did(False, *told)
+        yield from _restore(
+            work, replace(step, args={**step.args, **file}), step.args if "origin" in file else {**step.args, **file}
+        )
+
+
+# The arguments that name a file which was made in the workplace, and lines for the operator.
+_Made = tuple[dict[str, Any], list[str]]
+
+
+def _of_backup(work: Work, step: Step, place: str) -> _Made:
+    path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
+    with unpacked(work) as unpacker:
+        stage(work, unpacker, unpacker.index.snapshot, path)
+    return {"database": path}, []
+
+
+def _of_running(work: Work, step: Step, place: str) -> _Made:
+    """Not a copy of its data: its member list may have any name and address."""
+    return {"database": snapshot_into(work, step.args, place), "source": "snapshot", "foreign": True}, []
+
+
+def _salvaged(work: Work, step: Step, place: str) -> _Made:
+    """The files are only read. Refuses if less is left of them than the operator has agreed to."""
+    origin, path = step.args["database"], f"{place}/salvaged.db"
+    try:
+        remains = examine(files_on(work, step.host, origin), keys_of(work))
+        found = remains.summary()
+        if found.gaps > step.args["salvaged"]["gaps"]:
+            raise Hopeless("more of it is destroyed than when it was inspected")
+        if found.is_unprotected and not step.args.get("unprotected"):
+            why = "; ".join(found.key_problems) or "a key or a Node object is missing now"
+            raise Hopeless(f"not all of its objects can be kept from deletion ({why})")
+        remains.write(found.revision + step.args["bump"], sender(work, path))
+    except Hopeless as error:
+        raise StepRefused("changed", f"{origin} could not be salvaged, because {error}: run again") from None
+    return {"database": path, "origin": origin}, [f"of {origin}, {saved(found)}", *losses(found)]
+
+
+def _of_nothing(work: Work, step: Step, place: str) -> _Made:
+    path = f"{place}/empty.db"
+    blank(step.args["bump"], sender(work, path))
+    return {"database": path, "origin": path}, []
+
+
+_MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged, "empty": _of_nothing}
+
+
+def _restore(work: Work, step: Step, searched: dict[str, Any]) -> Iterator[Part]:
+    """searched: the arguments with the file that still has the list of members."""
+    yield from copy_held(work, step)
+    etcd = EtcdClient(work, step.args)
+    own = [str(step.args["peer_endpoint"])]
+    revision = "0"
+    if step.args["source"] == "member":
+        seconds = _election(step)
+        if not wait(seconds, lambda: "" if etcd.reads(own, 5 if seconds else 2)[0].ok else "no quorum"):
+            yield did(False, f"the etcd member on {etcd.peer} reaches a quorum")
+            return
+        # One that was restarted without a quorum answers nothing; the plan has compared the databases.
+        status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
+        revision = str(status.revision) if status else "0"
+    others = {
+        *step.args["other_urls"],
+        *(() if step.args.get("empty") else stored_members(work, searched)),
+    }  # before anything is stopped or replaced
+    # Without a quorum, the whole trial can wait until all others are held: after a failure the data is as it was.
+    rehearsal = {**step.args, "rehearsal": "whole" if step.args["has_quorum"] else "tools"}
+    yield work.outcome(work.pipe(_RESTORE, rehearsal, _LIMIT), f"try {step.args['database']}")
+    if step.args["has_quorum"] and not step.args.get("running"):
+        yield later_changes(etcd, step.args["source_revision"])
+    with _released(work, step) as held:
+        # Of a member with its data the next run knows by this what it was stopped for, whatever becomes of this one.
+        note = f"restoring {work.store.run_id} etcd is to be restored from the data on {etcd.peer}"
+        for host, args in step.args["others"].items():
+            if not args["why"]:
+                held.append(host)
+            hold = {**args, "why": args["why"] or note}
+            yield work.outcome(work.pipe(MEMBER_SCRIPTS, hold, at=host), f"keep etcd on {host} from starting")
+        if running := etcd.answering(sorted(others)) or _heard_elsewhere(work, step, sorted(others)):
+            raise StepRefused("alive", f"another etcd member still answers at {', '.join(running)}")
+        for host, args in step.args["others"].items():
+            peers = [name for name in (*step.args["others"], step.host) if name != host]
+            yield from keep(work, host, args["data_dir"], peers)
+        stopped, held[:] = list(held), []
+        answer = work.pipe(_RESTORE, {**step.args, "revision": revision, "host": step.host}, _LIMIT)
+        if answer.values.get("kept") and not answer.late:
+            held[:] = stopped
+        yield work.outcome(answer, step.title)
+    # At once: without this note, the next run would take the data of the others for that of the cluster.
+    gone = {"do": "removed", "why": f"removed the quorum of etcd was restored from the member on {etcd.peer}"}
+    for host, args in step.args["others"].items():
+        yield work.outcome(
+            work.pipe(MEMBER_SCRIPTS, {**args, **gone}, at=host), f"note that the cluster continues without {host}"
+        )
+    yield from _prove(etcd, step, is_bumped=bool(answer.values.get("bumped")))
+
+
+def _election(step: Step) -> int:
+    """Seconds in which the member may still elect a leader: none if all others have lost their data."""
+    others = step.args["others"].values()
+    return 0 if others and all(args["why"] for args in others) else 15
+
+
+def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
+    own = [str(step.args["peer_endpoint"])]
+    if why := wait(180, lambda: etcd.why_unread(own), etcd.progress()):
+        raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
+    if why := wait(30, etcd.writes):
+        raise PartFailed(f"etcd on {etcd.peer} answers, but a value could not be written and read: {why}")
+    yield did(False, f"a value was written to etcd on {etcd.peer} and read again")
+    if hosts := ", ".join(step.args["restart"]):
+        yield did(False, f"restart kube-apiserver on {hosts}, which may wait for changes that are lost")
+    if not is_bumped:  # kubelets are restarted later in the run (kubelet_relist)
+        yield did(False, RESTART_CLIENTS)
+
+
+def _heard_elsewhere(work: Work, step: Step, urls: list[str]) -> list[str]:
+    """The URLs at which another control plane node hears a process: a firewall may hide it from the first."""
+    for host, args in step.args["others"].items():
+        peer = {"peer": host, **{f"peer_{name}": args[name] for name in ("ca", "cert", "key")}}
+        with suppress(AnsibleError, StepRefused):  # this one cannot ask, for example without curl
+            answers = EtcdClient(work, peer).ask(urls, "/health", limit=4)
+            if found := [url for url, answer in zip(urls, answers, strict=True) if heard(answer)]:
+                return found
+    return []
+
+
+@contextmanager
+def _released(work: Work, step: Step) -> Iterator[list[str]]:
+    """Lets the hosts in the list that this yields start etcd again, if the cluster had a quorum: none where the data may have been
+    replaced. (A failed part ends the step at its yield.)
+    """
+    held: list[str] = []
+    try:
+        yield held
+    finally:
+        for host in held if step.args["has_quorum"] else ():
+            with suppress(AnsibleError):  # the next run releases it
+                work.pipe(MEMBER_SCRIPTS, {**step.args["others"][host], "do": "release"}, at=host)

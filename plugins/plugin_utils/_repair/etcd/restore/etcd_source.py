@@ -1,0 +1,54 @@
+"""Whose the file is from which etcd is restored. It is asked before anything is stopped."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ...._diagnose.network.lost_addresses import moved_url
+from ...._inspect.pki.certificates import load_pems, public_sha256
+from ...._inspect.text.flags import initial_members
+from ...._transport.answer import Answer
+from ...work import StepRefused, Work
+
+__all__ = ["scanned", "stored_members"]
+
+_FOREIGN = "etcd.snapshot_foreign"  # a consent
+
+
+def scanned(database: str, answer: Answer) -> dict[str, str]:
+    """What a script behind etcd_scan.sh has found there. Refuses unless it has seen all of the file: a part proves no absence."""
+    if answer.late or not answer.done:
+        raise StepRefused("unread", f"the search of {database} was not finished: {answer.late or answer.why}")
+    return answer.values
+
+
+def stored_members(work: Work, args: dict[str, Any]) -> list[str]:
+    """Peer URLs of others in the file, also of members that were removed: the inventory may lack control plane nodes.
+
+    Refuses the snapshot of another cluster, and a file that could not be searched.
+    """
+    answer = work.pipe("etcd_scan.sh etcd_names.sh", {"db": args["database"], "nodes": False})
+    found = scanned(args["database"], answer).get("members", "")
+    urls = [moved_url(url, args.get("moves", {})) for __, url in initial_members(found.split()) if url]
+    if args["source"] == "snapshot" and (why := _foreign(work, args, urls)):
+        if args["foreign"]:
+            return []  # the members of that cluster may keep running
+        raise StepRefused(
+            "other_cluster",
+            f"{args['database']} is from another cluster, {why}: name another snapshot, or allow {_FOREIGN}",
+            _FOREIGN,
+        )
+    return [url for url in urls if url not in args["peer_urls"]]
+
+
+def _foreign(work: Work, args: dict[str, Any], urls: list[str]) -> str:
+    """By its CA, and by its members. Not by the cluster ID: a snapshot has none, and etcd derives it from the members' addresses."""
+    if not args.get("archived"):  # the CA of a backup was compared when it was opened
+        answer = work.pipe("etcd_scan.sh etcd_authority.sh", {"db": args["database"]})
+        words = scanned(args["database"], answer).get("authorities", "").split()
+        certs = load_pems("".join(f"-----BEGIN CERTIFICATE-----\n{w}\n-----END CERTIFICATE-----\n" for w in words))
+        if certs and args["authorities"] and not {*map(public_sha256, certs)} & {*args["authorities"]}:
+            return f"whose CA was created on {certs[0].not_valid_before_utc:%Y-%m-%d}"
+    if urls and not {*args["peer_urls"], *args["other_urls"]} & {*urls}:
+        return f"with members at {', '.join(urls[:5])}"
+    return ""

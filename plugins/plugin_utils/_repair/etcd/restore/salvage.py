@@ -1,0 +1,74 @@
+"""Reads the files of etcd on a node as a stream, and sends a fresh database back. Their content is only in the memory of this process."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterator
+from functools import cache, partial
+
+from ansible.errors import AnsibleError
+
+from ...._diagnose.etcd.etcd_sources import to_examine
+from ...._inspect.etcd.salvage import Salvage
+from ...._salvage.salvage import examine
+from ...._salvage.stream import Files, Hopeless, Stream
+from ....model import Cluster, Finding
+from ...transfer.node_files import after_mark, completed
+from ...work import Work
+from .salvage_keys import keys_of
+
+__all__ = ["examine_sources", "files_on", "sender"]
+
+_SCRIPT = "etcd_give.sh"
+_BLOCK = 4096  # bytes
+
+
+def examine_sources(work: Work, cluster: Cluster, findings: Collection[Finding]) -> bool:
+    """Each file once for a run, if the cluster may have to continue with it. Returns whether there is anything new to judge."""
+    found, keys = dict(cluster.salvages), cache(partial(keys_of, work))
+    for host, path in to_examine(cluster, findings):
+        if (host, path) in found and not found[host, path].unexamined:
+            continue
+        try:
+            if work.streams(host):
+                found[host, path] = examine(files_on(work, host, path), keys()).summary()
+            else:
+                found[host, path] = Salvage(unexamined="the connection is neither ssh nor paramiko")
+        except Hopeless as error:
+            found[host, path] = Salvage(why=str(error))
+        except AnsibleError as error:  # the next evaluation tries again
+            found.setdefault((host, path), Salvage(unexamined=str(error) or "the transfer failed"))
+    if found != cluster.salvages:
+        work.store.put_note("salvages", found)
+    return found != cluster.salvages
+
+
+def files_on(work: Work, host: str, database: str) -> Files:
+    """That file, and the log beside it if it is a member's. Raises AnsibleError."""
+    answer = work.pipe(_SCRIPT, {"do": "list", "database": database}, 60, at=host)
+    completed(work, answer)
+    rows = [answer.values[f"file_{number}"] for number in range(len(answer.values))]
+    size, *logs = (int(row.partition(" ")[0]) * _BLOCK for row in rows)
+
+    def counted(output: Iterator[bytes]) -> Iterator[bytes]:
+        done = 0
+        for chunk in after_mark(output, f"{host}: {database}"):
+            done += len(chunk)
+            work.progress(host, f"reading of {database}", done, size + sum(logs))
+            yield chunk
+
+    def take(use: Callable[[Stream], None], output: Iterator[bytes]) -> None:
+        use(Stream(counted(output)))
+        for __ in output:  # or the rest would be kept as the answer of the script
+            pass
+
+    return Files(size, logs, lambda use: work.pull(_SCRIPT, {"do": "give", "files": rows}, host, partial(take, use)))
+
+
+def sender(work: Work, path: str) -> Callable[[int, Iterator[bytes]], None]:
+    """What writes a fresh database to that path of the step's host."""
+
+    def send(size: int, chunks: Iterator[bytes]) -> None:
+        args = {"do": "take", "path": path, "number": 0, "staged": path, "size": size, "upto": size}
+        completed(work, work.pipe("file_copy.sh", args, 120, feed=chunks))
+
+    return send

@@ -1,0 +1,341 @@
+"""Repairs of layer host: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.etcd import etcd_membership
+from ..._diagnose.host.file_systems import disk_with
+from ..._diagnose.host.units import failed_time_units, plane_units, startable
+from ..._diagnose.network.connections import stopped_balancers
+from ..._diagnose.node_gates import is_critical, is_low, lacks_inodes
+from ..._diagnose.pods.pod_needs import RESOLVER_UNIT, resolver_stopped
+from ..._diagnose.runtime.runtime import is_masked, is_off, is_restorable
+from ..._diagnose.sizes import human
+from ..._inspect.host.host import Disk, HostFacts, Unit
+from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..etcd.etcd_start import unheld, unheld_of_kubelet
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__ = ["DISK_SPACE", "SERVICE_START", "SWAP_OFF", "runtime_runs"]
+
+# Enough that the kubelet neither evicts pods (10 %) nor collects images (15 %).
+_TARGET_SHARE = 0.15
+_TARGET_BYTES = 2 * 1024**3
+_ETCD_LOG = 512 * 1024**2  # bytes, as in etcd_member.sh
+_BACKUPS = "/var/lib/kuberevive"
+_INODES_SHARE = 0.10
+_STOPPED = ("inactive", "failed")
+
+
+def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    host = facts_of(node, HostFacts)
+    wants, left, says = [], [], []
+    estimates = {}  # mount -> bytes and inodes that may be freed
+    for disk in host.disks:
+        lacks = (is_critical(disk) or is_low(disk), lacks_inodes(disk))
+        if disk.read_only or not any(lacks):
+            continue
+        found = [f for f in host.freeable if f.mount == disk.mount]
+        counted = [f for f in found if f.rung != "unfinished"]
+        size, files = sum(f.size for f in counted), sum(f.files for f in counted)
+        if not found:
+            big = [f"{human(e.size)} in {e.path}" for e in host.large_files if e.path.startswith(disk.mount)][:5]
+            big = big or [
+                f"{c.files} files in {c.path}" for c in host.crowded_directories if c.path.startswith(disk.mount)
+            ]
+            where = ", ".join(big) or "no large files were found within the time limit of the probe"
+            left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
+            continue
+        target = max(_target(disk), int(disk.size * _TARGET_SHARE) + _for_etcd(node, cluster, disk))
+        missing = max(target - disk.free, 0) if lacks[0] else size
+        estimates[disk.mount] = [min(size, missing), files]
+        about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
+        says.append(f"{about if counted else 'as much as possible'} on {disk.mount}")
+        wants.append(f"{target if lacks[0] else 0} {_inode_target(disk) if lacks[1] else 0} {disk.mount}")
+    if not wants:
+        raise Refuse("; ".join(left) or "no disk is low on space any more")
+    args = {"wants": wants, "estimates": estimates, "audit": host.audit_log}
+    if node.etcd is not None and node.etcd.unit and etcd_membership.may_start_empty(cluster, node.name):
+        args["stop"] = node.etcd.unit  # only the full disk keeps systemd from starting it without its data
+    return Planned(f"free {', '.join(says)}", args)
+
+
+def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A disk that is low, but not full, is only repaired if it has files that are safe to remove."""
+    host = facts_of(node, HostFacts)
+    mounts = {f.mount for f in host.freeable}
+    return any(not d.read_only and (is_critical(d) or (is_low(d) and d.mount in mounts)) for d in host.disks)
+
+
+def _target(disk: Disk) -> int:
+    return int(min(max(disk.size * _TARGET_SHARE, _TARGET_BYTES), disk.size * 0.5))
+
+
+def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
+    """Bytes that the replacement of a lost etcd member needs there: its database and log; on a peer a snapshot, and twice that to spare."""
+    masters = cluster.etcd_hosts if cluster.is_etcd_host(node) else ()
+    lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
+    if not lost or node.etcd is None:
+        return 0
+    size = max(m.etcd.db_size for m in masters if m.etcd is not None)
+    if node.name in lost:
+        return size + _ETCD_LOG if disk == disk_with(node, node.etcd.data_dir) else 0
+    return 3 * size if disk == disk_with(node, _BACKUPS) else 0
+
+
+def _inode_target(disk: Disk) -> int:
+    return int(disk.inodes * _INODES_SHARE)
+
+
+def _effect_disk(node: Node, args: Mapping[str, Any]) -> Node:
+    host = facts_of(node, HostFacts)
+    gains = args["estimates"]
+    disks = tuple(_freed(disk, *gains.get(disk.mount, (0, 0))) for disk in host.disks)
+    # If a disk is still low afterwards, nothing removable is left on it, except what the probe had no time to count.
+    freeable = tuple(f for f in host.freeable if f.mount not in gains or f.rung == "unfinished")
+    return replace(node, host=replace(host, disks=disks, freeable=freeable))
+
+
+def _freed(disk: Disk, size: int, files: int) -> Disk:
+    return replace(disk, free=disk.free + size, inodes_free=min(disk.inodes, disk.inodes_free + files))
+
+
+# reclaimable.sh is also part of the probe. Searching a full disk takes long.
+DISK_SPACE = register(
+    StepKind(
+        "disk_space",
+        "host",
+        10,
+        _plan_disk,
+        _effect_disk,
+        answers=("host.inodes_exhausted", Case("host.disk_full", when=_can_free)),
+        scripts="reclaimable.sh disk_space.sh",
+        urgent="always",
+        touches=LAYERS,
+        limit=1200,
+        undo=Undoing("never", "the files that it removed have no backup"),
+        doc="""Free space on a full disk.
+
+Removes files that are safe to remove, in a fixed order, until the target is reached - rotated logs, archived journal
+files, package caches, core dumps, oversized container and system logs, exited containers. If an etcd member is lost,
+the target includes the room that its replacement needs.
+
+The result lists every file with its size. Only files are removed, selected by pattern and age, never directories.
+
+Never touches images, volumes, data of pods, the storage of the container runtime or etcd data. If that is not enough,
+the largest remaining files are listed.
+""",
+    )
+)
+
+
+def _plan_swap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    host = facts_of(node, HostFacts)
+    names = list(host.swaps)
+    lasting = host.fstab_swaps or host.swap_units
+    title = f"disable swap ({', '.join(names)})" if names else "keep swap disabled after a reboot"
+    if names and lasting:
+        title += ", also after a reboot"
+    return Planned(title, {"names": names, "units": list(host.swap_units)})
+
+
+def _effect_swap(node: Node, args: Mapping[str, Any]) -> Node:
+    host = facts_of(node, HostFacts)
+    return replace(node, host=replace(host, swaps=(), active_swaps=(), fstab_swaps=(), swap_units=()))
+
+
+# Swapped pages must be read back first.
+SWAP_OFF = register(
+    StepKind(
+        "swap_off",
+        "host",
+        20,
+        _plan_swap,
+        _effect_swap,
+        answers=("host.swap_on",),
+        scripts="swap_off.sh",
+        touches=LAYERS,
+        limit=1800,
+        undo=Undoing("if_named", "the kubelet would not start again"),
+        doc="""Disable swap, also after a reboot.
+
+Disables the swap areas of this node, comments out their lines in C(/etc/fstab) and masks the C(.swap) units that
+would enable them again.
+
+Refused if the available memory is not enough for the swapped pages.
+
+Only planned if the kubelet does not start with swap (C(failSwapOn), its default), never if it is healthy with it.
+""",
+    )
+)
+
+
+def _plan_forwarding(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    return Planned("turn on IPv4 forwarding, also after a reboot", {"key": "net.ipv4.ip_forward", "module": ""})
+
+
+register(
+    StepKind(
+        "ip_forward",
+        "host",
+        25,
+        _plan_forwarding,
+        answers=("host.ip_forward_off",),
+        scripts="kernel_setting.sh",
+        touches=("host",),
+        limit=60,
+        undo=Undoing("if_named", "pods of this node could not connect to anything"),
+        doc="""Turn on IPv4 forwarding, also after a reboot.
+
+Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files there.
+Files that set it to 0 are listed and not changed.
+""",
+    )
+)
+
+
+def _plan_bridge(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    args = {"key": "net.bridge.bridge-nf-call-iptables", "module": "br_netfilter"}
+    return Planned("pass the traffic between pods to iptables, also after a reboot", args)
+
+
+register(
+    StepKind(
+        "bridge_netfilter",
+        "host",
+        26,
+        _plan_bridge,
+        answers=("host.bridge_unfiltered",),
+        scripts="kernel_setting.sh",
+        touches=("host",),
+        limit=60,
+        undo=Undoing("if_named", "pods of this node could not connect to anything"),
+        doc="""Pass the traffic of a bridge between pods to iptables.
+
+Loads the kernel module C(br_netfilter) and sets C(net.bridge.bridge-nf-call-iptables) to 1, now and after a reboot
+(C(/etc/modules-load.d/kuberevive.conf), C(/etc/sysctl.d/zz-kuberevive.conf)).
+""",
+    )
+)
+
+
+def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    host = facts_of(node, HostFacts)
+    attempt = [u.name for u in failed_time_units(host) if not u.masked]
+    attempt += [u.name for u in stopped_balancers(node, cluster)]
+    start = [RESOLVER_UNIT] if resolver_stopped(node) else []
+    enable: list[str] = []
+    runtime = host.unit(host.runtime_unit) if host.runtime_unit else None
+    if runtime is not None and runtime.enabled == "disabled":
+        # With a broken configuration it would not start: that is repaired in the phase of the runtime.
+        broken = node.runtime is not None and bool(node.runtime.config_problem)
+        (enable if broken else start).append(runtime.name)
+    kubelet = host.unit("kubelet")
+    limit = kubelet is not None and kubelet.given_up
+    if kubelet is not None and kubelet.load != "masked" and (kubelet.enabled == "disabled" or limit):
+        enable.append("kubelet")
+    begin = _to_begin(node, cluster)
+    done = [f"enable and start {name}" for name in (*start, *begin)]
+    done += [f"start {name}" for name in attempt]
+    done += [f"enable {name}" for name in enable if name != "kubelet" or not limit]
+    done += ["reset the start limit of the kubelet"] if limit and "kubelet" in enable else []
+    if not done:
+        raise Refuse("all services are enabled, or are started after etcd was repaired")
+    waits = unheld(node, cluster) if {host.runtime_unit, RESOLVER_UNIT} & set(start) else ""
+    args = {"start": start, "enable": enable, "begin": begin, "attempt": attempt, "unheld": waits}
+    return Planned(", ".join(done), {**args, "lost": unheld_of_kubelet(node, cluster)})
+
+
+def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return startable(node)
+
+
+def _runtime_disabled(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """This step also starts the unit that it enables. If the configuration can be restored, runtime_config starts it."""
+    return is_off(node) and not is_masked(node) and not is_restorable(node, cluster)
+
+
+def _resolver_stopped(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return resolver_stopped(node)
+
+
+def _to_begin(node: Node, cluster: Cluster) -> list[str]:
+    """Units of the control plane to be started. None if etcd would start without its data: it is replaced in its own phase.
+
+    Not etcd if the lost member of another master may start by itself, because this member would fill it.
+    """
+    wanted = [
+        u.name for u in plane_units(node) if u.load != "masked" and (u.enabled == "disabled" or u.active in _STOPPED)
+    ]
+    if etcd_membership.condition(node, cluster).state in etcd_membership.LOST:
+        return []
+    if any(etcd_membership.may_start_empty(cluster, n.name) for n in cluster.etcd_hosts):
+        return [name for name in wanted if node.etcd is None or name != node.etcd.unit]
+    return wanted
+
+
+def _effect_services(node: Node, args: Mapping[str, Any]) -> Node:
+    host = facts_of(node, HostFacts)
+    start, enable = (
+        {*args.get("start", ()), *args.get("begin", ()), *args.get("attempt", ())},
+        set(args.get("enable", ())) - ({"kubelet"} if args.get("lost") else set()),
+    )
+    units = [_serviced(u, u.name in start) if u.name in start | enable else u for u in host.units]
+    node = replace(node, host=replace(host, units=tuple(units)))
+    if RESOLVER_UNIT in start and node.kubelet is not None:
+        needs = replace(node.kubelet.needs, resolver_state="ok", errors=())
+        node = replace(node, kubelet=replace(node.kubelet, needs=needs))
+    return runtime_runs(node) if host.runtime_unit in start else node
+
+
+def _serviced(unit: Unit, started: bool) -> Unit:
+    active = "active" if started else "inactive" if unit.active == "failed" else unit.active
+    return replace(unit, enabled="enabled", result="success", active=active)
+
+
+def runtime_runs(node: Node) -> Node:
+    """The node with a running container runtime."""
+    if node.host is not None:
+        units = tuple(
+            replace(u, active="active", result="success") if u.name == node.host.runtime_unit else u
+            for u in node.host.units
+        )
+        node = replace(node, host=replace(node.host, units=units))
+    if node.runtime is not None:
+        node = replace(node, runtime=replace(node.runtime, active="active", socket_there=True, answers=True))
+    return node
+
+
+SERVICE_START = register(
+    StepKind(
+        "service_start",
+        "host",
+        30,
+        _plan_services,
+        _effect_services,
+        answers=(
+            Case("host.service_disabled", when=_may_start),
+            Case("runtime.down", when=_runtime_disabled),
+            "host.balancer_stopped",
+            Case("kubelet.resolver_missing", when=_resolver_stopped),
+        ),
+        scripts="service_start.sh",
+        undo=Undoing("if_named", "its services would not start after the next boot"),
+        doc="""Enable and start disabled services.
+
+Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its
+address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this order.
+
+The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled while
+a reboot would let it start an etcd member that has lost its data.
+
+Control plane components that are systemd units are enabled and started without waiting for them, except if etcd would
+start without its data.
+
+Masked units are not changed.
+""",
+    )
+)

@@ -1,0 +1,99 @@
+"""Repair unit_restore: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.node_gates import briefly
+from ..._diagnose.nodes.backups import of_when, or_backup, saved_file
+from ..._diagnose.nodes.node_values import swaps_of
+from ..._diagnose.pods.pod_needs import damaged_units, donors, is_local_unit
+from ..._inspect.etcd.etcd import EtcdFacts
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..etcd.etcd_start import unheld
+from ..pods.pod_needs_plan import COPY_SECRET, with_needs
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__: list[str] = []
+
+
+_OF_ETCD = "etcd.unit_damaged"
+
+
+def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if any(finding.code == _OF_ETCD for finding in findings):
+        etcd = facts_of(node, EtcdFacts)
+        args = {
+            "paths": list(etcd.empty_files),
+            "peers": [],
+            "cut": [],
+            "useless": False,
+            "swaps": {},
+            "held": [etcd.unit],
+        }
+        return Planned(f"restore {briefly(etcd.empty_files)} from {of_when(cluster)}", args)
+    files = damaged_units(node, cluster)
+    paths, local = [file.path for file in files], [file.path for file in files if is_local_unit(file.path)]
+    if local and COPY_SECRET not in cluster.allow:
+        raise Refuse(
+            f"{briefly(local)} of another node may have a password, or settings for that node only", COPY_SECRET
+        )
+    own = [path for path in paths if path.startswith("/etc/")]  # KubeKey has the name of the node in kubeadm's drop-in
+    peers = donors(node, (n for n in cluster.nodes if not local or n.is_master == node.is_master))
+    args = {
+        "paths": paths,
+        "local": own,
+        "swaps": {name: swaps_of(cluster.node(name), node) for name in peers if own},
+        "cut": [file.path for file in files if file.state == "torn"],
+        "peers": peers,
+        "useless": facts_of(node, KubeletFacts).standalone == "now",
+    }
+    # systemd restarts a service that keeps failing, and a kubelet then starts etcd.
+    return Planned(
+        f"copy {briefly(paths)} from the other nodes{or_backup(cluster)}", {**args, "unheld": unheld(node, cluster)}
+    )
+
+
+def _is_saved(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """The files of other members have their own names and certificates."""
+    return all(saved_file(node, cluster, path) for path in facts_of(node, EtcdFacts).empty_files)
+
+
+def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
+    """A damaged unit also names the wrong files for the kubelet, so what it needs then is not predicted."""
+    if args.get("held"):
+        return replace(node, etcd=None, sections={**node.sections, "etcd": "its settings would be restored"})
+    names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
+    if node.host is not None:
+        units = (replace(u, load="loaded", enabled="enabled") if u.name in names else u for u in node.host.units)
+        node = replace(node, host=replace(node.host, units=tuple(units)))
+    if any("/kubelet.service" in path for path in args["paths"]):
+        return replace(node, kubelet=None, sections={**node.sections, "kubelet": "its unit would be restored"})
+    return with_needs(node, unit_files=())
+
+
+register(
+    StepKind(
+        "unit_restore",
+        "host",
+        15,
+        _plan_units,
+        _effect_units,
+        answers=("host.unit_damaged", Case(_OF_ETCD, when=_is_saved)),
+        leads_to=("runtime", "kubelet", "etcd"),
+        undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
+        doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
+
+Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the name and
+addresses of this node, and needs the consent C(kubelet.copy_secret_file).
+
+What no other node has comes from the backup of the run, and so do the settings of etcd, which is
+held until its data was judged.
+A kubelet that was started without its flags is stopped;
+M(kuberevive.cluster.kubelet_start) starts it again.
+""",
+    )
+)

@@ -1,0 +1,147 @@
+"""Repair kubelet_credential: when a kubelet can get a new client certificate, and what that would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from datetime import timedelta
+from typing import Any
+
+from ...._diagnose.file_owners import leaked, named_below
+from ...._diagnose.node_gates import clock_problem
+from ...._diagnose.nodes.node_names import name_to_sign
+from ...._diagnose.pki.certificates import future
+from ...._diagnose.pki.identity import dispute
+from ...._inspect.kubelet.kubelet import KubeletFacts
+from ...._inspect.pki.certificates import Cert
+from ....model import Cluster, Finding, Node, facts_of
+from ...registry import Planned, Refuse
+
+__all__ = ["effect_credential", "plan_credential"]
+
+_HOUR = 3600  # seconds
+_DAYS = 365
+
+
+def plan_credential(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Use an older certificate that is still valid, else let a master sign a new one."""
+    kubelet = facts_of(node, KubeletFacts)
+    name, why = name_to_sign(node, cluster)
+    if why:
+        raise Refuse(why)
+    args: dict[str, Any] = {
+        "node_name": name,
+        "cert_dir": kubelet.cert_dir,
+        "kubeconfig": kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf,
+        "ca_file": kubelet.ca.path if kubelet.ca else "",
+        "relink": "",
+        "admin_paths": [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")],
+        "named": list(named_below(node, kubelet.cert_dir)),
+        "signer": node.name,
+        # Only a kubelet that rotates it needs its certificate in a file of its own.
+        "embed": kubelet.kubeconfig_cert == "embedded" and not kubelet.rotates and not leaked(node),
+    }
+    if not kubelet.ca_public:
+        where = kubelet.ca.path if kubelet.ca else "the certificate of the cluster CA"
+        raise Refuse(f"{where} cannot be read on {node.name}, so a new certificate could not be verified")
+    spare = _spare(kubelet, name, cluster)
+    if spare:
+        return Planned(
+            f"use the older client certificate {spare.path}, which is still valid", {**args, "relink": spare.path}
+        )
+    master, authority = _signer(node, cluster)
+    whose = "the kubelet" if name == node.name else f"the kubelet of {name}"
+    where = "the same node" if master.name == node.name else master.name
+    title = f"issue a new client certificate for {whose}, signed by the cluster CA on {where}"
+    signing = {"signer": master.name, "signer_ca": authority.path, "signer_key": authority.key_path}
+    days = _days(authority, kubelet, cluster)
+    return Planned(title, {**args, **signing, "days": days, "outlasts": _outlasts(kubelet, findings, days, cluster)})
+
+
+def _outlasts(kubelet: KubeletFacts, findings: tuple[Finding, ...], days: int, cluster: Cluster) -> int:
+    """Seconds for which the certificate on the node must be valid to stay: longer than one that expires soon, if a new one would be."""
+    ends = kubelet.client.not_after if kubelet.client else None
+    if ends is None or not any(f.code == "kubelet.client_cert_near_expiry" for f in findings):
+        return _HOUR
+    return max(_HOUR, min(int((ends - cluster.now).total_seconds()) + _HOUR, (days - 1) * 24 * _HOUR))
+
+
+def _spare(kubelet: KubeletFacts, name: str, cluster: Cluster) -> Cert | None:
+    soon = cluster.now + timedelta(hours=1)
+    now_used = kubelet.client  # it may expire soon; the other one must be valid longer
+    if now_used and now_used.state == "ok" and now_used.not_after and not now_used.expired(cluster.now):
+        soon = max(soon, now_used.not_after + timedelta(days=1))
+    good = [
+        cert
+        for cert in kubelet.spare_clients
+        if cert.state == "ok"
+        and cert.key_state == "ok"
+        and cert.signed_by
+        and cert.common_name == f"system:node:{name}"
+        and cert.organizations == ("system:nodes",)
+        and not cert.expired(soon)
+        and not future(cert, cluster.now)
+    ]
+    return max(good, key=lambda c: str(c.not_after), default=None)
+
+
+def _signer(node: Node, cluster: Cluster) -> tuple[Node, Cert]:
+    reasons: list[str] = []
+    own_first = sorted(cluster.masters, key=lambda m: m.name != node.name)
+    for master in own_first:
+        try:
+            authority = _authority(master, node, cluster)
+        except Refuse as no:
+            reasons.append(f"{master.name}: {no.reason}")
+            continue
+        if not (why := clock_problem(master, cluster)):
+            return master, authority
+        reasons.append(why)
+    why = "; ".join(reasons) or "the inventory has none"
+    raise Refuse(f"no control plane node can sign a certificate for this node: {why}")
+
+
+def _authority(master: Node, node: Node, cluster: Cluster) -> Cert:
+    """The CA on that master. Refuses if it cannot sign for this node."""
+    if not master.reachable:
+        raise Refuse("unreachable")
+    ca = master.pki.cert("ca") if master.pki else None
+    if ca is None or ca.state != "ok":
+        raise Refuse("its CA certificate cannot be read")
+    if ca.key_state != "ok":
+        raise Refuse(f"its CA key is {ca.key_state}")
+    if ca.expired(cluster.now + timedelta(days=1)):
+        raise Refuse(f"its CA certificate expires on {ca.not_after:%Y-%m-%d}")
+    if ca.public_sha256 not in facts_of(node, KubeletFacts).ca_public:
+        raise Refuse("this node does not trust its CA")
+    if (proof := dispute(cluster, "ca")) is not None and proof.key != ca.public_sha256:
+        raise Refuse("its CA may not be that of the cluster")
+    return ca
+
+
+def _days(authority: Cert, kubelet: KubeletFacts, cluster: Cluster) -> int:
+    """If nothing rotates it, not fewer than the old one had."""
+    old = None if kubelet.rotates else kubelet.client
+    days = max(_DAYS, (old.not_after - old.not_before).days if old and old.not_after and old.not_before else 0)
+    return days if authority.not_after is None else max(1, min(days, (authority.not_after - cluster.now).days))
+
+
+def effect_credential(node: Node, args: Mapping[str, Any]) -> Node:
+    """The kubelet has its own valid client certificate."""
+    kubelet = facts_of(node, KubeletFacts)
+    fresh = Cert(
+        name=kubelet.current_pem,
+        path=kubelet.current_pem,
+        kind="pair",
+        state="ok",
+        key_path=kubelet.current_pem,
+        key_state="ok",
+        common_name=f"system:node:{args.get('node_name', kubelet.node_name)}",
+        organizations=("system:nodes",),
+        signed_by="ca",
+    )
+    cert_path = kubelet.kubeconfig_cert if kubelet.kubeconfig_problem else kubelet.current_pem
+    changed = replace(
+        kubelet, client=fresh, spare_clients=(), admin_credentials=(), kubeconfig_cert=cert_path, log_tail=()
+    )
+    return replace(node, kubelet=changed)

@@ -1,0 +1,30 @@
+"""Issues a client certificate for a kubelet: requested on the node, signed on a master, installed on the node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...step_report import Part
+from ...work import Work
+
+__all__ = ["PARTS", "apply"]
+
+PARTS = {
+    "request": "kubelet_lib.sh kubelet_credential_request.sh",
+    "sign": "x509.sh request_sign.sh",
+    "install": "kubelet_lib.sh x509.sh kubelet_credential_install.sh",
+}
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Only the CSR and the certificate are copied between the nodes, which are both public."""
+    args = {"cert": "", **step.args}
+    if not args["relink"]:
+        requested = work.pipe(PARTS["request"], args)
+        yield work.outcome(requested, step.title)
+        if requested.values.get("csr"):
+            signed = work.pipe(PARTS["sign"], {**args, **requested.values}, at=args["signer"])
+            yield work.outcome(signed, step.title)
+            args["cert"] = signed.values["cert"]
+    yield work.outcome(work.pipe(PARTS["install"], args), step.title)

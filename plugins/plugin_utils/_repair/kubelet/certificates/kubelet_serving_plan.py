@@ -1,0 +1,133 @@
+"""Repairs of the kubelet's serving certificate: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import timedelta
+from typing import Any
+
+from ...._diagnose.kubelet.serving_csr import expected, newest_right, waiting_of
+from ...._diagnose.pki.certificates import renew_within
+from ...._diagnose.witnesses import witnesses
+from ...._inspect.kubelet.kubelet import KubeletFacts
+from ....model import Cluster, Finding, Node, facts_of
+from ...apiserver.apiserver_plan import asking_args
+from ...lists import need_lists
+from ...registry import Planned, Refuse, StepKind, Undoing, register
+from ..kubelet_start import NO_RESTART, plan_start
+
+__all__: list[str] = []
+
+_HALF = timedelta(days=182)  # half of the year for which the kubelet's self-signed certificate is valid
+
+
+# kubelet_serving
+
+
+def _plan_own(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Move the certificate and key away and restart the kubelet, if it can start. A stopped kubelet is started by kubelet_start."""
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.healthy:
+        _check_start(node, cluster, NO_RESTART)
+    args = {
+        "cert_dir": kubelet.cert_dir,
+        "at": kubelet.serving_at,
+        "healthz": kubelet.healthz_at,
+        "lives": int(min(renew_within(cluster), _HALF).total_seconds()),
+    }
+    return Planned("let the kubelet create a new self-signed serving certificate", args)
+
+
+def _check_start(node: Node, cluster: Cluster, reason: str) -> None:
+    """Refuses with that reason if the kubelet could not start again."""
+    try:
+        plan_start(node, cluster, ())
+    except Refuse as no:
+        raise Refuse(f"{reason}: {no.reason}", later=no.later) from None
+
+
+def _own_pair(node: Node, args: Mapping[str, Any]) -> list[str]:
+    return [f"{args['cert_dir']}/kubelet.{end}" for end in ("crt", "key")]
+
+
+# kubelet_serving_approve
+
+
+def _plan_approve(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Approve its newest CSR if it only contains the node's own names. If there is none, the kubelet is restarted to create one."""
+    kubelet, expects, master = facts_of(node, KubeletFacts), expected(node, cluster), _reading_master(node, cluster)
+    need_lists(cluster, "requests", "nodes")  # an address of another node must not be approved
+    if master is None:  # the node's addresses are unknown, too
+        raise Refuse("CSRs could not be read from any kube-apiserver", later=True)
+    if isinstance(expects, str):
+        raise Refuse(f"the CSR cannot be verified: {expects}")
+    if not kubelet.healthy:
+        raise Refuse("the kubelet is not healthy, so it does not request a certificate", later=True)
+    _check_start(node, cluster, "the kubelet may have to be restarted to create a new CSR, but could not start again")
+    newest = newest_right(waiting_of(expects.node, cluster), expects, None, cluster.now, ())
+    args = {
+        "node_name": expects.node,
+        "request": newest.name if newest is not None else "",
+        "names": list(expects.names),
+        "addresses": list(expects.addresses),
+        "began": node.controllers.kubelet_started if node.controllers else 0,
+        "at": kubelet.serving_at,
+        "healthz": kubelet.healthz_at,
+        "current": f"{kubelet.cert_dir}/kubelet-server-current.pem",
+        "ca_file": kubelet.ca.path if kubelet.ca else "",
+        "asker": master.name,
+        "api": {**asking_args(master), "ca_key": ""},
+    }
+    return Planned(f"approve the kubelet's CSR for a serving certificate through {master.name}", args)
+
+
+def _reading_master(node: Node, cluster: Cluster) -> Node | None:
+    """A master from whose API server CSRs could be read, preferably the node itself."""
+    readable = [m for m in witnesses(cluster) if m.controllers and m.controllers.requests is not None]
+    return min(readable, key=lambda m: m.name != node.name, default=None)
+
+
+# Before the start: the kubelet does not start if only the certificate or only the key exists.
+register(
+    StepKind(
+        "kubelet_serving",
+        "kubelet",
+        60,
+        _plan_own,
+        answers=("kubelet.serving_cert_near_expiry", "kubelet.serving_cert_unusable"),
+        scripts="kubelet_lib.sh kubelet_serving.sh",
+        signs=True,
+        moves=_own_pair,
+        undo=Undoing("never", "the earlier certificate was not valid"),
+        doc="""Let a kubelet create a new self-signed serving certificate.
+
+The kubelet creates this certificate at its first start, valid for one year, and does not renew it while the file
+exists.
+
+Backs up C(kubelet.crt) and C(kubelet.key), stops the kubelet, moves the files away and starts it again. Then verifies
+with a TLS handshake that the kubelet serves the new certificate and that it is valid long enough. Otherwise, the old
+files are restored and the kubelet is restarted.
+
+If the kubelet is not running, the files are only moved away; M(kuberevive.cluster.kubelet_start) starts it. Pods are
+not affected.
+""",
+    )
+)
+register(
+    StepKind(
+        "kubelet_serving_approve",
+        "kubelet_serving",
+        10,
+        _plan_approve,
+        answers=("kubelet.serving_csr_pending",),
+        signs=True,
+        undo=Undoing("never", "a signed certificate cannot be withdrawn"),
+        doc="""Approve a kubelet's CSR for a serving certificate.
+
+Approves the newest CSR of this node if all its names and addresses belong to the node, and verifies with a TLS
+handshake that the kubelet serves the new certificate.
+
+If the kubelet has no pending CSR, it is restarted to create one.
+""",
+    ),
+)

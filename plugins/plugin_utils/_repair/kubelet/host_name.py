@@ -1,0 +1,29 @@
+"""Repair host_name: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.nodes.node_names import certified
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..registry import Planned
+
+__all__ = ["effect_host_name", "plan_host_name"]
+
+
+def plan_host_name(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The name in its certificate: nobody else has it, else there is no such finding."""
+    name = certified(facts_of(node, KubeletFacts))[0]
+    return Planned(f"restore the host name {name}", {"name": name})
+
+
+def effect_host_name(node: Node, args: Mapping[str, Any]) -> Node:
+    """The host is called as its node."""
+    name = str(args["name"])
+    kubelet = facts_of(node, KubeletFacts)
+    sources = tuple(f"hostname={name}" if s.startswith("hostname=") else s for s in kubelet.name_sources)
+    host = replace(node.host, hostname=name) if node.host is not None else None
+    return replace(node, host=host, kubelet=replace(kubelet, hostname=name, name_sources=sources))

@@ -1,0 +1,235 @@
+"""Repairs of layer kubelet: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.controllers.leases import kubelet_version
+from ..._diagnose.edits.named import named_in
+from ..._diagnose.file_owners import leaked
+from ..._diagnose.kubelet.kubelet_config import last_setting, lost_settings
+from ..._diagnose.node_gates import briefly
+from ..._diagnose.nodes.node_names import name_to_sign
+from ..._diagnose.nodes.node_values import swapped, swaps_of
+from ..._inspect.apiserver.apiserver import ApiserverFacts
+from ..._inspect.kubelet.kubelet import KubeletFacts, settings_in
+from ..._inspect.rbac.rbac_defaults import minor_of
+from ..._inspect.records import FileFact
+from ..._inspect.text.kubeconfig import Kubeconfig, read_kubeconfig
+from ...model import Cluster, Finding, Node, facts_of, once
+from ..apiserver.apiserver_plan import loopback, own_url, same_host
+from ..edits.hand_written import CONSENT, need_consent
+from ..registry import Planned, Refuse
+
+__all__ = [
+    "effect_admin",
+    "effect_config",
+    "effect_kubeconfig",
+    "effect_start",
+    "plan_admin",
+    "plan_config",
+    "plan_kubeconfig",
+]
+
+
+_PER_HOST = ("providerID", "address", "staticPodURLHeader")
+
+
+# kubelet_kubeconfig
+
+
+def plan_kubeconfig(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Recreate kubelet.conf with the cluster entry of a peer and the client certificate of this node."""
+    kubelet = facts_of(node, KubeletFacts)
+    name, why = name_to_sign(node, cluster)
+    if why:
+        raise Refuse(why)
+    path = kubelet.kubeconfig.path if kubelet.kubeconfig else node.layout.kubelet_conf
+    for source, server, authority in _cluster_entries(node, cluster):
+        if server and authority:
+            args = {
+                "path": path,
+                "server": server,
+                "ca_data": authority,
+                "ca_file": kubelet.ca.path if kubelet.ca else "",
+                "node_name": name,
+                "pem": kubelet.current_pem,
+                "may_replace": CONSENT in cluster.allow,
+            }
+            return Planned(f"recreate {path} with the server and CA of {source} and this node's certificate", args)
+    raise Refuse("no other node has a kubelet kubeconfig to copy the server and CA from")
+
+
+def _cluster_entries(node: Node, cluster: Cluster) -> Iterator[tuple[str, str, str]]:
+    """Yield source, server and CA of each peer's kubeconfig. The only node of a cluster has them in its own files."""
+    for peer in _peers(node, _with_kubeconfig(cluster)):
+        if donor := _kubeconfig_of(cluster, peer.name):
+            yield peer.name, _server(node, peer, donor.server, cluster), donor.authority
+    if len(cluster.nodes) == 1 and node.pki is not None:
+        yield from ((each.name, each.server, each.authority) for each in node.pki.certs if each.kind == "kubeconfig")
+
+
+def _peers(node: Node, donors: tuple[Node, ...]) -> Iterator[Node]:
+    """The donors without the node itself, those of its own group first."""
+    groups = (node.is_master, not node.is_master)
+    return (n for group in groups for n in donors if n.is_master == group and n.name != node.name)
+
+
+@once
+def _with_kubeconfig(cluster: Cluster) -> tuple[Node, ...]:
+    kubelets = ((n, n.kubelet) for n in cluster.nodes if n.reachable and n.kubelet)
+    return tuple(n for n, kubelet in kubelets if kubelet.kubeconfig and kubelet.kubeconfig.usable)
+
+
+@once
+def _with_config(cluster: Cluster) -> tuple[Node, ...]:
+    kubelets = ((n, n.kubelet) for n in cluster.nodes if n.reachable and n.kubelet)
+    whole = (n for n, kubelet in kubelets if kubelet.config and kubelet.config_kind_ok)
+    return tuple(n for n in whole if not lost_settings(n, cluster))
+
+
+@once
+def _kubeconfig_of(cluster: Cluster, peer: str) -> Kubeconfig | None:
+    file = facts_of(cluster.node(peer), KubeletFacts).kubeconfig
+    return read_kubeconfig(file) if file else None
+
+
+def _server(node: Node, peer: Node, server: str, cluster: Cluster) -> str:
+    """The server in the peer's kubeconfig. If that is the peer's own API server: this master's own, else that of another."""
+    if not _is_own(peer, server) or (node.is_master and loopback(server)):
+        return server
+    if node.is_master and node.apiserver and _has_api(node.apiserver):
+        return own_url(node.apiserver)
+    admin = peer.pki.cert("admin.conf") if peer.pki else None
+    if admin and admin.server and not _is_own(peer, admin.server):
+        return admin.server
+    there = [m.apiserver for m in cluster.masters if m.reachable and m.apiserver and _has_api(m.apiserver)]
+    return next((own_url(api) for api in sorted(there, key=lambda api: not api.serves)), "")
+
+
+def _is_own(peer: Node, server: str) -> bool:
+    """Whether that is the peer's own API server; with kubespray, masters use 127.0.0.1."""
+    api = peer.apiserver
+    return api is not None and bool(api.address) and (same_host(server, own_url(api)) or loopback(server))
+
+
+def _has_api(api: ApiserverFacts) -> bool:
+    """Whether the node should run an API server, at an address that other nodes can use."""
+    here = (api.manifest is not None and api.parses) or bool(api.unit) or bool(api.started)
+    return here and bool(api.address) and not api.address.startswith("127.") and api.address != "::1"
+
+
+def effect_kubeconfig(node: Node, args: Mapping[str, Any]) -> Node:
+    """kubelet.conf exists and refers to the node's own certificate."""
+    kubelet = facts_of(node, KubeletFacts)
+    fact = replace(kubelet.kubeconfig or FileFact(str(args.get("path", "")), "missing"), state="ok")
+    changed = replace(
+        kubelet,
+        kubeconfig=fact,
+        kubeconfig_problem="",
+        kubeconfig_server=str(args.get("server", "")),
+        kubeconfig_cert=kubelet.current_pem,
+    )
+    return replace(node, kubelet=changed)
+
+
+# kubelet_config
+
+
+def plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Copy config.yaml from a peer of the same version, unless it has settings that are specific to that host."""
+    kubelet = facts_of(node, KubeletFacts)
+    path = kubelet.config.path if kubelet.config else "/var/lib/kubelet/config.yaml"
+    reasons: dict[str, list[str]] = {}
+    for peer in _peers(node, _with_config(cluster)):
+        why = _not_for(node, peer, cluster)
+        if why:
+            reasons.setdefault(why, []).append(peer.name)
+            continue
+        config = facts_of(peer, KubeletFacts).config
+        content = swapped(config.content if config else "", _addresses(peer, node))
+        # Where the file can be read but is cut off, the step looks for the last setting that belongs there.
+        last = last_setting(content) if lost_settings(node, cluster) else ""
+        own = kubelet.config
+        rejected = f"{own.size} {own.mtime}" if own and not kubelet.config_kind_ok and not kubelet.healthy else ""
+        # A flag may override the peer's resolvConf, or the file may be missing there, too.
+        needs, resolver = facts_of(peer, KubeletFacts).needs, _settings(cluster, peer.name).get("resolvConf")
+        is_unused = bool(needs.resolver) and (needs.resolver != resolver or needs.resolver_state != "ok")
+        named = [each for each in named_in(content) if not (is_unused and each == resolver)]
+        args = {"path": path, "content": content, "last": last, "rejected": rejected, "peer": peer.name, "named": named}
+        return Planned(
+            f"restore {path} from {peer.name}", args, need_consent(cluster, own, content, f"that of {peer.name}")
+        )
+    why = "; ".join(f"{briefly(names)}: {reason}" for reason, names in reasons.items())
+    raise Refuse(f"no other node has a kubelet configuration that can be copied{f': {why}' if why else ''}")
+
+
+@once
+def _settings(cluster: Cluster, peer: str) -> dict[str, Any]:
+    config = facts_of(cluster.node(peer), KubeletFacts).config
+    return settings_in(config.content) if config else {}
+
+
+def _addresses(peer: Node, node: Node) -> dict[str, str]:
+    """Kubespray writes each node's own into its configuration."""
+    own = {address for __, address in facts_of(peer, KubeletFacts).addresses}
+    return {theirs: ours for theirs, ours in swaps_of(peer, node).items() if theirs in own}
+
+
+def _not_for(node: Node, peer: Node, cluster: Cluster) -> str:
+    own, theirs = kubelet_version(node, cluster), kubelet_version(peer, cluster)
+    if own and not theirs:
+        return "the version of its kubelet is unknown until an API server can be queried"
+    if own and minor_of(own) != minor_of(theirs):
+        return f"its kubelet has version {theirs}, not {own}"
+    other, settings = facts_of(peer, KubeletFacts), _settings(cluster, peer.name)
+    if other.config and "blanked" in other.config.content:
+        return "it contains headers or credentials, which are not copied to other nodes"
+    for key in _PER_HOST:
+        if settings.get(key) and settings[key] not in ("0.0.0.0", "::", *_addresses(peer, node)):
+            return f"its {key} is specific to that host"
+    if node.is_master and not settings.get("staticPodPath"):
+        return "it has no staticPodPath, which a control plane node needs"
+    return ""
+
+
+def effect_config(node: Node, args: Mapping[str, Any]) -> Node:
+    """config.yaml is a KubeletConfiguration."""
+    kubelet = facts_of(node, KubeletFacts)
+    fact = FileFact(str(args.get("path", "")), "ok", content=str(args.get("content", "")))
+    return replace(node, kubelet=replace(kubelet, config=fact, config_kind_ok=True))
+
+
+# kubelet_admin_credential
+
+
+def plan_admin(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Move them away. Certificates cannot be revoked, so they are reported as leaked."""
+    kubelet = facts_of(node, KubeletFacts)
+    paths = [a.path for a in leaked(node) if a.path.startswith(kubelet.cert_dir + "/")]
+    return Planned(f"move {len(paths)} cluster-admin credentials out of {kubelet.cert_dir}", {"paths": paths})
+
+
+def effect_admin(node: Node, args: Mapping[str, Any]) -> Node:
+    """No cluster-admin credential is left in the kubelet's files."""
+    return replace(node, kubelet=replace(facts_of(node, KubeletFacts), admin_credentials=()))
+
+
+def effect_start(node: Node, args: Mapping[str, Any]) -> Node:
+    """The kubelet is running, and enabled."""
+    kubelet = replace(
+        facts_of(node, KubeletFacts), running=True, healthz="ok", active="active", enabled="enabled", log_tail=()
+    )
+    host = node.host
+    if host is not None:
+        units = tuple(
+            replace(u, active="active", enabled="enabled", result="success") if u.name == "kubelet" else u
+            for u in host.units
+        )
+        host = replace(host, units=units)
+    api = node.apiserver
+    if api is not None and args.get("etcd_overdue"):
+        api = replace(api, kubelet_started=api.now)
+    return replace(node, kubelet=kubelet, host=host, apiserver=api)

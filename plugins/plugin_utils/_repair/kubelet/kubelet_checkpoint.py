@@ -1,0 +1,77 @@
+"""Repair kubelet_checkpoint: when a damaged state file of the kubelet can be moved away, and what that would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._inspect.kubelet.kubelet import Checkpoint, KubeletFacts, settings_in
+from ..._inspect.kubelet.kubelet_state import OUTDATED
+from ...model import Cluster, Finding, Node, facts_of
+from ..registry import Planned, Refuse
+from .kubelet import plan_config
+
+__all__ = ["effect_checkpoint", "plan_checkpoint"]
+
+
+_CONSENT = "kubelet.checkpoint_broken"
+
+
+def plan_checkpoint(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The kubelet recreates these files by itself. If data of running pods may be lost, this needs consent."""
+    kubelet = facts_of(node, KubeletFacts)
+    broken = [c for c in kubelet.checkpoints if c.problem]
+    lost = [why for each in broken if (why := _lost_with(each, node, cluster))]
+    if lost and _CONSENT not in cluster.allow:
+        raise Refuse(f"{'; '.join(lost)}: drain the node and move the file away, or allow this repair", _CONSENT)
+    return Planned(
+        f"move {len(broken)} damaged state files of the kubelet away", {"paths": [each.path for each in broken]}
+    )
+
+
+def _lost_with(each: Checkpoint, node: Node, cluster: Cluster) -> str:
+    """Which data of running pods would be lost with that file, or empty."""
+    kubelet = facts_of(node, KubeletFacts)
+    name = each.path.rpartition("/")[2]
+    if name == "dra_manager_state":
+        if each.claims:
+            return f"the remaining content of {each.path} lists prepared resource claims"
+        if kubelet.plugins is None:
+            return f"{each.path} may have listed resource claims, because the kubelet's plugins could not be inspected"
+        if kubelet.plugins:
+            return f"{each.path} may have listed resource claims that the driver {kubelet.plugins[0]} prepared"
+        return ""
+    kind = {"cpu_manager_state": "cpu", "memory_manager_state": "memory"}.get(name, "")
+    if not kind:
+        return ""
+    if each.problem == OUTDATED:
+        return f"{each.path} lists the {kind} of running pods" if each.assigns else ""
+    policy = _policy(kind, node, cluster)
+    if policy is None:
+        return f"the policy of the {kind} manager is unknown, because the kubelet configuration cannot be read"
+    if policy.lower() == "none":
+        return ""
+    held = "CPUs" if kind == "cpu" else "memory"
+    return f"{each.path} contained the {held} assigned exclusively to running pods (policy {policy})"
+
+
+def _policy(kind: str, node: Node, cluster: Cluster) -> str | None:
+    """From the configuration of this node, or the one that will be restored; None: unknown."""
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.config_kind_ok or not kubelet.config_named:
+        return kubelet.cpu_policy if kind == "cpu" else kubelet.memory_policy
+    try:
+        coming = plan_config(node, cluster, ())
+    except Refuse:
+        return None
+    return str(settings_in(str(coming.args["content"])).get(f"{kind}ManagerPolicy") or "none")
+
+
+def effect_checkpoint(node: Node, args: Mapping[str, Any]) -> Node:
+    """The damaged files no longer exist."""
+    kubelet = facts_of(node, KubeletFacts)
+    gone = set(args.get("paths") or ())
+    return replace(
+        node, kubelet=replace(kubelet, checkpoints=tuple(c for c in kubelet.checkpoints if c.path not in gone))
+    )

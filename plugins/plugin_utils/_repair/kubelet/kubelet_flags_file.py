@@ -1,0 +1,108 @@
+"""Repair kubelet_flags_file: the kubeadm-flags.env of a node, from those of the others."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.controllers.leases import kubelet_version
+from ..._diagnose.network.lost_addresses import OF_PODS
+from ..._diagnose.nodes.node_names import certified, name_to_sign
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.rbac.rbac_defaults import minor_of
+from ...model import Cluster, Finding, Node, facts_of
+from ..registry import Planned, Refuse
+
+__all__ = ["adapted", "effect_flags_file", "plan_flags_file"]
+
+_ASKED = 3  # other nodes
+_LINE = re.compile(r'KUBELET_KUBEADM_ARGS="([^"\n]*)"\s*')
+# What kubeadm itself writes there. Anything else, such as labels or a provider ID, was meant for that node.
+_COMMON = frozenset(
+    ("cgroup-driver", "cloud-provider", "container-runtime", "container-runtime-endpoint", "network-plugin")
+) | {"pod-infra-container-image", "resolv-conf"}
+_BY_HAND = "write it manually, with the file of another node as an example"
+
+
+def plan_flags_file(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """The peers have the same version and container runtime; those of the node's own group are preferred."""
+    kubelet = facts_of(node, KubeletFacts)
+    name, why = name_to_sign(_as_certified(node), cluster)
+    if why or kubelet.flags_env is None:
+        raise Refuse(why or "the unit of the kubelet names no such file")
+    whole = (n for n in cluster.nodes if n.kubelet and n.kubelet.flags_env and n.kubelet.flags_env.usable)
+    alike = [n for n in whole if _alike(n, node, cluster)]
+    peers = [n for n in alike if n.is_master == node.is_master] or alike
+    if not peers:
+        raise Refuse(f"no other node with this version and container runtime has {kubelet.flags_env.path}: {_BY_HAND}")
+    own = [a for on, a in kubelet.addresses if a not in kubelet.floating and not on.startswith(OF_PODS)]
+    args: dict[str, Any] = {
+        "path": kubelet.flags_env.path,
+        "peers": [n.name for n in peers[:_ASKED]],
+        "name": name,
+        "addresses": own,
+    }
+    args["override"] = kubelet.hostname not in ("", name)
+    return Planned(f"recreate {kubelet.flags_env.path} from those of the other nodes", args)
+
+
+def _as_certified(node: Node) -> Node:
+    """With the name in its certificate alone, if there is one: the damaged file may have overridden the host name."""
+    kubelet = facts_of(node, KubeletFacts)
+    names = certified(kubelet)
+    if len(names) != 1:
+        return node
+    sources = tuple(f"{source}={names[0]}" for source in ("client certificate", "--hostname-override"))
+    return replace(node, kubelet=replace(kubelet, name_sources=sources))
+
+
+def _alike(one: Node, other: Node, cluster: Cluster) -> bool:
+    """While no API server answers, the version of a kubelet that runs is unknown; that of kubeadm, which wrote the file, is not."""
+    versions = {minor_of(kubelet_version(n, cluster) or (n.pki.kubeadm if n.pki else "")) for n in (one, other)}
+    return len(versions) == 1 and len({n.runtime.kind if n.runtime else "" for n in (one, other)}) == 1
+
+
+def adapted(text: str, name: str, addresses: list[str], override: bool = False) -> str:
+    """Another node's file with the name and the address of this one. Raises Refuse, which quotes no value.
+
+    override: the name is not the host name.
+    """
+    line = _LINE.fullmatch(text)
+    if line is None:
+        raise Refuse(f"the flags file to copy is not as kubeadm writes it: {_BY_HAND}")
+    words = {f"--hostname-override={name}"} if override else set()
+    for word in line[1].split():
+        flag, __, value = word.removeprefix("--").partition("=")
+        if flag == "node-ip":
+            value = ",".join(_beside(each, addresses) for each in value.split(","))
+        elif flag == "hostname-override":
+            value = name
+        elif flag not in _COMMON or not value:
+            what = f"--{flag}" if word.startswith("--") else "a value"
+            raise Refuse(f"the flags file to copy has {what}, which may be for that node only: {_BY_HAND}")
+        words.add(f"--{flag}={value}")
+    return f'KUBELET_KUBEADM_ARGS="{" ".join(sorted(words))}"\n'
+
+
+def _beside(other: str, addresses: list[str]) -> str:
+    """The only address of this node in the network of another node's."""
+    try:
+        networks = [
+            ipaddress.ip_network(f"{other}/{bits}", strict=False) for bits in ((64,) if ":" in other else (24, 16))
+        ]
+    except ValueError:
+        networks = []
+    for network in networks:
+        if len(found := [each for each in addresses if ipaddress.ip_address(each) in network]) == 1:
+            return found[0]
+    raise Refuse(f"it is unknown which address of this node corresponds to its --node-ip: {_BY_HAND}")
+
+
+def effect_flags_file(node: Node, args: Mapping[str, Any]) -> Node:
+    """The file is whole, and what the kubelet has said of the damaged one does not apply any more."""
+    kubelet = facts_of(_as_certified(node), KubeletFacts)
+    whole = kubelet.flags_env and replace(kubelet.flags_env, state="ok")
+    return replace(node, kubelet=replace(kubelet, flags_env=whole, log_tail=()))

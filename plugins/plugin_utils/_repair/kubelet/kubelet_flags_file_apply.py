@@ -1,0 +1,38 @@
+"""Recreates the kubeadm-flags.env of a node from those of the others."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..pki.trust.shared_keys import fetched
+from ..registry import Refuse
+from ..step_report import Part
+from ..transfer.named import need_named
+from ..work import StepRefused, Work
+from .kubelet_flags_file import adapted
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Only if they differ in nothing but names and addresses. They are read like keys, because a flag may be a secret."""
+    path, peers = step.args["path"], step.args["peers"]
+    texts = set()
+    for peer in peers:
+        try:
+            text = fetched(work, peer, [path])[path].decode(errors="replace")
+            texts.add(adapted(text, step.args["name"], step.args["addresses"], step.args["override"]))
+        except Refuse as no:
+            raise StepRefused("no_source", f"{path} of {peer} cannot be used, because {no.reason}") from None
+    if len(texts) > 1:
+        raise StepRefused("no_source", f"{path} differs between {', '.join(peers)}: copy the right one manually")
+    content = texts.pop()
+    need_named(work, path, content, peers[0])
+    yield work.outcome(
+        work.pipe(
+            "kubelet_lib.sh kubelet_flags_file.sh",
+            {"path": path, "keeps_kubelet": step.args.get("keeps_kubelet"), "content": content},
+        ),
+        step.title,
+    )

@@ -1,0 +1,137 @@
+"""Repairs manifest_copy_remove and upgrade_undo: the control plane is to run from the right files."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...._diagnose.apiserver.working_apiservers import is_serving
+from ...._diagnose.kubelet.static_pods import Shadow, own_manifests, running, shadows, upgraded
+from ...._inspect.kubelet.kubelet import KubeletFacts
+from ....model import Cluster, Finding, Node, facts_of
+from ...apiserver.apiserver_plan import asking_args, keep_keys, urging_args
+from ...etcd.etcd_args import member_of
+from ...pki.trust.keys_reload_plan import quorum_args
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+
+__all__: list[str] = []
+
+_SHADOWED = "kubelet.manifest_shadowed"  # the finding, and its consent
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    found = shadows(node)
+    pods = [
+        {"component": each.component, "manifest": each.manifest.path, "copies": [copy.path for copy in each.copies]}
+        | (_of_etcd(each, node, cluster) if each.component == "etcd" else {})
+        for each in found
+    ]
+    names = {each.component for each in found}
+    if "etcd" not in names and (node.etcd is None or (node.etcd.here and not node.etcd.linearizable)):
+        raise Refuse(
+            f"etcd on {node.name} is not known to answer, so a component may exit with any manifest", later=True
+        )
+    if (working := sorted(names & running(node))) and _SHADOWED not in cluster.allow:
+        why = f"{' and '.join(working)} would be restarted with a manifest that has never been in effect: compare the files first"
+        raise Refuse(why, _SHADOWED)
+    if "kube-apiserver" in names:
+        keep_keys(node, cluster)
+    title = f"move {', '.join(copy.path for each in found for copy in each.copies)} out of the manifests directory"
+    is_working = is_serving(node, cluster)
+    return Planned(title, {"pods": pods, "working": is_working, **asking_args(node), **urging_args(node, cluster)})
+
+
+def _of_etcd(shadow: Shadow, node: Node, cluster: Cluster) -> dict[str, Any]:
+    """After a restore by hand, the manifest often names another data directory than its backup."""
+    own, running = shadow.manifest, shadow.copies[-1]
+    if (own.image, own.mounts, own.paths) != (running.image, running.mounts, running.paths):
+        raise Refuse(
+            f"etcd would get other data or another version than with {running.path}: move the wrong file away yourself"
+        )
+    facts = member_of(node)
+    if facts.manifest is not None and "force-new-cluster" in facts.manifest.content:
+        raise Refuse(f"with --force-new-cluster in {own.path}, etcd would start a cluster of its own: remove that flag")
+    voter = {
+        "voter": facts.endpoint,
+        "voter_ca": facts.ca_file,
+        "voter_cert": facts.cert_file,
+        "voter_key": facts.key_file,
+    }
+    return {**voter, **quorum_args(node, cluster)}
+
+
+def _moved(node: Node, args: Mapping[str, Any]) -> Node:
+    kubelet, gone = facts_of(node, KubeletFacts), {path for each in args["pods"] for path in each["copies"]}
+    return replace(node, kubelet=replace(kubelet, pods=tuple(pod for pod in kubelet.pods if pod.path not in gone)))
+
+
+register(
+    StepKind(
+        "manifest_copy_remove",
+        "apiserver",
+        4,
+        _plan,
+        _moved,
+        answers=("kubelet.manifest_shadowed",),
+        limit=900,
+        alone=True,
+        undo=Undoing("never", "the kubelet would run the copy again; it is in the backup directory"),
+        doc="""Move copies of the manifests of the control plane out of the manifests directory.
+
+The kubelet reads every file in that directory whose name does not start with a dot. Of two files for one pod, it runs the last one in
+alphabetical order, which is usually the backup.
+
+The copies are moved to the backup directory, one component and one node at a time, and moved back if the component does not work with
+its manifest. For etcd, the others must have a quorum without this member, and both files must name the same data and image.
+
+If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long ago take effect.
+""",
+    )
+)
+
+
+def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    own, found = own_manifests(node), upgraded(node, cluster)
+    rows = [
+        f"{own[name].image}|{own[name].image.rpartition(f':{new}')[0]}:{old}|{own[name].path}"
+        for name, (old, new) in found.items()
+    ]
+    title = f"restore the manifest of {' and '.join(found)} {min(found.values())[0]} from the backup of kubeadm"
+    if "kubelet.upgrade_undo" not in cluster.allow:
+        raise Refuse(
+            f"get the new images and finish the upgrade, or allow this repair to {title}", "kubelet.upgrade_undo"
+        )
+    return Planned(
+        title, {"rows": rows, "conf_dir": node.layout.conf_dir, **urging_args(node, cluster)}, "kubelet.upgrade_undo"
+    )
+
+
+def _undone(node: Node, args: Mapping[str, Any]) -> Node:
+    kubelet, images = facts_of(node, KubeletFacts), dict(row.split("|")[:2] for row in args["rows"])
+    pods = tuple(replace(pod, image=images.get(pod.image, pod.image)) for pod in kubelet.pods)
+    return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
+
+
+register(
+    StepKind(
+        "upgrade_undo",
+        "kubelet",
+        3,
+        _plan_undo,
+        _undone,
+        answers=(Case("kubelet.upgrade_unfinished", when=critical),),
+        scripts="api.sh upgrade_undo.sh",
+        precheck="api.sh upgrade_undo.sh",
+        undo=Undoing("if_named", "the component would not start", stops=True),
+        doc="""Restore the manifests from before an interrupted upgrade.
+
+Only for components whose new image is not on the node, so that the new version has never run there. That does not follow if other
+images of the control plane are missing as well. The manifests come from the newest
+C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade has got no further,
+and all other members have the old version.
+
+Needs the consent C(kubelet.upgrade_undo).
+""",
+    )
+)

@@ -1,0 +1,22 @@
+"""Moves copies of the manifests of the control plane out of the manifests directory."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...pki.trust.etcd_restart_apply import keeps_quorum
+from ...step_report import Part
+from ...work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """One component after the other, etcd first."""
+    common = {key: value for key, value in step.args.items() if key != "pods"}
+    for each in step.args["pods"]:
+        args = {**common, **each}
+        if each["component"] == "etcd" and not keeps_quorum(work, args.pop("quorum")):
+            args["voter"] = ""
+        yield work.outcome(work.pipe("api.sh certs_health.sh manifest_copy_remove.sh", args), step.title)

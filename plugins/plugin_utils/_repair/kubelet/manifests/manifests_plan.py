@@ -1,0 +1,293 @@
+"""Repair manifest_restore: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+import ipaddress
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+from urllib.parse import urlsplit
+
+from ...._diagnose.controllers.controllers import lost_manifests
+from ...._diagnose.controllers.leases import kubelet_version
+from ...._diagnose.etcd import etcd_membership
+from ...._diagnose.kubelet.static_pods import own_manifests, tag_of, versions
+from ...._diagnose.node_gates import briefly
+from ...._diagnose.nodes.backups import of_when, saved, saved_file
+from ...._diagnose.nodes.node_names import holds
+from ...._inspect.controllers.controllers import Controller
+from ...._inspect.records import FileFact
+from ...._inspect.text.manifests import address_pattern
+from ....model import Cluster, Finding, Node
+from ...edits.hand_written import main_file, need_consent
+from ...etcd.etcd_args import peer_args
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+
+__all__ = ["for_this_node"]
+
+_CONSENT = "kubelet.manifest_missing"
+_GENERATED = "kubelet.manifest_generated"  # a consent, too
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    lost = _lost(node, {finding.code for finding in findings})
+    moved = [path for path, there in lost.values() if not there]
+    if _CONSENT not in cluster.allow:
+        # To move it away is how a static pod is stopped, for example while etcd is restored from a backup.
+        lost = {component: each for component, each in lost.items() if each[1]}
+        if not lost:
+            names = briefly([path.rpartition("/")[2] for path in moved])
+            raise Refuse(
+                f"{names} may have been moved away on purpose, to stop the component: put it back, or allow this repair",
+                _CONSENT,
+            )
+    address = _own_address(node)
+    if not address:
+        raise Refuse(
+            f"the address of {node.name} in its own certificates could not be determined: restore the manifests manually"
+        )
+    if planned := _saved(node, cluster, lost, address):
+        return planned
+    if len(cluster.masters) == 1 and "etcd" in lost:
+        lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
+    manifests, consent = [], ""
+    for component, (path, __) in lost.items():
+        place = {"component": component, "path": path, "size": _size(node, path)}
+        if len(cluster.masters) == 1:
+            manifests.append({**place, **_alone(node, cluster, component, address)})
+            continue
+        sources = _sources(node, cluster, component)
+        first, *others = (
+            {"peer": peer.name, "source": file.path, "peer_address": _own_address(peer)} for peer, file in sources
+        )
+        of: dict[str, Any] = {**place, **first, "others": others, "address": address, "name": "", "members": []}
+        of |= _etcd(node, address, cluster) if component == "etcd" else {}
+        theirs = for_this_node((main_file(sources[0][0], component) or sources[0][1]).content, of)
+        consent = need_consent(cluster, main_file(node, component), theirs, f"that of {first['peer']}") or consent
+        manifests.append(of)
+    names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
+    how = "from another control plane node" if len(cluster.masters) > 1 else "from a backup, or with kubeadm"
+    return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
+
+
+def for_this_node(text: str, of: Mapping[str, Any]) -> str:
+    """A peer's manifest with this node's address and etcd name: what a consent shows, and what the repair writes."""
+    theirs = address_pattern(of["peer_address"])
+    lines = []
+    for line in text.splitlines():
+        flag = re.match(r"( *- )--([a-z-]+)=", line)
+        if flag is None or flag[2] not in ("etcd-servers", "name", "initial-cluster", "initial-cluster-state"):
+            lines.append(theirs.sub(str(of["address"]), line))
+        elif flag[2] == "name":
+            lines.append(f"{flag[1]}--name={of['name']}")
+        elif flag[2] == "initial-cluster":
+            # With its data, a member does not read them. Without, it must never start a cluster of its own.
+            lines.append(f"{flag[1]}--initial-cluster={','.join(of['members'])}")
+            lines.append(f"{flag[1]}--initial-cluster-state=existing")
+        elif flag[2] == "etcd-servers":
+            lines.append(line)
+    return "\n".join(lines) + "\n"
+
+
+def _saved(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]], address: str) -> Planned | None:
+    """From the backup, if no other node has one of them, and the node has neither moved nor been upgraded since."""
+    machine = saved(node, cluster)
+    if machine is None or address not in (each[1] for each in machine.addresses):
+        return None
+    has_peer = [any(m is not node and _file(m, component) for m in cluster.masters) for component in lost]
+    texts = "\n".join(each.text for each in machine.entries if each.form == "manifest")
+    version = kubelet_version(node, cluster).removeprefix("v")
+    is_same = all(pod.image in texts for pod in own_manifests(node).values()) and any(
+        known and version.startswith(known) for path, known in machine.programs.items() if path.endswith("/kubelet")
+    )
+    if all(has_peer) or not is_same or not all(saved_file(node, cluster, path) for path, __ in lost.values()):
+        return None
+    names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
+    if _GENERATED not in cluster.allow:
+        raise Refuse(f"{names} can only come from {of_when(cluster)}, without later changes", _GENERATED)
+    etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else {}
+    manifests = [
+        {"component": component, "path": path, "size": _size(node, path), "peer": "", "archived": True, "etcd": etcd}
+        for component, (path, __) in lost.items()
+    ]
+    return Planned(f"restore {names} from {of_when(cluster)}", {"manifests": manifests}, _GENERATED)
+
+
+def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
+    """The nodes of the same version, with their manifests. During an upgrade, another one would upgrade or downgrade the component."""
+    peers = [(m, file) for m in cluster.masters if m.name != node.name and (file := _file(m, component)) is not None]
+    phase = "etcd local" if component == "etcd" else f"control-plane {component.removeprefix('kube-')}"
+    manually = f"create it again with kubeadm init phase {phase}"
+    if not peers:
+        raise Refuse(f"no other control plane node has a manifest of {component}: {manually}")
+    own, of = set(versions(node).values()), {m.name: set(versions(m).values()) for m, __ in peers}
+    if alike := [each for each in peers if of[each[0].name] and of[each[0].name] <= own]:
+        return alike
+    theirs = sorted(set().union(*of.values()))
+    if not theirs or (not own and len(theirs) == 1):
+        return peers
+    here = f"runs {', '.join(map(tag_of, sorted(own)))}" if own else "has no manifest left that tells its version"
+    raise Refuse(
+        f"{node.name} {here}, and the nodes with a manifest of {component} run {', '.join(map(tag_of, theirs))}: {manually}"
+    )
+
+
+def _alone(node: Node, cluster: Cluster, component: str, address: str) -> dict[str, Any]:
+    """Without another control plane node. kubeadm-config is read from etcd, because the API server may be the one that is lost."""
+    if node.pki is None or node.kubelet is None or node.runtime is None:
+        raise Refuse(
+            f"the certificates, the kubelet and the container runtime of {node.name} must be inspected first",
+            later=True,
+        )
+    if component != "etcd" and (node.etcd is None or not node.etcd.linearizable):
+        raise Refuse(
+            f"kubeadm could generate the manifest of {component} from its configuration, but etcd does not answer",
+            later=True,
+        )
+    if _GENERATED not in cluster.allow:
+        raise Refuse(
+            f"the manifest of {component} can only come from a backup or from kubeadm, without its latest changes",
+            _GENERATED,
+        )
+    found, cert = versions(node), node.pki.cert("etcd-server")
+    version = tag_of(max(found.values())) if found else f"v{node.kubelet.version.removeprefix('v')}"
+    if component == "etcd" and (version == "v" or cert is None or not cert.common_name):
+        raise Refuse(
+            "the version of Kubernetes or the name of the etcd member is unknown: restore its manifest manually"
+        )
+    servers = (urlsplit(c.server) for c in node.pki.certs if c.name in ("scheduler.conf", "controller-manager.conf"))
+    return {
+        "peer": "",
+        "address": address,
+        "port": next((url.port for url in servers if url.hostname == address and url.port), 6443),
+        "name": cert.common_name if component == "etcd" and cert else node.kubelet.node_name,
+        "conf_dir": node.pki.conf_dir,
+        "version": version,
+        "repository": next((own_manifests(node)[name].image.rpartition("/")[0] for name in found), ""),
+        **(
+            {"runtime": node.runtime.kind, "socket": node.runtime.socket}
+            if component == "etcd"
+            else {"etcd": peer_args(node)}
+        ),
+    }
+
+
+def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
+    """Component -> where its manifest belongs, and whether a file is there."""
+    found: dict[str, tuple[str, bool]] = {}
+    api, etcd, controllers = node.apiserver, node.etcd, node.controllers
+    directory = node.kubelet.manifests if node.kubelet is not None else node.layout.manifests_dir
+    if api is not None and "apiserver.manifest_broken" in codes:
+        found["kube-apiserver"] = (api.manifest.path, True) if api.manifest else (api.expected, False)
+    if etcd is not None and "etcd.manifest_broken" in codes:
+        found["etcd"] = (etcd.manifest.path, True) if etcd.manifest else (f"{directory}/etcd.yaml", False)
+    for name in lost_manifests(node):
+        each = controllers.controller(name) if controllers is not None else None
+        there = each.manifest if each is not None else None
+        found[name] = (there.path, there.state != "missing") if there else (f"{directory}/{name}.yaml", False)
+    return found
+
+
+def _size(node: Node, path: str) -> int:
+    """Of the broken file, in bytes: one of another size has been replaced since."""
+    pods = [x.manifest for x in (node.etcd, node.apiserver) if x is not None and x.manifest is not None]
+    pods += [c.manifest for c in node.controllers.controllers if c.manifest is not None] if node.controllers else []
+    return next((file.size for file in pods if file.path == path), 0)
+
+
+def _file(peer: Node, component: str) -> FileFact | None:
+    """The manifest of that component on another node, if it can be used here."""
+    api, etcd, controllers = peer.apiserver, peer.etcd, peer.controllers
+    file: FileFact | None = None
+    if component == "kube-apiserver" and api is not None and api.parses and not api.manifest_held:
+        file = api.manifest
+    elif component == "etcd" and etcd is not None and etcd.parses and etcd.rejoinable and not etcd.manifest_held:
+        file = etcd.manifest
+    elif (
+        component not in ("etcd", "kube-apiserver")
+        and controllers is not None
+        and component not in lost_manifests(peer)
+    ):
+        each = controllers.controller(component)
+        file = each.manifest if each is not None and not each.held else None
+    return file if peer.reachable and file is not None and file.usable and _own_address(peer) else None
+
+
+def _own_address(node: Node) -> str:
+    """The address of the node for which its own certificates were made."""
+    certs = [node.pki.cert(name) for name in ("etcd-server", "apiserver")] if node.pki is not None else []
+    names = [
+        name.removeprefix("IP:") for cert in certs if cert is not None for name in cert.sans if name.startswith("IP:")
+    ]
+    return next((a for a in names if not ipaddress.ip_address(a).is_loopback and holds(node, a)), "")
+
+
+def _etcd(node: Node, address: str, cluster: Cluster) -> dict[str, Any]:
+    """Its name is that of its certificate, as kubeadm makes both. Refuses if its data may not be part of this cluster any more."""
+    cert = node.pki.cert("etcd-server") if node.pki is not None else None
+    if cert is None or not cert.common_name:
+        raise Refuse(f"the etcd certificate of {node.name} could not be read, so the name of its member is unknown")
+    url = f"https://{f'[{address}]' if ':' in address else address}:2380"
+    known = etcd_membership.reference(cluster, without=node.name)
+    if known is not None and known.etcd is not None and not etcd_membership.entry_of([url], known.etcd.members):
+        raise Refuse(
+            f"the etcd cluster of {known.name} has no member at {url}, so the data of {node.name} is not part of it: add the member again"
+            " with kubeadm join phase control-plane-join etcd"
+        )
+    loose = [n.name for n in cluster.etcd_hosts if n is not node and etcd_membership.may_start_empty(cluster, n.name)]
+    if loose:
+        raise Refuse(f"etcd would fill the lost member of {briefly(loose)} and form a quorum with it", later=True)
+    peers = [n.etcd for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.parses and n.name != node.name]
+    members = {cert.common_name: url} | {each.name: each.peer_urls[0] for each in peers if each.peer_urls}
+    return {"name": cert.common_name, "members": [f"{name}={at}" for name, at in members.items()]}
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    """What runs by them is not predicted: the next phases look again."""
+    for each in args["manifests"]:
+        path = str(each["path"])
+        file = FileFact(path, "ok")
+        if each["component"] == "etcd" and node.etcd is not None:
+            node = replace(node, etcd=None, sections={**node.sections, "etcd": "its manifest would be recreated"})
+        elif "kube-apiserver" in path and node.apiserver is not None:
+            node = replace(node, apiserver=replace(node.apiserver, present=True, manifest=file, parses=True))
+        elif node.controllers is not None:
+            names = [c for c in node.controllers.controllers if f"{c.name}.yaml" not in path]
+            restored = Controller(path.rpartition("/")[2].removesuffix(".yaml"), file, kubeconfig_state="ok")
+            node = replace(node, controllers=replace(node.controllers, controllers=(*names, restored)))
+    return node
+
+
+register(
+    StepKind(
+        "manifest_restore",
+        "kubelet",
+        0,
+        _plan,
+        _effect,
+        answers=(
+            "apiserver.manifest_broken",
+            Case("etcd.manifest_broken", when=critical),
+            "controllers.manifest_broken",
+        ),
+        undo=Undoing("never", "the kubelet would stop a component of the control plane"),
+        doc="""Recreate static pod manifests of the control plane.
+
+Copies a missing, empty or damaged manifest from another control plane node of the same version, with the address and the name of this
+one. Refused if these nodes differ in its flags, or if it names other addresses of theirs. Refused for
+etcd if its data directory has no write-ahead log or its member is not in the cluster any more, and for a manifest with
+variables that may contain a secret. One that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else
+replaced with the consent C(config.revert).
+
+On the only control plane node, it is the newest backup with the same version and address: the one that the run was given, one of
+an earlier run, or of C(kubeadm upgrade).
+Without one, kubeadm generates it from C(kubeadm-config); that of etcd from its defaults, if its image and data are the newest
+on the node. Later changes are lost, and the backup of a run has the fault that the run repaired. So this needs the consent
+C(kubelet.manifest_generated). Refused if Secrets are encrypted and the manifest would not decrypt them.
+
+A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the consent
+C(kubelet.manifest_missing).
+""",
+    )
+)

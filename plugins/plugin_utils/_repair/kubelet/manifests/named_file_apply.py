@@ -1,0 +1,25 @@
+"""Copies configuration files that flags of the control plane name from the other control plane nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...step_report import Part
+from ...transfer.named import need_named_by
+from ...transfer.node_files import agreed, copied
+from ...work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """All sources are known before the first is copied. The kubelet would wait for minutes before it tried again."""
+    sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"]]
+    for source in sources:
+        need_named_by(work, source, step.args["paths"], source.path in step.args["secret"])
+    for source in sources:
+        how = {name: source.path in step.args[name] for name in ("secret", "cut")}
+        yield copied(work, source, source.path, step.title, **how)
+    if step.args["restart"]:
+        yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)

@@ -1,0 +1,16 @@
+"""A repair whose safety rests on a list is refused while that list is unread."""
+
+from __future__ import annotations
+
+from .._diagnose.lists import why_unlisted
+from ..model import Cluster
+from .registry import Refuse
+
+__all__ = ["need_lists"]
+
+
+def need_lists(cluster: Cluster, *names: str) -> None:
+    """Refuses if an API server works, and has not sent one of them in full."""
+    for name in names:
+        if why := why_unlisted(cluster, name):
+            raise Refuse(f"{why}: run again")

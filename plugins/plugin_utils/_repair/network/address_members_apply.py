@@ -1,0 +1,65 @@
+"""Gives the list of etcd's members the new addresses of their nodes, also if they have no quorum because of the old ones."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import partial
+from urllib.parse import urlsplit
+
+from ansible.errors import AnsibleError
+
+from ..._diagnose.etcd.etcd_servers import hosts_of
+from ..._diagnose.network.lost_addresses import moved_url
+from ..._transport.waiting import wait
+from ...model import Step
+from ..etcd.etcd_client import PartFailed, did, snapshot
+from ..etcd.members.etcd_members import EtcdMembers
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Each member keeps its ID, so the quorum stays what it is."""
+    etcd, moves = EtcdMembers(work, step.args), step.args["moves"]
+    own = [str(step.args["peer_endpoint"])]
+    unanswered = partial(etcd.why_unread, own)
+    with _redirected(work, step, is_needed=len(step.args["hosts"]) > 1 and bool(unanswered())):
+        if why := wait(240, unanswered, etcd.progress()):
+            raise PartFailed(f"etcd on {etcd.peer} does not reach a quorum at the new addresses: {why}")
+        stale = [each for each in etcd.members() if hosts_of(each.peer_urls) & moves.keys()]
+        if stale:
+            yield snapshot(work, step.args)
+        for entry in stale:
+            wanted = [moved_url(url, moves) for url in entry.peer_urls]
+            # A member drops its connections to one that has moved, so the leader may change in between.
+            if why := wait(60, partial(_updated, etcd, entry.id, wanted)):
+                raise PartFailed(f"the peer URL of etcd member {entry.name} could not be changed: {why}")
+            yield did(True, f"changed the peer URL of etcd member {entry.name} to {', '.join(wanted)}")
+    yield etcd.prove()
+
+
+def _updated(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
+    with etcd.list_locked():
+        answer = etcd.ask_peer("/v3/cluster/member/update", json.dumps({"ID": member, "peerURLs": urls}), 20)
+        is_done = any(each.id == member and set(each.peer_urls) == set(urls) for each in etcd.members())
+    return "" if is_done else answer.error or str(answer.http)
+
+
+@contextmanager
+def _redirected(work: Work, step: Step, is_needed: bool) -> Iterator[None]:
+    """The rules of an interrupted run are removed at the end, too. A reboot removes them anyway."""
+    moves, hosts = step.args["moves"], step.args["hosts"]
+    args = {"old": list(moves), "new": list(moves.values()), "port": urlsplit(step.args["peer_urls"][0]).port or 2380}
+    try:
+        for host in hosts if is_needed else ():
+            if failed := work.outcome(work.pipe("peer_redirect.sh", {**args, "do": "add"}, 60, at=host), host).failed:
+                raise PartFailed(failed)
+        yield
+    finally:
+        for host in hosts if len(hosts) > 1 else ():
+            with suppress(AnsibleError):
+                work.pipe("peer_redirect.sh", {**args, "do": "remove"}, 60, at=host)

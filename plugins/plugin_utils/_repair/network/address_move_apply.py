@@ -1,0 +1,74 @@
+"""Moves the control plane of a node to its new address: certificates, the etcd member list, then its files."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from functools import partial
+from typing import Any
+
+from ..._transport.waiting import wait
+from ...model import Step
+from ..etcd.etcd_client import EtcdClient, did, snapshot
+from ..etcd.etcd_progress import EtcdProgress
+from ..etcd.members.etcd_members import EtcdMembers
+from ..pki.certs_renew_apply import renew
+from ..rbac.kubeadm_stored import edit_stored
+from ..step_report import Part
+from ..work import StepRefused, Work
+from .address_move_plan import MOVE_SCRIPTS
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Each part can be repeated, and the manifest of etcd is changed last: until then, the next run finds the old address."""
+    args = dict(step.args)
+    certificates, admin = args.pop("certificates", None), args.pop("admin", None)
+    yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "try"}), step.title)
+    if admin is not None:
+        yield from _with_quorum(work, step, args, certificates, admin)
+    else:
+        if certificates is not None:
+            if there := EtcdClient(work, args).answering(
+                [url for url in args["old_urls"] if url not in args["peer_urls"]]
+            ):
+                raise StepRefused(
+                    "alive", f"a process still answers at {', '.join(there)}: this machine may be a clone of that one"
+                )
+            yield work.outcome(work.pipe("mark.sh", args), step.title)
+            yield renew(work, certificates, step.title)
+        yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "move"}), step.title)
+    yield did(False, args["left"])
+
+
+def _with_quorum(
+    work: Work, step: Step, args: dict[str, Any], certificates: dict[str, Any], admin: dict[str, Any]
+) -> Iterator[Part]:
+    etcd = EtcdMembers(work, args)
+    etcd.gate()
+    etcd.movable()
+    yield snapshot(work, args)
+    yield renew(work, certificates, step.title)
+    if admin:
+        why = {"why": f": its ClusterStatus has {args['to']}"}
+        edit = partial(_status, args["from"], args["to"])
+        yield edit_stored(work, admin | why, step.title, "ClusterStatus", edit, at=etcd.peer)
+    yield etcd.move()
+    yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "move"}), step.title)
+    progress = EtcdProgress(work, step.host, args["data_dir"])
+    wait(240, lambda: "" if etcd.reads(args["client_urls"][:1])[0].ok else "no answer", progress)
+    yield etcd.prove()
+    if admin:
+        search = {**admin, "old": [args["from"]]}
+        answer = work.pipe("api.sh x509.sh admin.sh addon_lib.sh address_search.sh", search, at=etcd.peer)
+        unread = (
+            () if answer.done else (f"ConfigMaps and workloads were not searched for {args['from']}: {answer.why}",)
+        )
+        yield Part(lines=(*answer.lines, *unread))
+
+
+def _status(old: str, new: str, text: str) -> str:
+    """The ClusterStatus of kubeadm up to 1.21 with the new address; empty: it does not have the old one."""
+    moved, count = re.subn(rf"(?m)(?<=advertiseAddress: ){re.escape(old)}$", new, text)
+    return moved if count else ""

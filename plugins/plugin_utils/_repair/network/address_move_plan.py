@@ -1,0 +1,293 @@
+"""Repairs for new addresses: address_move on the node that has one, address_follow on the others, and address_members in etcd."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from ..._diagnose.etcd import etcd_membership as view
+from ..._diagnose.etcd.etcd_servers import hosts_of, users_of
+from ..._diagnose.network.lost_addresses import (
+    MOVE_ALL,
+    OF_PODS,
+    clients_of,
+    flags_with,
+    former,
+    holder,
+    likely_address,
+    lost,
+    marked,
+    move_begun,
+    move_consent,
+    moved_url,
+    moves,
+    moves_to,
+    outdated,
+)
+from ..._diagnose.node_gates import briefly
+from ..._diagnose.nodes.node_names import holds, reported_names
+from ..._diagnose.unfinished import MOVED, with_mark
+from ..._inspect.etcd.etcd import EtcdFacts
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..apiserver.apiserver_plan import keep_keys
+from ..etcd.etcd_args import member_of, own_args, peer_args
+from ..etcd.etcd_plan import quorum_peer
+from ..etcd.etcd_start import start_problem, unheld
+from ..pki.certificate_rows import own_name_problem, rows_with_address
+from ..pki.pki_plan import signing_args
+from ..rbac.rbac_plan import admin_args
+from ..registry import Planned, Refuse, StepKind, Undoing, register
+
+__all__ = ["MOVE_SCRIPTS"]
+
+
+MOVE_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh kubelet_lib.sh address_text.sh address_move.sh"
+_CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    old, new = _addresses(node, cluster)
+    swaps = {**moves(cluster), **_allowed(cluster), old: new}
+    consent = move_consent(node, new) if move_consent(node, new) in cluster.allow else MOVE_ALL
+    args = {**_file_args(node, cluster, swaps), "from": old, "to": new, "left": _left(old, node, cluster)}
+    args["flags"] = sorted({flag for __, flag in flags_with(old, node) if flag.startswith("--")})
+    if not node.is_master:
+        return Planned(f"move the kubelet of {node.name} from {old} to {new}", args, consent)
+    etcd = _movable_member(node, cluster)
+    certs, rows = rows_with_address(node, cluster, old, new)
+    if lacking := {"etcd-peer", "etcd-server"} - {cert.name for cert in certs}:
+        raise Refuse(f"the certificate {min(lacking)} could not be read, or is not for {old}: move the node by hand")
+    args |= {
+        **own_args(node),
+        "manifest": etcd.manifest.path if etcd.manifest else "",
+        "stopped": [*_CONTROLLERS, "kube-apiserver", "etcd"],
+        "old_urls": sorted(
+            {*_moved(etcd.peer_urls, new, old), *_moved(etcd.peer_urls, old, move_begun(node, cluster) or old)}
+        ),
+        "peer_urls": _moved(etcd.peer_urls, old, new),
+        "client_urls": _moved(etcd.client_urls, old, new),
+        "certificates": {**signing_args(node, cluster, certs), "rows": rows, "command": "", "working": ""},
+    }
+    title = f"move the control plane of {node.name} from {old} to {new}"
+    if not _moves_alone(node, cluster, old):
+        return Planned(title, {**args, **peer_args(node), "mark": f"{MOVED}{old}-{new}"}, consent)
+    peer = quorum_peer(node, cluster)
+    admin = admin_args(peer) if peer.apiserver is not None and peer.apiserver.listening else {}
+    return Planned(title, {**args, **peer_args(peer), "admin": admin, "starts": True}, consent, "etcd")
+
+
+def _movable_member(node: Node, cluster: Cluster) -> EtcdFacts:
+    """Refuses if etcd would not work at the new address either."""
+    etcd, api, count = node.etcd, node.apiserver, view.quorum(cluster)
+    if etcd is None or api is None or node.pki is None:
+        raise Refuse(f"the control plane of {node.name} could not be inspected")
+    if etcd.manifest is None or api.manifest is None or not (etcd.parses and api.parses):
+        raise Refuse("only a node with static pods of etcd and kube-apiserver is moved: give it its old address back")
+    if not etcd.manifest_held and etcd.wal_files and view.condition(node, cluster).state not in view.LOST:
+        if not count.possible and not marked(node) and view.reference(cluster) is None:
+            known = f"{len(count.good)} of {count.voters} are usable, needed: {count.needed}"
+            raise Refuse(f"the etcd members would have no quorum: {known}. Give the node its old address back")
+    elif count.good and not marked(node):  # if all data is lost, the restore writes a new list of members
+        raise Refuse(
+            f"the etcd member of {node.name} has no usable data: give the node its old address back, or run kubeadm reset and join on it"
+        )
+    return etcd
+
+
+def _moves_alone(node: Node, cluster: Cluster, old: str) -> bool:
+    """Whether the rest of the cluster works without this node. Then a snapshot and the list of members come before its files."""
+    count = view.quorum(cluster)
+    others = [name for name in count.good if name != node.name and not former(cluster.node(name), cluster)]
+    # By the address at which etcd listens, the next run knows that such a move is unfinished.
+    is_untouched = old in hosts_of(member_of(node).peer_urls) and any(each.component == "etcd" for each in lost(node))
+    is_alone = not moves(cluster) and not clients_of(old, node, cluster)
+    return is_untouched and is_alone and (len(others) >= count.needed or view.reference(cluster, node.name) is not None)
+
+
+def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
+    """The old and the new one. Refuses unless the new one is this node's alone."""
+    (old, *more), allowed = former(node, cluster), moves_to(node, cluster)
+    new, *others = allowed or [likely_address(node, old)]
+    if more or others or ":" in old:
+        raise Refuse(
+            f"only one IPv4 address is moved to one other: {briefly([old, *more])} to {briefly([new, *others])}"
+        )
+    if not new:
+        raise Refuse(
+            f"it is unknown which address {node.name} has instead of {old}: allow {move_consent(node, 'NEW_ADDRESS')}"
+        )
+    interfaces = [name for name, address in facts_of(node, KubeletFacts).addresses if address == new]
+    if not holds(node, new) or all(name.startswith(OF_PODS) for name in interfaces):
+        raise Refuse(f"{new} is not an address of {node.name}, or it is a virtual IP, or belongs to the pod network")
+    if who := next(
+        (n.name for n in cluster.masters if n is not node and (holds(n, old) or new in former(n, cluster))), ""
+    ):
+        raise Refuse(
+            f"{node.name} and {who} have exchanged an address: give one of them an address that was not in use"
+        )
+    if who := holder(new, node, cluster):
+        raise Refuse(f"{new} is also the address of {who}")
+    if problem := own_name_problem(node, cluster):
+        raise Refuse(problem)
+    if not allowed:
+        is_one_of_many = sum(bool(former(each, cluster)) for each in cluster.nodes) > 1
+        consent = MOVE_ALL if is_one_of_many else move_consent(node, new)
+        raise Refuse(f"{node.name} can be moved from {old} to {new}, if it keeps that address", consent)
+    return old, new
+
+
+def _allowed(cluster: Cluster) -> dict[str, str]:
+    """The moves of all control plane nodes that have consent: they are made at the same time."""
+    both = ((former(node, cluster), moves_to(node, cluster)) for node in cluster.masters)
+    return {old[0]: new[0] for old, new in both if len(old) == len(new) == 1}
+
+
+def _file_args(node: Node, cluster: Cluster, swaps: Mapping[str, str]) -> dict[str, Any]:
+    """For address_move.sh. It restarts a kubelet that runs, and may restart kube-apiserver."""
+    kubelet = facts_of(node, KubeletFacts)
+    if kubelet.running and (why := start_problem(node, cluster)):
+        raise Refuse(why)
+    if node.is_master:
+        keep_keys(node, cluster)
+    names = {name for each in cluster.masters for name in (each.name, *reported_names(each))}
+    return {
+        "old": list(swaps),
+        "new": list(swaps.values()),
+        "files": list(dict.fromkeys(_files(node))),
+        "names": sorted(names | ({kubelet.endpoint.name} if kubelet.endpoint is not None else set())),
+        "unheld": unheld(node, cluster),
+        "apiserver_manifest": "",
+        "held_dir": "",
+        "manifest": "",
+    }
+
+
+def _moved(urls: Iterable[str], old: str, new: str) -> list[str]:
+    return [moved_url(url, {old: new}) for url in urls]
+
+
+def _files(node: Node) -> Iterator[str]:
+    """Those that may have the address, but for the manifest of etcd and the files of the kubelet's unit, which the script adds."""
+    kubelet = facts_of(node, KubeletFacts)
+    certs = node.pki.certs if node.pki is not None else ()
+    yield from (cert.path for cert in certs if cert.kind == "kubeconfig" or cert.keeper == "root")
+    controllers = [each.manifest for each in node.controllers.controllers] if node.controllers is not None else []
+    files = (kubelet.kubeconfig, kubelet.config, *controllers, node.apiserver.manifest if node.apiserver else None)
+    yield from (file.path for file in files if file is not None)
+
+
+def _left(old: str, node: Node, cluster: Cluster) -> str:
+    """Where the operator has to change it."""
+    users = [name for name in users_of({old}, cluster) if name != node.name and _moves_alone(node, cluster, old)]
+    flags = f", and in --etcd-servers of {briefly(users)}" if users else ""
+    return f"replace {old} in your load balancer, DNS, firewall rules and the kubeconfigs of users{flags}"
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    kubelet, new = facts_of(node, KubeletFacts), f"IP:{args['to']}"
+    used = tuple(each for each in kubelet.needs.listens_at if each.address != args["from"])
+    node = replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, listens_at=used)))
+    if node.etcd is not None and node.pki is not None and node.is_master:
+        certs = (replace(c, sans=(*c.sans, new)) if f"IP:{args['from']}" in c.sans else c for c in node.pki.certs)
+        etcd = replace(node.etcd, linearizable=not node.etcd.manifest_held or None, log_tail=(), log_previous=())
+        node = replace(node, etcd=etcd, pki=replace(node.pki, certs=tuple(certs)))
+    return with_mark(_followed(node, args), args.get("mark", ""))
+
+
+def _followed(node: Node, args: Mapping[str, Any]) -> Node:
+    swaps, kubelet = dict(zip(args["old"], args["new"], strict=True)), facts_of(node, KubeletFacts)
+    url = partial(moved_url, swaps=swaps)
+    endpoint = kubelet.endpoint and replace(
+        kubelet.endpoint, address=swaps.get(kubelet.endpoint.address, kubelet.endpoint.address)
+    )
+    unreached = tuple(each for each in kubelet.unreached if each.address not in swaps)
+    kubelet = replace(kubelet, kubeconfig_server=url(kubelet.kubeconfig_server), endpoint=endpoint, unreached=unreached)
+    pki = node.pki and replace(node.pki, certs=tuple(replace(c, server=url(c.server)) for c in node.pki.certs))
+    api = node.apiserver and replace(node.apiserver, etcd_servers=tuple(map(url, node.apiserver.etcd_servers)))
+    return replace(node, kubelet=kubelet, pki=pki, apiserver=api)
+
+
+def _plan_follow(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if former(node, cluster):
+        raise Refuse("this node has another address itself, and must be moved first", later=True)
+    found = outdated(node, cluster)
+    args = {**_file_args(node, cluster, found), "do": "move", "stopped": list(_CONTROLLERS * node.is_master)}
+    return Planned(
+        f"replace {', '.join(f'{old} with {new}' for old, new in found.items())}, and restart the kubelet", args
+    )
+
+
+def _plan_members(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if waiting := [each.name for each in cluster.masters if lost(each) and each.name in view.quorum(cluster).good]:
+        raise Refuse(f"{briefly(waiting)} must be moved first", later=True)
+    hosts = [n.name for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.here]
+    args = {**own_args(node), **peer_args(view.reference(cluster) or node), "moves": moves(cluster), "hosts": hosts}
+    return Planned("give the list of etcd's members the new addresses", args)
+
+
+register(
+    StepKind(
+        "address_move",
+        "pki_trust",
+        5,
+        _plan,
+        _effect,
+        answers=("host.address_changed",),
+        signs=True,
+        undo=Undoing("never", "the node does not have its old address, and the etcd member list has the new one"),
+        doc="""Move a node to its new IP address.
+
+For a node that cannot get its old address back, also the only control plane node, or all of them. Needs the consent
+C(host.address_move=HOST:ADDRESS) or C(host.addresses_move). Its etcd member keeps its ID and its data.
+
+Adds the new address to the certificates that have the old one. Then replaces the address in the kubeconfigs, in the settings of the
+kubelet, in the static pod manifests, and for the names of the control plane in C(/etc/hosts). The next run continues after an interrupted
+one.
+
+If the rest of the cluster works without the node, a verified snapshot is saved and the etcd member list is changed first, and the play
+must work on one host at a time (C(serial)). Otherwise M(kuberevive.cluster.address_follow), M(kuberevive.cluster.address_members) and
+M(kuberevive.cluster.addon_follow) finish the move.
+
+Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not changed.
+""",
+    )
+)
+register(
+    StepKind(
+        "address_follow",
+        "kubelet",
+        3,
+        _plan_follow,
+        _followed,
+        answers=("kubelet.address_outdated",),
+        scripts=MOVE_SCRIPTS,
+        alone=lambda args: bool(args["stopped"]),
+        leads_to=("apiserver", "controllers"),
+        undo=Undoing("never", "the control plane does not have its old address"),
+        doc="""Let a node use the new address of a control plane node.
+
+Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet. Containers keep running.
+Only after M(kuberevive.cluster.address_move) has had consent.
+""",
+    )
+)
+# Before other members are replaced: etcd accepts no new one while its list has an unhealthy voter.
+register(
+    StepKind(
+        "address_members",
+        "etcd",
+        4,
+        _plan_members,
+        answers=("etcd.address_outdated",),
+        undo=Undoing("never", "the nodes do not have their old addresses"),
+        doc="""Give the list of etcd's members the new addresses.
+
+The list can only be changed with a quorum, and the members call each other at the addresses in it. So if there is no quorum, a rule of
+C(iptables) on each node sends these calls to the new addresses, until the list has them. No member is replaced, and no data is lost.
+Saves a verified snapshot first. At the end, all members must have the same data.
+""",
+    )
+)

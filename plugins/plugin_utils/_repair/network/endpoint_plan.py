@@ -1,0 +1,74 @@
+"""Repair hosts_entry: when it is possible and what it would change."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..._diagnose.network.connections import balancer_pods
+from ..._diagnose.nodes.node_names import holds
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..registry import Planned, Refuse, StepKind, Undoing, register
+
+__all__: list[str] = []
+
+_ASKED = 5  # nodes, if no kubelet uses the name
+_OWN = ("127.", "::1")  # a control plane node may use its own API server by that name
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    endpoint = facts_of(node, KubeletFacts).endpoint
+    name = endpoint.name if endpoint else ""
+    if address := _own_address(node, name, cluster):
+        args: dict[str, Any] = {"name": name, "address": address, "others": [], "single": []}
+        return Planned(f"add {name} to /etc/hosts, with the address of its own API server", args)
+    alike = cluster.workers if not node.is_master and _uses_ipvs(cluster) else cluster.nodes
+    known = [n.kubelet.endpoint for n in alike if n.kubelet is not None and n.kubelet.endpoint is not None]
+    lines = {e.address for e in known if e.name == name and e.source == "hosts" and not e.address.startswith(_OWN)}
+    if any(e.name == name and e.source == "dns" and e.address for e in known):
+        raise Refuse(f"other nodes resolve {name} by DNS: check the servers in /etc/resolv.conf")
+    if len(lines) > 1:
+        raise Refuse(f"the other nodes have different addresses for {name} in /etc/hosts: {', '.join(sorted(lines))}")
+    address = next(iter(lines), "")
+    # If many lack it, DNS is down rather than a line lost: a control plane node may have its own address there, for itself alone.
+    many = sum(1 for e in known if e.name == name and not e.address) > 1
+    single = sorted({n.apiserver.address for n in cluster.masters if n.apiserver is not None}) if many else []
+    if address in single:
+        raise Refuse(
+            f"several nodes cannot resolve {name}, and {address} is a single control plane node: check the DNS servers"
+        )
+    others = [n.name for n in (*(n for n in alike if n.is_master), *alike) if n.reachable and n.name != node.name]
+    args = {"name": name, "address": address, "others": list(dict.fromkeys(others))[:_ASKED], "single": single}
+    return Planned(f"add {name} to /etc/hosts, as the other nodes have it", args)
+
+
+def _uses_ipvs(cluster: Cluster) -> bool:
+    """Then the name has an address on the workers that only their own kernels know."""
+    return any("lvscare" in pod.path for node in cluster.workers for pod in balancer_pods(node))
+
+
+def _own_address(node: Node, name: str, cluster: Cluster) -> str:
+    """Of a control plane node, if each has its own in /etc/hosts; else empty."""
+    others = [(n, n.kubelet.endpoint) for n in cluster.masters if n.kubelet is not None and n.kubelet.endpoint]
+    own = [holds(n, each.address) for n, each in others if each and (each.name, each.source) == (name, "hosts")]
+    is_custom = _uses_ipvs(cluster) or (len(own) > 1 and all(own))
+    return node.apiserver.address if is_custom and node.is_master and node.apiserver is not None else ""
+
+
+register(
+    StepKind(
+        "hosts_entry",
+        "kubelet",
+        5,
+        _plan,
+        answers=("kubelet.endpoint_unresolved",),
+        undo=Undoing("if_named", "the kubelet would not find the API server"),
+        doc="""Add the API server's name to /etc/hosts.
+
+Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control plane node
+uses its own API server by that name, as with sealos, so does this one.
+
+If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
+""",
+    )
+)

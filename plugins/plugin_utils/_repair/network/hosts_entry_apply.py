@@ -1,0 +1,38 @@
+"""Adds the API server's name to /etc/hosts, with the address that other nodes have there."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from ...model import Step
+from ..step_report import Part
+from ..work import StepRefused, Work
+
+__all__ = ["apply"]
+
+_SCRIPT = "hosts_entry.sh"
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Kubelets of control plane nodes may use an address, so that only their files tell what the name means."""
+    name = str(step.args["name"])
+    address = str(step.args["address"]) or _of_others(work, name, step.args["others"], step.args.get("single", ()))
+    yield work.outcome(work.pipe(_SCRIPT, {"name": name, "address": address}), step.title)
+
+
+def _of_others(work: Work, name: str, hosts: list[str], single: Collection[str]) -> str:
+    found: dict[str, str] = {}
+    for host in hosts:
+        try:
+            answer = work.pipe(_SCRIPT, {"name": name, "address": ""}, 30, at=host)
+        except (AnsibleConnectionFailure, AnsibleError):
+            continue  # the next one may have it
+        address = answer.values.get("address", "")
+        if address and address not in single and not address.startswith(("127.", "::1")):
+            found[address] = host
+    if len(found) != 1:
+        known = ", ".join(f"{address} on {host}" for address, host in found.items()) or "none"
+        raise StepRefused("no_address", f"the other nodes have no common address for {name} in /etc/hosts ({known})")
+    return next(iter(found))

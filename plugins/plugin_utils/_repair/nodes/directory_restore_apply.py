@@ -1,0 +1,23 @@
+"""Writes the manifests of a master that has lost /etc/kubernetes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..._inspect.etcd.etcd import wal_of
+from ..._inspect.etcd.etcd_gateway import coded
+from ...model import Step
+from ..step_report import Part
+from ..transfer.archived import archived
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Write each manifest in the order of the plan. One without a text comes from the backup."""
+    for each in step.args["manifests"]:
+        text = each["text"] or archived(work, step.host, each["path"]).decode()
+        wal = wal_of(text) if "--initial-advertise-peer-urls" in text else ""
+        args = {"path": each["path"], "content": coded(text), "wal": wal, "peer": step.args["source"]}
+        yield work.outcome(work.pipe("manifest_restore.sh", {**args, "size": 0, "guessed": True}), step.title)

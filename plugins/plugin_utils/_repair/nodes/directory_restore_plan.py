@@ -1,0 +1,107 @@
+"""Repair directory_restore: the manifests of a master that has lost /etc/kubernetes."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.controllers.leases import kubelet_version
+from ..._diagnose.edits.mirror_manifest import manifest_of
+from ..._diagnose.nodes.backups import backup_hint, of_when, saved
+from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
+from ..._diagnose.nodes.node_names import holds
+from ..._diagnose.pki.lost_keys import TO_NEW
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.text.manifests import CONTROL_PLANE
+from ...model import LAYERS, Cluster, Finding, Node, facts_of
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__: list[str] = []
+
+# Consents.
+_GENERATED, _ADMIN = "kubelet.manifest_generated", "pki.admin_conf_missing"
+_CONSEQUENCES = ("apiserver.manifest_broken", "etcd.manifest_broken", "kubelet.named_file_missing")
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    kubelet, archived = facts_of(node, KubeletFacts), _archived(node, cluster)
+    texts = dict.fromkeys(archived, "") or _mirrored(node, cluster)
+    source = of_when(cluster) if archived else "the mirror pods in the data of etcd"
+    if _GENERATED not in cluster.allow:
+        reason, consents = f"the manifests can come from {source}, and admin.conf is made again", [_GENERATED, _ADMIN]
+        if ca_key_holders(cluster) == [] and saved(node, cluster) is None:
+            reason = (
+                f"the keys of the cluster should come from a backup{backup_hint(cluster)}. Without one, the cluster"
+                f" keeps its data and moves to new keys; {reason}"
+            )
+            consents.insert(0, TO_NEW)
+        raise Refuse(reason, " ".join(each for each in consents if each not in cluster.allow))
+    there = {pod.path for pod in kubelet.pods}
+    # etcd comes first, because its data may be refused. The finding stays until kube-apiserver has its manifest.
+    paths = sorted(texts.keys() - there, key=lambda path: ("/kube-apiserver." in path, "/etcd." not in path, path))
+    args = {"manifests": [{"path": path, "text": texts[path]} for path in paths], "source": source}
+    return Planned(f"restore the manifests of {node.name} from {source}", args, _GENERATED)
+
+
+def _archived(node: Node, cluster: Cluster) -> list[str]:
+    """Return the paths of the manifests in the backup, unless the node has moved or was upgraded since."""
+    machine, version = saved(node, cluster), kubelet_version(node, cluster).removeprefix("v")
+    if machine is None or not holds(node, *(each[1] for each in machine.addresses)):
+        return []
+    if not any(was and version.startswith(was) for path, was in machine.programs.items() if path.endswith("/kubelet")):
+        return []
+    files = (each.path for each in machine.entries if each.kind == "file")
+    return [path for path in files if posixpath.dirname(path) == machine.manifests_dir]
+
+
+def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
+    """Return by path the manifests with which the components were last ready. Refuse if one is not known in full."""
+    stored = node.history.stored.pods if node.history is not None and node.history.stored is not None else {}
+    instead = f"restore {node.layout.conf_dir} from a backup{backup_hint(cluster)}"
+    if ca_key_holders(cluster):
+        instead = f"run kubeadm reset on {node.name}, after which it can be rebuilt like another node, or {instead}"
+    texts = {}
+    for name in CONTROL_PLANE:
+        if name == "etcd" and node.etcd is not None and node.etcd.unit:
+            continue
+        if name not in stored:
+            raise Refuse(f"no mirror pod of {name} was found in the data of etcd on this node: {instead}")
+        text = manifest_of(stored[name][0], name, "")
+        if "blanked" in text or "--force-new-cluster" in text:
+            raise Refuse(f"the mirror pod of {name} has a value that may be secret, or starts a new cluster: {instead}")
+        texts[f"{facts_of(node, KubeletFacts).manifests}/{name}.yaml"] = text
+    return texts
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    """What the manifests name is not predicted: the next phases look again."""
+    unknown: dict[str, Any] = dict.fromkeys(LAYERS)
+    return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "its manifests would be restored"))
+
+
+register(
+    StepKind(
+        "directory_restore",
+        "rebuild",
+        20,
+        _plan,
+        _effect,
+        answers=(
+            "host.directory_lost",
+            *(Case(code, when=lambda finding, node, cluster: has_lost_directory(node)) for code in _CONSEQUENCES),
+        ),
+        undo=Undoing("never", "the kubelet would stop the control plane"),
+        doc="""Give a control plane node whose /etc/kubernetes was deleted its manifests again.
+
+They come from the backup. Without one, those of etcd and the control plane are made of their mirror pods, which are
+read from the files of etcd on that node. Other static pods, and fields that kubeadm does not write, are then lost.
+
+Nothing is stopped, and etcd keeps its data. Later phases restore what the manifests name. The keys come from another
+node, a copy or the backup, or are made anew with the consent C(pki.new_keys).
+
+Needs the consent C(kubelet.manifest_generated).
+""",
+    )
+)

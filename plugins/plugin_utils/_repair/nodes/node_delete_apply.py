@@ -1,0 +1,36 @@
+"""Deletes Node objects of machines that will not come back, also from the ClusterStatus of kubeadm up to 1.21."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+import yaml
+
+from ...model import Step
+from ..rbac.kubeadm_stored import edit_stored
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["apply", "without"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """kubeadm join would query the etcd of each node in ClusterStatus."""
+    args = dict(step.args)
+    names: dict[str, str] = args.pop("nodes")  # and when their kubelets last renewed their leases
+    for name, renewed in names.items():
+        answer = work.pipe("api.sh x509.sh admin.sh node_delete.sh", {**args, "node": name, "renewed": renewed})
+        yield work.outcome(answer, step.title)
+    args = {**args, "why": f": its ClusterStatus no longer has {', '.join(names)}"}
+    yield edit_stored(work, args, step.title, "ClusterStatus", lambda text: without(names, text))
+
+
+def without(names: Collection[str], status: str) -> str:
+    """A ClusterStatus without these nodes; empty: it does not have them, or cannot be understood."""
+    try:
+        data = yaml.safe_load(status)
+        known = dict(data["apiEndpoints"])
+    except (yaml.YAMLError, TypeError, KeyError, ValueError):
+        return ""
+    left = {name: each for name, each in known.items() if name not in names}
+    return yaml.safe_dump({**data, "apiEndpoints": left}) if left and left != known else ""

@@ -1,0 +1,227 @@
+"""Repair node_rebuild: from where a blank machine gets the files of a node, and with which consent."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.apiserver.working_apiservers import is_serving
+from ..._diagnose.controllers.leases import heartbeats, kubelet_version
+from ..._diagnose.etcd.etcd_membership import reference
+from ..._diagnose.network.lost_addresses import MOVE_ALL, moves_to
+from ..._diagnose.node_gates import clock_problem, is_blank
+from ..._diagnose.nodes.backup_lacks import lacks_of
+from ..._diagnose.nodes.backups import backup_hint, of_when, other_backups, restore_consent, saved
+from ..._diagnose.nodes.machines import unfit
+from ..._diagnose.nodes.node_names import holds
+from ..._diagnose.pki.identity import CAS, ca_of, dispute
+from ..._inspect.backup import BACKUP, Machine
+from ...model import LAYERS, Cluster, Finding, Node
+from ..pki.certificate_rows import own_name_problem
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__: list[str] = []
+
+_CONSENT = "node.rebuild=HOST"
+_LATER = (
+    "etcd_hold",
+    "host",
+    "runtime",
+    "pki_trust",
+    "pki",
+    "kubelet",
+    "etcd",
+    "apiserver_encryption",
+    "apiserver",
+    "controllers",
+)
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """A node that works is newer than any backup. One that does not may have a fault that the backup lacks."""
+    peer, machine = _peer(node, cluster), saved(node, cluster)
+    # Its etcd may have survived, as a unit with its settings elsewhere.
+    common = {"keeps_etcd": node.etcd is not None and node.etcd.parses and node.etcd.data_there, "do": "check"}
+    common["stopped"] = ["kube-apiserver", *([] if common["keeps_etcd"] else ["etcd"])]
+    if machine is not None and (peer is None or not _works(peer, cluster) or not _is_alike(peer, node, cluster)):
+        args = {**common, **_of_backup(machine), "source": BACKUP}
+        if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
+            args["addresses"] = []
+        return Planned(f"rebuild {node.name} from {of_when(cluster)}", args, _consent(node, cluster, is_saved=True))
+    if peer is None:
+        lacks = ", and the backup does not have it" if cluster.backup is not None else ""
+        raise Refuse(
+            f"no node of the same role is left to rebuild {node.name} from, or none has the keys of the CAs{lacks}{backup_hint(cluster)}"
+        )
+    args = {**common, **_of_peer(node, peer, cluster), "source": peer.name}
+    return Planned(f"rebuild {node.name} like {peer.name}, with certificates of its own", args, _consent(node, cluster))
+
+
+def _consent(node: Node, cluster: Cluster, is_saved: bool = False) -> str:
+    """If the whole control plane is lost, one consent covers its machines and etcd."""
+    own, whole = _CONSENT.replace("HOST", node.name), restore_consent(cluster)
+    is_covered = is_saved and node in cluster.control_plane
+    if given := next((name for name in (own, *[whole] * is_covered) if name in cluster.allow), ""):
+        return given
+    if is_covered and all(is_blank(each) or not each.reachable for each in cluster.etcd_hosts):
+        lacks = lacks_of(cluster.backup.index.machines) if cluster.backup is not None else []
+        notes = "".join(f". Note: {each}" for each in lacks[:5])
+        raise Refuse(
+            f"no machine of the control plane has its data. The cluster can return to {of_when(cluster)}: all later changes are lost, and"
+            f" pods that were created since are stopped{notes}{other_backups(cluster.backup)}",
+            whole,
+        )
+    member = "; its etcd member is replaced" if cluster.is_etcd_host(node) else ""
+    raise Refuse(f"{node.name} may have been taken out of the cluster on purpose. It can join again{member}", own)
+
+
+def _of_backup(machine: Machine) -> dict[str, Any]:
+    is_named_by_host = machine.node_name == machine.hostname.lower()
+    return {
+        "programs": [f"{version or '-'} {path}" for path, version in machine.programs.items()],
+        "owners": sorted({each.owner for each in machine.entries}),
+        "hostname": machine.node_name if is_named_by_host else "",
+        "addresses": [each[1] for each in machine.addresses],
+    }
+
+
+def _of_peer(node: Node, peer: Node, cluster: Cluster) -> dict[str, Any]:
+    if node.reachable and (why := clock_problem(node, cluster)):
+        raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
+    name = _node_name(node, cluster)
+    is_named_by_host = peer.kubelet is not None and peer.kubelet.node_name == peer.kubelet.hostname.lower()
+    if not name and node.kubelet is not None and (why := own_name_problem(node, cluster)):
+        raise Refuse(why)
+    version = kubelet_version(peer, cluster).removeprefix("v").partition("-")[0].partition("+")[0]
+    members = known.etcd.members if (known := reference(cluster)) is not None and known.etcd is not None else ()
+    admin = peer.pki.cert("admin.conf") if peer.pki is not None else None
+    is_alike = _is_alike(peer, node, cluster)
+    return {
+        "programs": ["- etcd"] * (peer.kubelet is None) or [f"{version or '-'} kubelet"],
+        "hostname": name if is_named_by_host else "",
+        "node_name": name,
+        "members": {url: each.name for each in members for url in each.peer_urls},
+        "signers": _signers(cluster),
+        "only_kubelet": not is_alike,
+        "server": ""
+        if node.is_master or peer.kubelet is None
+        else peer.kubelet.kubeconfig_server
+        if is_alike or not admin
+        else admin.server,
+        "manifests": _shared_manifests(peer, cluster) if is_alike else [],
+    }
+
+
+def _node_name(node: Node, cluster: Cluster) -> str:
+    """Of the Node object at its address, which has its labels and taints. Empty: there is none."""
+    beats = heartbeats(cluster)
+    objects = (each for master in cluster.masters if beats and master.controllers for each in master.controllers.nodes)
+    return next((each.name for each in objects if node.login in each.addresses or holds(node, *each.addresses)), "")
+
+
+def _shared_manifests(peer: Node, cluster: Cluster) -> list[str]:
+    """A static pod that only some nodes of a role have was put there for them."""
+    others = [
+        each.kubelet
+        for each in cluster.hosts
+        if each.kubelet and each.kubelet.healthy and _is_alike(each, peer, cluster)
+    ]
+    own = peer.kubelet.pods if peer.kubelet is not None else ()
+    return [pod.path for pod in own if pod.content or all(any(pod.pod == p.pod for p in each.pods) for each in others)]
+
+
+def _signers(cluster: Cluster) -> list[dict[str, str]]:
+    """For each CA a host that has its key. None while the nodes disagree about it."""
+    found: dict[str, dict[str, str]] = {}
+    for host in (each for each in cluster.control_plane if each.reachable and not is_blank(each)):
+        for ca in (
+            each
+            for name in CAS
+            if (each := ca_of(host, name)) and each.key_state == "ok" and not dispute(cluster, name)
+        ):
+            found.setdefault(
+                ca.public_sha256,
+                {
+                    "host": host.name,
+                    "signer_ca": ca.path,
+                    "signer_key": ca.key_path,
+                    "pem": ca.pem,
+                    "key": ca.public_sha256,
+                },
+            )
+    return list(found.values())
+
+
+def _peer(node: Node, cluster: Cluster) -> Node | None:
+    """A worker can also be made like a node of another role, from the files of its kubelet."""
+    signed = {each["key"] for each in _signers(cluster)}
+    is_worker = node not in cluster.control_plane
+
+    def is_usable(peer: Node) -> bool:
+        needed = ("ca",) * (not node.is_etcd_only) + ("etcd-ca",) * cluster.is_etcd_host(node)
+        cas = [ca_of(peer, name) or (peer.kubelet.ca if peer.kubelet and name == "ca" else None) for name in needed]
+        has_all = not cluster.is_etcd_host(node) or (peer.etcd is not None and peer.etcd.parses)
+        has_all = has_all and (not node.is_master or (peer.apiserver is not None and peer.apiserver.parses))
+        return has_all and not unfit(peer) and all(ca is not None and ca.public_sha256 in signed for ca in cas)
+
+    peers = [
+        each for each in cluster.hosts if _is_alike(each, node, cluster) or (is_worker and each.kubelet is not None)
+    ]
+    ranked = sorted(peers, key=lambda each: (not _works(each, cluster), not _is_alike(each, node, cluster)))
+    return next(filter(is_usable, ranked), None)
+
+
+def _is_alike(peer: Node, node: Node, cluster: Cluster) -> bool:
+    one, other = ((each.is_master, each.is_etcd_only, cluster.is_etcd_host(each)) for each in (peer, node))
+    return one == other
+
+
+def _works(peer: Node, cluster: Cluster) -> bool:
+    if peer.is_etcd_only:
+        return peer.etcd is not None and bool(peer.etcd.linearizable)
+    serves = not peer.is_master or is_serving(peer, cluster)
+    return serves and peer.kubelet is not None and peer.kubelet.healthy
+
+
+def _can_be_one(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return node.is_bare and (saved(node, cluster) is not None or _peer(node, cluster) is not None)
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    """What it needs then is not predicted: the next phases look again."""
+    unknown: dict[str, Any] = dict.fromkeys(LAYERS)
+    return replace(node, **unknown, sections=dict.fromkeys(LAYERS, "the node would be rebuilt"))
+
+
+register(
+    StepKind(
+        "node_rebuild",
+        "rebuild",
+        10,
+        _plan,
+        _effect,
+        answers=(
+            "kubelet.node_reset",
+            "etcd.host_reset",
+            "host.rebuild_unfinished",
+            Case("host.unreachable", when=_can_be_one),
+        ),
+        precheck="programs.sh unit_hold.sh machine_put.sh",
+        leads_to=_LATER,
+        undo=Undoing("never", "the node is a part of the cluster again: drain and reset it to take it out"),
+        doc="""Give a machine that was reset or installed again the files of a node.
+
+The files come from a working node of the same role, with the names and addresses of this one: units, manifests, and the files that they
+name, such as the encryption configuration and the audit policy. Each certificate that names that node is issued again, with a new key.
+A worker gets no key of a CA or of an administrator. Without such a node, the machine gets its own files from the backup, and must have
+the same host name as then, and the same address unless the run has the consent to move it.
+
+Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver still runs there.
+Its etcd member and the API server beside it are kept from starting. Later phases renew expired certificates, start the kubelet, and
+replace the member or restore etcd. The Node object stays, with its labels and taints.
+
+Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
+""",
+    )
+)

@@ -1,0 +1,162 @@
+"""The arguments of certs_renew for each certificate, or why it cannot be renewed."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from ipaddress import ip_address
+from typing import Any, NamedTuple
+
+from ..._diagnose.file_owners import mounted_by
+from ..._diagnose.nodes.node_names import may_be_taken, reported_names
+from ..._diagnose.pki.certificate_names import ca_keys, ca_unproven, is_foreign, missing_names
+from ..._diagnose.pki.certificate_template import template
+from ..._diagnose.pki.certificates import (
+    authority_of,
+    authority_problem,
+    broken,
+    managed,
+    needs_renewal,
+    renew_within_on,
+    soon,
+)
+from ..._diagnose.pki.identity import dispute
+from ..._diagnose.pki.signers import life_of, signer_elsewhere, with_remote_keys
+from ..._inspect.pki.certificates import Cert
+from ..._inspect.pki.pki import PkiFacts
+from ...model import Cluster, Node, facts_of
+from ..registry import Refuse
+
+__all__ = ["days_of", "new_names", "own_name_problem", "request_of", "rows_of", "rows_with_address"]
+
+
+class _Row(NamedTuple):
+    """One certificate, in the order in which certs_renew.sh reads the fields."""
+
+    name: str
+    kind: str
+    path: str
+    key: str
+    ca: str
+    ca_key: str
+    # Only set if the old certificate cannot be read; otherwise, sans are the names to add. Lists are separated by commas.
+    common_name: str = ""
+    organizations: str = ""
+    sans: str = ""
+    usages: str = ""
+    server: str = ""
+    cluster: str = ""
+
+    def line(self, within: int, days: int) -> str:
+        """within: it is renewed if it expires within that many days. days: how long its successor is valid."""
+        return "|".join((*self, str(within), str(days)))
+
+
+def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Refuse]]:
+    """For each certificate (by name), the arguments for its renewal, or why it cannot be renewed."""
+    rows: dict[str, str] = {}
+    refused: dict[str, Refuse] = {}
+    for cert in managed(node):
+        try:
+            row = _row(cert, node, cluster, with_remote_keys(node, cluster))
+            rows[cert.name] = row.line(soon(cert, renew_within_on(node, cluster)).days, days_of(cert, node, cluster))
+        except Refuse as no:
+            refused[cert.name] = no
+    return rows, refused
+
+
+def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple[list[Cert], list[str]]:
+    """The certificates that are valid for the old address, and the rows that add the new one. Raises Refuse."""
+    if unusable := next((why for cert in managed(node) if cert.kind == "pair" and (why := broken(cert))), ""):
+        raise Refuse(unusable, later=True)
+    certs = [cert for cert in managed(node) if f"IP:{old}" in cert.sans]
+    if unproven := next((why for cert in certs if (why := ca_unproven(node, cluster, authority_of(cert)))), ""):
+        raise Refuse(unproven)
+    if any(len(ca_keys(node, authority_of(cert))) > 1 for cert in certs):
+        raise Refuse("a CA is being replaced, so other nodes may not trust new certificates: finish its rotation first")
+    rows = [_row(cert, node, cluster, facts_of(node, PkiFacts), f"IP:{new}") for cert in certs]
+    return certs, [row.line(0, days_of(cert, node, cluster)) for cert, row in zip(certs, rows, strict=True)]
+
+
+def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
+    """more: names to add besides those that it lacks."""
+    if "not_a_file" in (cert.state, cert.key_state):
+        path = cert.path if cert.state == "not_a_file" else cert.key_path
+        raise Refuse(", and ".join((f"{path} is not a file", *mounted_by(node, path))) + ": move that directory away")
+    name, foreign = authority_of(cert), is_foreign(cert, node)
+    problem = authority_problem(facts, replace(cert, signed_by=name) if foreign else cert, cluster.now)
+    ca = facts.cert(name)
+    if problem or ca is None:
+        raise Refuse(problem)
+    if (proof := dispute(cluster, name)) is not None and proof.key != ca.public_sha256:
+        raise Refuse(f"{ca.path} of {node.name} may not be the CA of the cluster: see pki.ca_differs", later=True)
+    missing = cert.name in missing_names(node, cluster)
+    unproven = ca_unproven(node, cluster, name) if foreign or missing else ""
+    if unproven and (foreign or not needs_renewal(cert, facts, cluster.now, renew_within_on(node, cluster))):
+        raise Refuse(unproven)
+    fields = (cert.name, cert.kind, cert.path, cert.key_path, ca.path, ca.key_path)
+    if cert.state == "ok":
+        names = (*new_names(cert, node, cluster), *more)
+        return _Row(*fields, sans=",".join(map(_openssl_name, names)))
+    if cert.kind == "pair" and (problem := own_name_problem(node, cluster)):
+        raise Refuse(f"{broken(cert)}, and {problem}")
+    values = template(cert, node, cluster)
+    if values is None:
+        raise Refuse(
+            f"{broken(cert)}, and its subject and names cannot be derived from another control plane node: restore it from a"
+            " backup or create it with kubeadm init phase certs"
+        )
+    common, organizations, sans, *others = values
+    sans = ",".join(_openssl_name(san) for san in sans.split(","))
+    return _Row(*fields, common, organizations, sans, *others)
+
+
+def days_of(cert: Cert, node: Node, cluster: Cluster) -> int:
+    """For how long its successor is valid: no longer than its CA."""
+    ca, life = facts_of(node, PkiFacts).cert(authority_of(cert)), life_of(cert, node, cluster)
+    left = ca.not_after - cluster.now if ca is not None and ca.not_after is not None and ca.state == "ok" else life
+    return max(1, min(life, left).days)
+
+
+def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, Any] | None:
+    """The arguments of request_sign.sh, if another host signs it. They say what it may contain: the node only brings a new key."""
+    ca = facts_of(node, PkiFacts).cert(authority_of(cert))
+    if ca is None or (found := signer_elsewhere(node, ca, cluster)) is None:
+        return None
+    own, (host, theirs) = _Row(*row.split("|")[: len(_Row._fields)]), found
+    subject = [f"CN={own.common_name}", *(f"O={each}" for each in reversed(own.organizations.split(",")) if each)]
+    names = ",".join(dict.fromkeys(filter(None, (*cert.sans, *own.sans.split(",")))))
+    usages = own.usages or ",".join(cert.usages)
+    extensions = (("keyUsage", "critical,digitalSignature,keyEncipherment"), ("extendedKeyUsage", usages))
+    return {
+        "host": host.name,
+        "node_name": node.name,
+        "subject": cert.subject or ",".join(subject),
+        "extensions": [f"{key}={value}" for key, value in (*extensions, ("subjectAltName", names)) if value],
+        "signer_ca": theirs.path,
+        "signer_key": theirs.key_path,
+        "days": days_of(cert, node, cluster),
+    }
+
+
+def own_name_problem(node: Node, cluster: Cluster) -> str:
+    """Why no certificate with the name of this node may be issued, or empty."""
+    whys = (
+        f"{node.name} uses the name {n}, but {why}"
+        for n in reported_names(node)
+        if (why := may_be_taken(node, n, cluster))
+    )
+    return next(whys, "")
+
+
+def new_names(cert: Cert, node: Node, cluster: Cluster) -> tuple[str, ...]:
+    """Names that clients use and that it lacks; none while it is not certain that the CA is the right one."""
+    names = missing_names(node, cluster).get(cert.name, ())
+    return () if names and ca_unproven(node, cluster, authority_of(cert)) else names
+
+
+def _openssl_name(name: str) -> str:
+    """As openssl prints it, by which the step knows it again."""
+    kind, __, value = name.partition(":")
+    if kind != "IP" or ":" not in value:
+        return name
+    return "IP:" + ":".join(f"{int(part, 16):X}" for part in ip_address(value).exploded.split(":"))

@@ -1,0 +1,38 @@
+"""Renews the certificates of one control plane node or etcd host."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from ...model import Step
+from ..etcd.etcd_client import snapshot
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["SCRIPTS", "apply", "renew"]
+
+SCRIPTS = "api.sh x509.sh certs_health.sh certs_renew.sh"
+_SIGN = "x509.sh request_sign.sh"
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """In a working cluster, an etcd snapshot is saved first."""
+    if step.args.get("peer"):
+        yield snapshot(work, step.args)
+    requests, signed = step.args.get("requests") or {}, []
+    if requests:
+        asked = work.pipe(SCRIPTS, {**step.args, "requested": list(requests), "now": int(time.time())})
+        yield work.outcome(asked, step.title)
+        for name, of in ((name, of) for name, of in requests.items() if f"request.{name}" in asked.values):
+            args = {**of, "csr": asked.values[f"request.{name}"], "now": int(time.time())}
+            answer = work.pipe(_SIGN, args, at=of["host"])
+            yield work.outcome(answer, step.title)
+            signed.append(f"{name}|{answer.values['cert']}")
+    yield renew(work, {**step.args, "signed": signed}, step.title)
+
+
+def renew(work: Work, args: dict[str, Any], title: str) -> Part:
+    """The node compares its clock with the controller's before it signs."""
+    return work.outcome(work.pipe(SCRIPTS, {**args, "now": int(time.time())}), title)

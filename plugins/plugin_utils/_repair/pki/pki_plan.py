@@ -1,0 +1,361 @@
+"""Repairs of layer pki: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Any
+
+from ..._diagnose.apiserver.working_apiservers import is_serving, waits_for_etcd
+from ..._diagnose.etcd.etcd_access import closed
+from ..._diagnose.etcd.etcd_membership import reference
+from ..._diagnose.file_owners import named_by
+from ..._diagnose.node_gates import clock_problem, max_skew
+from ..._diagnose.pki.certificate_names import copied_from, is_foreign, missing_names
+from ..._diagnose.pki.certificates import (
+    authority_of,
+    authority_problem,
+    broken,
+    future,
+    lost_admin_conf,
+    managed,
+    needs_renewal,
+    refreshable,
+    renew_within,
+    renew_within_on,
+    stale_copies,
+    stray_directory,
+)
+from ..._diagnose.pki.signers import YEAR, life_of
+from ..._diagnose.sizes import counted
+from ..._inspect.controllers.controllers import rewritten
+from ..._inspect.pki.certificates import Cert
+from ..._inspect.pki.pki import PkiFacts
+from ..._inspect.text.flags import flag_values
+from ...model import Cluster, Finding, Node, facts_of
+from ..apiserver.apiserver_plan import asking_args, peer_url
+from ..etcd.etcd_args import peer_args
+from ..etcd.etcd_start import unheld_of_etcd
+from ..registry import Case, Option, Planned, Refuse, StepKind, Undoing, register
+from .certificate_rows import days_of, new_names, request_of, rows_of
+
+_USERS = "pki.user_kubeconfig"
+_ADMIN = "pki.admin_conf_missing"  # the finding, and its consent
+_FEW = 3  # up to this number, only these certificates are renewed; otherwise all
+
+
+def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    node = _with_admin_conf(node) if any(f.code == _ADMIN for f in findings) else node
+    facts, now = facts_of(node, PkiFacts), cluster.now
+    within = renew_within_on(node, cluster)
+    lacking = missing_names(node, cluster)
+    wanted = [
+        c for c in managed(node) if needs_renewal(c, facts, now, within) or c.name in lacking or is_foreign(c, node)
+    ]
+    rows, refused = rows_of(node, cluster)
+    problems = {c.name: refused[c.name].reason for c in wanted if c.name in refused}
+    doable = [c for c in wanted if c.name in rows]
+    if not doable:
+        why = "; ".join(dict.fromkeys(problems.values())) or "no certificate needs renewal any more"
+        raise Refuse(why, later=any(refused[name].later for name in problems))
+    whole = len(doable) > _FEW and not refused
+    chosen = list(managed(node)) if whole else doable
+    added = {c.name: new for c in chosen if (new := new_names(c, node, cluster))}
+    names = (
+        ["all"]
+        if whole
+        else [c.name for c in doable if c.name not in added and (c.state == "ok" or c.kind == "kubeconfig")]
+    )
+    requests = {c.name: each for c in chosen if (each := request_of(c, rows[c.name], node, cluster))}
+    # kubeadm adds no names, signs only here, may sign for a year only, and only knows its own paths.
+    is_usual = node.is_master and not requests and all(life_of(c, node, cluster) == YEAR for c in chosen)
+    is_usual = is_usual and stray_directory(node) is None  # kubeadm fails on a directory
+    command = facts.renew_command if names and is_usual and node.layout.has_default_paths else ""
+    how = f"{command} all" if command and whole else command or "openssl with the CA key"
+    how += "".join(f", for {len(requests)} on {host}" for host in {each["host"] for each in requests.values()})
+    title = f"renew {counted(chosen, 'certificate')} ({how})"
+    if added:
+        title += f", with new names: {'; '.join(f'{name}: {_bare(new)}' for name, new in added.items())}"
+    if problems:
+        title += f", except {', '.join(problems)}: {'; '.join(dict.fromkeys(problems.values()))}"
+    unusable = (c.name for c in chosen if broken(c) or future(c, now) or is_foreign(c, node))
+    args = {
+        "rows": [rows[c.name] for c in chosen],
+        "command": command,
+        "names": names,
+        "offline": all(m.apiserver is not None and not m.apiserver.listening for m in cluster.masters),
+        "added": added,
+        "requests": requests,
+        **signing_args(node, cluster, chosen),
+        "all": [c.name for c in chosen],
+        "unusable": next(iter((*unusable, *copied_from(node, cluster)[1])), ""),
+        "ended": any(c.not_after is None or c.not_after < now + timedelta(days=1) for c in chosen),
+        # With a new certificate, a lost member could rejoin, or be filled by this one.
+        "unheld": unheld_of_etcd(node, cluster) if {c.name for c in chosen} & {"etcd-server", "etcd-peer"} else "",
+    }
+    return Planned(title, {**args, **_health_args(node, cluster, chosen)})
+
+
+def _with_admin_conf(node: Node) -> Node:
+    """So that a missing one is made like a damaged one."""
+    facts, lost = facts_of(node, PkiFacts), lost_admin_conf(node)
+    return replace(node, pki=replace(facts, certs=(*facts.certs, lost))) if lost is not None else node
+
+
+def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> dict[str, Any]:
+    """How long the successors of these certificates are valid at least, and by how many seconds the node's clock may be wrong."""
+    days = min((days_of(cert, node, cluster) for cert in certs), default=YEAR.days)
+    return {"skew": int(max_skew(cluster)), "days": days, "not_after": (cluster.now + timedelta(days)).isoformat()}
+
+
+def _bare(names: Iterable[str]) -> str:
+    return ", ".join(name.partition(":")[2] for name in names)
+
+
+def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, Any]:
+    """Which endpoints the node queries before and after, and where a snapshot is saved first, if the cluster still works.
+
+    Otherwise nothing is queried. An API server that could not be queried counts as a working one.
+    """
+    facts, api, now = facts_of(node, PkiFacts), node.apiserver, cluster.now
+    if any(broken(c) or c.expired(now) or future(c, now) or _locks_out(c, node) for c in managed(node)):
+        return {"working": ""}
+    if (unasked := _unasked(node)) and not waits_for_etcd(node, cluster):
+        raise Refuse(
+            f"{unasked}; certificates of a running control plane are only renewed if its health can be verified"
+        )
+    has_api = api is not None and node.is_master
+    if not (is_serving(node, cluster) if has_api else node.etcd is not None and node.etcd.linearizable):
+        return {"working": ""}
+    others = [m for m in cluster.masters if m is not node and m.reachable]
+    if wrong := next((why for m in others if (why := clock_problem(m, cluster))), ""):
+        raise Refuse(f"{wrong}: new certificates would not be valid there; correct that clock first")
+    asked = others if node.is_master else []  # an etcd host does not have the CA of the API servers
+    peers = {m.name: peer_url(m, cluster) for m in asked if m.apiserver is not None and m.apiserver.present}
+    if lost := [name for name, url in peers.items() if not url]:
+        raise Refuse(
+            f"several control plane nodes advertise the same address as {', '.join(lost)}, and no other address of it is known"
+        )
+    members = [m.etcd for m in cluster.etcd_hosts if m.reachable and m.etcd is not None and m.etcd.present]
+    peer = reference(cluster)
+    if peer is None and (why := closed(cluster)):
+        raise Refuse(f"{why}, so the required snapshot cannot be taken")
+    if members and peer is None:
+        raise Refuse("no etcd member reaches a quorum, so the required snapshot cannot be taken: repair etcd first")
+    shown = [(s.address, facts.cert(s.file)) for s in facts.served if s.sha256 and s.file in {c.name for c in chosen}]
+    return {
+        "working": "yes",
+        **asking_args(node),
+        **(peer_args(peer) if peer is not None else {}),
+        "peers": list(peers.values()),
+        "voters": [url for member in members for url in member.client_urls[:1]],
+        **_voter_args(node),
+        "shown": [f"{address}|{cert.path}" for address, cert in shown if cert],
+    }
+
+
+def _locks_out(cert: Cert, node: Node) -> bool:
+    """Whether another CA signed a certificate without which the API server or etcd of this node is not healthy."""
+    return (bool(cert.sans) or cert.name == "apiserver-etcd-client") and is_foreign(cert, node)
+
+
+def _voter_args(node: Node) -> dict[str, str]:
+    """The certificates for queries to etcd members: those of its own member, else those of its API server."""
+    etcd, api = node.etcd, node.apiserver
+    if etcd is not None and etcd.present:
+        return {"voter_ca": etcd.ca_file, "voter_cert": etcd.cert_file, "voter_key": etcd.key_file}
+    flags = flag_values(api.flags if api is not None else ())
+    names = {"voter_ca": "etcd-cafile", "voter_cert": "etcd-certfile", "voter_key": "etcd-keyfile"}
+    return {arg: flags.get(flag, "") for arg, flag in names.items()}
+
+
+def _unasked(node: Node) -> str:
+    """Why it is unknown whether the API server of this node works, or empty."""
+    api = node.apiserver
+    if api is None:
+        state = node.sections.get("apiserver", "")
+        return f"kube-apiserver could not be inspected ({state})" if state not in ("", "ok") else ""
+    if not api.listening or api.readyz:
+        return ""
+    if not api.asked:
+        return f"kube-apiserver is listening, but could not be queried: {api.ask_error}"
+    if api.tls_error:
+        return f"kube-apiserver is listening, but its certificate could not be verified on this node: {api.tls_error}"
+    return f"kube-apiserver is listening, but did not report whether it is ready: {api.ask_error or 'no answer'}"
+
+
+def _after_renewal(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(_with_admin_conf(node) if "admin.conf" in args["all"] else node, PkiFacts)
+    ends = datetime.fromisoformat(str(args["not_after"]))
+    names = set(args["all"])
+
+    def renewed(cert: Cert) -> Cert:
+        if cert.name not in names:
+            return cert
+        return replace(
+            cert,
+            state="ok",
+            key_state="ok",
+            not_before=ends - timedelta(days=args["days"] + 1),
+            not_after=ends,
+            sha256="",
+            sans=(*cert.sans, *args["added"].get(cert.name, ())),
+            signed_by=authority_of(cert),
+        )
+
+    served = tuple(replace(s, not_after=ends) if s.file in names and s.sha256 else s for s in facts.served)
+    paths = [c.path for c in facts.certs if c.name in names and c.kind == "kubeconfig"]
+    controllers = rewritten(node.controllers, paths) if node.controllers else None
+    certs = tuple(renewed(c) for c in facts.certs)
+    return replace(node, pki=replace(facts, certs=certs, served=served), controllers=controllers)
+
+
+def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    facts = facts_of(node, PkiFacts)
+    admin = facts.cert("admin.conf")
+    if admin is None:
+        raise Refuse(f"{node.name} has no {facts.conf_dir}/admin.conf from which the copies could be updated")
+    if needs_renewal(admin, facts, cluster.now, renew_within(cluster)):
+        problem = authority_problem(facts, admin, cluster.now)
+        if problem:
+            raise Refuse(f"the credentials in {admin.path} are not valid either and cannot be renewed: {problem}")
+    codes = {f.code for f in findings}
+    wanted = {"pki.admin_kubeconfig_stale": True, "pki.user_kubeconfig_stale": False}
+    chosen = [c for c in stale_copies(node, cluster) if any(wanted.get(w) is (c.keeper == "root") for w in codes)]
+    copies = {c.path: c for c in chosen if refreshable(c) and not named_by(node, c.path)}
+    if not copies:
+        raise Refuse(
+            "all copies are used by a component or can be written by several users, who would then get the key"
+        )
+    title = f"update the client certificate in {', '.join(copies)} from admin.conf"
+    ca = facts.cert("ca")
+    rows = [f"{c.keeper}|{c.content_sha256 or 'empty'}|{c.path}" for c in copies.values()]
+    return Planned(title, {"admin": admin.path, "ca": ca.path if ca else "", "copies": rows, "paths": list(copies)})
+
+
+def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """If root has stale copies, too, which need no consent, those of other users are only updated with consent."""
+    stale = stale_copies(node, cluster)
+    theirs = [c for c in stale if c.keeper != "root"]
+    return any(refreshable(c) for c in theirs) and (len(theirs) == len(stale) or _USERS in cluster.allow)
+
+
+def _copies(node: Node, args: Mapping[str, Any]) -> list[str]:
+    return list(args["paths"])
+
+
+def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(node, PkiFacts)
+    admin = facts.cert("admin.conf")
+    if admin is None:
+        return node
+
+    done = set(_copies(node, args))
+
+    def refreshed(cert: Cert) -> Cert:
+        if cert.path not in done:
+            return cert
+        own = replace(admin, name=cert.name, path=cert.path, kind=cert.kind, owner=cert.owner, from_authority=True)
+        return replace(own, keeper=cert.keeper)
+
+    return replace(node, pki=replace(facts, certs=tuple(refreshed(c) for c in facts.certs)))
+
+
+def _were_unusable(args: Mapping[str, Any]) -> bool:
+    """Certificates are only put back if all of them work for another day."""
+    return bool(args.get("unusable") or args.get("ended"))
+
+
+def _is_working(args: Mapping[str, Any]) -> bool:
+    return bool(args["working"])
+
+
+_LATER = ("apiserver", "controllers")  # phases of components that do not reload a new certificate by themselves
+# In a working cluster, one master at a time. The limit includes waiting for the renewal of another run, and restarts.
+register(
+    StepKind(
+        "certs_renew",
+        "pki",
+        10,
+        _plan_renew,
+        _after_renewal,
+        answers=(
+            "pki.cert_expired",
+            "pki.kubeconfig_expired",
+            "pki.cert_near_expiry",
+            "pki.renewal_asked",
+            "pki.cert_not_yet_valid",
+            "pki.cert_unreadable",
+            "pki.certs_copied",
+            "pki.names_missing",
+            "pki.cert_untrusted",
+            Case(_ADMIN, when=lambda finding, node, cluster: _ADMIN in cluster.allow),
+        ),
+        limit=1200,
+        alone=_is_working,
+        signs=True,
+        leads_to=_LATER,
+        options={
+            "within": Option(
+                "kuberevive_renew_within", "str", "Renews certificates that expire within this time, such as V(60d)."
+            ),
+            "all": Option("kuberevive_renew_all", "bool", "Also renews all other certificates, once per run."),
+        },
+        undo=Undoing("always", unless=_were_unusable),
+        doc="""Renew and verify the certificates of a control plane node.
+
+Renews the control plane certificates and kubeconfigs of one node with its own kubeadm. If kubeadm cannot renew a file
+(other directories, no kubeadm, an empty kubeconfig, a key that does not match), openssl signs a new certificate with
+the CA key.
+
+Needs neither the API server nor etcd. Refused if the clocks of the node and the controller differ by more than 30
+seconds.
+
+All files are backed up on the node before they are overwritten. Afterwards, each certificate must match its key, be
+signed by its CA, be valid long enough and have all its previous alternative names. Otherwise, all old files are
+restored.
+
+If no certificate is expired or damaged yet, the cluster keeps working during the renewal. Before any change, all
+reachable API servers must be ready and all etcd voters must answer a linearizable read. Afterwards, the new
+certificates must be served within 100 seconds, and all components must be healthy again. Otherwise, the old files are
+restored, and no other control plane node is changed in this run.
+
+For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no key is copied.
+
+A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it was before if that is
+longer, but not beyond its CA. Names and addresses that clients use and that a serving certificate
+lacks are added. Refused if the CA has expired or is missing.
+
+A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes and
+kubelets trust the CA of this node.
+""",
+    )
+)
+register(
+    StepKind(
+        "kubeconfig_refresh",
+        "pki",
+        20,
+        _plan_refresh,
+        _after_refresh,
+        answers=("pki.admin_kubeconfig_stale", Case("pki.user_kubeconfig_stale", when=_users_copies, consent=_USERS)),
+        scripts="x509.sh kubeconfig_refresh.sh",
+        touches=("pki",),
+        moves=_copies,
+        undo=Undoing("never", "a user's own file is not written again: copy it from the backup directory"),
+        doc="""Update the client certificate in old copies of admin.conf.
+
+Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.
+
+Only if the old certificate has the subject of admin.conf, was signed by the CA of this cluster and has not changed since
+it was inspected. Other users, clusters and contexts in the file are kept; its mode becomes 0600. An empty copy that
+belongs to root is replaced with admin.conf.
+
+A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of that
+user.
+
+Refused if admin.conf itself is not valid. The old file is backed up on the node.
+""",
+    )
+)

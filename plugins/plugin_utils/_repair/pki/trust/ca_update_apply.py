@@ -1,0 +1,20 @@
+"""Puts the current certificate of a CA into files and kubeconfigs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ....model import Step
+from ...step_report import Part
+from ...work import Work
+from .shared_keys import NewFile, put
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """The certificate is the one that was inspected."""
+    files = [
+        NewFile(c["path"], c["ca"]["pem"].encode(), c["readers"], embedded=c["embedded"]) for c in step.args["copies"]
+    ]
+    yield put(work, files, "put the current CA certificate into", step.title, always=True)

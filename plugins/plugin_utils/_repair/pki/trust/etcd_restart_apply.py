@@ -1,0 +1,47 @@
+"""Restarts one etcd member, and keeps the quorum."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from ...._inspect.etcd import etcd_gateway as gateway
+from ...._transport.waiting import scaled, wait
+from ....model import Step
+from ...etcd.etcd_client import EtcdClient, PartFailed
+from ...step_report import Part
+from ...work import StepRefused, Work
+
+__all__ = ["apply", "keeps_quorum"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Without a quorum, it cannot answer afterwards either."""
+    args = dict(step.args)
+    quorum = args.pop("quorum")
+    is_awaited = keeps_quorum(work, quorum)
+    yield work.outcome(work.pipe("api.sh component_restart.sh", args), step.title)
+    progress = EtcdClient(work, dict(quorum["own"])).progress()
+    if is_awaited and wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer", progress):
+        stalled = f"has made no progress for {scaled(120)} s{progress.restarts}"
+        raise PartFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
+
+
+def keeps_quorum(work: Work, quorum: Mapping[str, Any]) -> bool:
+    """Before a member is stopped. Refuses unless enough others serve, or there is no quorum to lose; returns whether there is one.
+
+    quorum: see quorum_args. A member that cannot be asked, for example with the wrong CA, may vote all the same.
+    """
+    serving = {_member(work, each) for each in quorum["others"]} - {""}
+    has_quorum = bool(serving or _member(work, quorum["own"]))
+    if has_quorum and len(serving) < quorum["needed"]:
+        raise StepRefused(
+            "no_quorum", "etcd may have no quorum without this member: restart it yourself, or repair the others first"
+        )
+    return has_quorum
+
+
+def _member(work: Work, peer: Mapping[str, Any]) -> str:
+    """The ID of the member on that node, if it answers a linearizable read."""
+    (answer,) = EtcdClient(work, dict(peer)).reads([str(peer["peer_endpoint"])])
+    return gateway.answered_by(answer) if answer.ok else ""

@@ -1,0 +1,156 @@
+"""Repairs for what still uses keys that were replaced: etcd_restart, kubelet_reload and pod_tokens."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...._diagnose.etcd import etcd_membership
+from ...._diagnose.kubelet.static_pods import running
+from ...._diagnose.pki.identity import ACCOUNTS, dispute
+from ...._diagnose.pki.lost_keys import TO_NEW
+from ...._diagnose.pki.shared_keys import has_not_loaded, rejected_tokens, with_loaded
+from ...._inspect.kubelet.kubelet import KubeletFacts
+from ...._inspect.pki.pki import PkiFacts
+from ....model import Cluster, Finding, Node, facts_of
+from ...apiserver.apiserver_plan import restart_args
+from ...etcd.etcd_args import member_of, peer_args
+from ...etcd.etcd_start import unheld, unheld_of_etcd
+from ...kubelet.kubelet_start import plan_own_start
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__ = ["READERS", "quorum_args", "with_unloaded"]
+
+# The components that do not load a CA, or the service account keys, again in every version.
+READERS = {
+    "ca": ("kubelet", "kube-apiserver", "kube-controller-manager"),
+    "front-proxy-ca": ("kube-apiserver",),
+    "etcd-ca": ("etcd", "kube-apiserver"),
+    ACCOUNTS: ("kube-apiserver", "kube-controller-manager"),
+}
+
+
+def with_unloaded(node: Node, components: list[str]) -> Node:
+    """The effect of replacing what these components have read, if they run."""
+    facts = facts_of(node, PkiFacts)
+    names = dict.fromkeys((*facts.not_loaded, *(name for name in components if name in running(node))))
+    return replace(node, pki=replace(facts, not_loaded=tuple(names)))
+
+
+def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> dict[str, Any]:
+    """For a step that restarts the etcd member of this node: whom it asks first. Refuses if that would lose the quorum.
+
+    may_pause: a cluster of one or two members, which cannot spare any, may lose it meanwhile.
+    """
+    seen, count = etcd_membership.condition(node, cluster), etcd_membership.quorum(cluster)
+    if seen.state != "good":
+        raise Refuse(f"the etcd member of {node.name} may have to be replaced, so it is not restarted")
+    others = [peer_args(cluster.node(name)) for name in count.good if name != node.name]
+    needed = min(count.needed, count.voters - 1) if may_pause else count.needed
+    if member_of(node).linearizable and len(others) < needed:
+        raise Refuse("etcd has no quorum without this member: restart it yourself when a short outage is acceptable")
+    return {"quorum": {"own": peer_args(node), "others": others, "needed": needed}}
+
+
+def _plan_etcd(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    args = {
+        **quorum_args(node, cluster, bool(cluster.allow & {"pki.ca_renew_same_key", TO_NEW})),
+        **restart_args(node, cluster, ("etcd",)),
+    }
+    return Planned(
+        "restart etcd, so that it loads its CA", {**args, "may_reset": "", "unheld": unheld_of_etcd(node, cluster)}
+    )
+
+
+register(
+    StepKind(
+        "etcd_restart",
+        "etcd",
+        1,
+        _plan_etcd,
+        lambda node, args: with_loaded(node, ("etcd",)),
+        answers=(Case("pki.keys_not_loaded", when=has_not_loaded("etcd")),),
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart an etcd member whose CA was replaced.
+
+etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which linearizable reads
+confirm immediately before. Waits until it serves again.
+
+One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or C(pki.new_keys).
+""",
+    )
+)
+
+
+def _plan_kubelet(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    plan_own_start(node, cluster, ())
+    args = {
+        "healthz": facts_of(node, KubeletFacts).healthz_at,
+        "why": ", so that it loads the CA",
+        "unheld": unheld(node, cluster),
+    }
+    return Planned("restart the kubelet, so that it loads the CA", args)
+
+
+register(
+    StepKind(
+        "kubelet_reload",
+        "kubelet",
+        95,
+        _plan_kubelet,
+        lambda node, args: with_loaded(node, ("kubelet",)),
+        answers=(Case("pki.keys_not_loaded", when=has_not_loaded("kubelet")),),
+        scripts="kubelet_lib.sh kubelet_again.sh",
+        limit=300,
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart a kubelet whose CA was replaced.
+
+The kubelet reads the CA in its kubeconfig only at its start. Containers keep running.
+""",
+    )
+)
+
+
+def _plan_tokens(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if dispute(cluster, ACCOUNTS) or any(
+        m.pki is not None and "kube-apiserver" in m.pki.not_loaded for m in cluster.masters
+    ):
+        raise Refuse("an API server would sign new tokens with the wrong key again", later=True)
+    plan_own_start(node, cluster, ())
+    tokens = [token for token in rejected_tokens(node, cluster) if not token.stored]
+    args = {"healthz": facts_of(node, KubeletFacts).healthz_at, "files": [token.path for token in tokens]}
+    return Planned(
+        "restart the kubelet, so that it requests new tokens for its pods", {**args, "unheld": unheld(node, cluster)}
+    )
+
+
+def _has_projected(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return any(not token.stored for token in rejected_tokens(node, cluster))
+
+
+def _renewed(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(node, PkiFacts)
+    return replace(node, pki=replace(facts, tokens=tuple(t for t in facts.tokens if t.path not in args["files"])))
+
+
+register(
+    StepKind(
+        "pod_tokens",
+        "controllers",
+        26,
+        _plan_tokens,
+        _renewed,
+        answers=(Case("pki.tokens_rejected", when=_has_projected),),
+        scripts="kubelet_lib.sh pod_tokens.sh",
+        limit=360,
+        undo=Undoing("needless"),
+        doc="""Renew the tokens of pods that a wrong service account key has signed.
+
+Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running. Clients built on
+client-go read the new token within a minute; others may need a restart.
+""",
+    )
+)

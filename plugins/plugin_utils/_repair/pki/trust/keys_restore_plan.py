@@ -1,0 +1,304 @@
+"""Repair keys_restore: from where a control plane node gets the CAs and service account keys of the cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from ...._diagnose.node_gates import briefly
+from ...._diagnose.nodes.backups import backup_hint, saved_file
+from ...._diagnose.pki.ca_copies import ends_soon
+from ...._diagnose.pki.certificates import authority_of, managed, unusable_cas
+from ...._diagnose.pki.identity import ACCOUNTS, CAS, KEYS_FROM, ca_of, dispute, has_other, keys_of, takes_several
+from ...._diagnose.pki.lost_keys import TO_NEW, TO_OLD, copy_of, replaced_account_key, trusted_cas, wanted_key
+from ...._diagnose.pki.shared_keys import SharedFile, damaged, files_of
+from ...._diagnose.unfinished import OLD_KEYS, with_mark
+from ...._inspect.backup import BACKUP
+from ...._inspect.pki.certificates import Cert, cert_of_pem, embedded_cas, is_signed_by
+from ...._inspect.pki.pki import PkiFacts
+from ...._inspect.records import FileFact
+from ....codec import from_plain, to_plain
+from ....model import Cluster, Finding, Node, facts_of
+from ...etcd.etcd_start import unheld, unheld_of_etcd
+from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
+from .keys_reload_plan import READERS, with_unloaded
+
+__all__ = ["beyond_restore"]
+
+
+def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Each CA for itself: one that cannot be restored does not keep the others from it."""
+    files: list[dict[str, Any]] = []
+    refusals: list[Refuse] = []
+    for name in (*CAS, ACCOUNTS):
+        try:
+            files += list(_restored(node, cluster, name))
+        except Refuse as no:
+            refusals.append(no)
+    reasons = "; ".join(dict.fromkeys(no.reason for no in refusals))
+    if not files:
+        raise Refuse(reasons or "nothing is left to restore", next((no.consent for no in refusals if no.consent), ""))
+    names = ", ".join(each["path"].removeprefix(f"{facts_of(node, PkiFacts).directory}/") for each in files)
+    hosts = briefly(list(dict.fromkeys(each["host"] for each in files)))
+    title = f"restore {names} from {hosts}" + (f"; not the rest: {reasons}" if reasons else "")
+    # With its CA, a lost member could start or be filled, and a kubelet that exits would start etcd.
+    held = (
+        unheld_of_etcd(node, cluster) or unheld(node, cluster) if any(f["role"] == "certificate" for f in files) else ""
+    )
+    args = {"files": files, "unheld": held}
+    replaced = [each["path"] for each in files if each["is_replaced"]]
+    if replaced and TO_OLD not in cluster.allow:
+        sources = briefly(list(dict.fromkeys(f"{f['source']} on {f['host']}" for f in files if f["source"])))
+        raise Refuse(
+            f"{briefly(replaced)} may have been replaced on purpose. The keys that the cluster still relies on can be put back: they are"
+            f" in {sources}. To move all nodes to the new keys instead, allow {TO_NEW}",
+            TO_OLD,
+        )
+    return Planned(title, {**args, "mark": OLD_KEYS}, TO_OLD) if replaced else Planned(title, args)
+
+
+def beyond_restore(node: Node, cluster: Cluster) -> list[str]:
+    """The CAs, and ACCOUNTS, that are damaged on this node, and of which no other node, no copy and no backup has what is lacking."""
+    found = []
+    for name in dict.fromkeys(file.name for file in damaged(node)):
+        try:
+            list(_restored(node, cluster, name))
+        except Refuse as no:
+            found += [name] if no.consent == TO_NEW else []
+    return found
+
+
+def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
+    """The files of that name that are to be replaced, each with its source. Raises Refuse."""
+    key = _proven(node, cluster, name)
+    unusable, own = damaged(node), ca_of(node, name)
+    is_wrong = bool(key) and has_other(node, name, key)
+    for file in files_of(node, name):
+        # Without its certificate, a key that cannot be read is in no finding.
+        is_lost_too = own is None and file.role == "key" and not file.key and name != ACCOUNTS
+        is_lost_too = (
+            is_lost_too and any(each.name == name for each in unusable) and bool(_kept(node, cluster, file, key))
+        )
+        if file in unusable or is_lost_too or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
+            # A damaged file was not loaded, and a CA's key is only read to sign.
+            is_loaded = is_wrong and file.key and (name == ACCOUNTS or file.role == "certificate")
+            retired = file.key if name == ACCOUNTS else own.sha256 if own is not None else ""
+            yield {
+                **to_plain(file),
+                **_source(node, cluster, file, key),
+                "readers": list(READERS[name]) if is_loaded else _started_without(node, name, file.role),
+                "retired": retired if is_loaded else "",
+                "is_replaced": is_wrong and all(key not in keys_of(m, name) for m in cluster.masters),
+            }
+
+
+def _started_without(node: Node, name: str, role: str) -> list[str]:
+    """The other components exit on a damaged file. etcd starts with a damaged CA, and then trusts nobody."""
+    is_cut_off = node.etcd is not None and not node.etcd.linearizable
+    return ["etcd"] if (name, role) == ("etcd-ca", "certificate") and is_cut_off else []
+
+
+def _proven(node: Node, cluster: Cluster, name: str) -> str:
+    """The right key; empty if all agree. Refuses if it is not known, or if the other one may be there on purpose."""
+    proof = dispute(cluster, name)
+    if proof is None:
+        return _earlier_account_key(node, cluster) if name == ACCOUNTS else ""
+    if proof.is_rotation:
+        raise Refuse(f"a rotation of {name} is unfinished, because {proof.why}: finish it on all control plane nodes")
+    if not proof.key:
+        raise Refuse(
+            f"the right {name} could not be determined, because {proof.why}: allow {KEYS_FROM} with a node that has it"
+        )
+    right = [m for m in cluster.masters if proof.key in keys_of(m, name) and not has_other(m, name, proof.key)]
+    if any((ca := ca_of(m, name)) and ends_soon(ca, cluster.now) for m in right) and node not in right:
+        raise Refuse(
+            f"the CA {name} of the cluster expires soon, so somebody may have begun to replace it: finish or undo that"
+        )
+    alike = [
+        m.name for m in cluster.masters if has_other(m, name, proof.key) and keys_of(m, name) == keys_of(node, name)
+    ]
+    if right and node not in right and not any(KEYS_FROM.replace("HOST", m.name) in cluster.allow for m in right):
+        consent = KEYS_FROM.replace("HOST", right[0].name)
+        if not _has_joined(node, right[0]):
+            raise Refuse(
+                f"{node.name} may belong to another cluster than {right[0].name}: check the inventory first", consent
+            )
+        if silent := [m.name for m in cluster.masters if m.pki is None]:
+            raise Refuse(f"the keys of {briefly(silent)} could not be read, and may be those of {node.name}", consent)
+        if len(alike) > 1:
+            raise Refuse(
+                f"{' and '.join(alike)} have the same other keys, so somebody may have begun to replace them", consent
+            )
+    return proof.key
+
+
+def _earlier_account_key(node: Node, cluster: Cluster) -> str:
+    """That from before it was replaced on all control plane nodes, if there is a copy of it."""
+    key = "" if any(map(takes_several, cluster.masters)) else replaced_account_key(cluster)
+    own = [file for file in files_of(node, ACCOUNTS) if file.role == "key"]
+    return key if key and own and _kept(node, cluster, own[0], key) else ""
+
+
+def _has_joined(node: Node, right: Node) -> bool:
+    """Whether its kubelet has a certificate from that node's cluster, and its etcd member does not serve in another one."""
+    client, ca = node.kubelet.client if node.kubelet is not None else None, ca_of(right, "ca")
+    members = [
+        {m.id for m in n.etcd.members} for n in (node, right) if n.etcd and n.etcd.linearizable and n.etcd.members
+    ]
+    is_apart = len(members) == 2 and not members[0] & members[1]
+    return client is not None and ca is not None and is_signed_by(client, ca) and not is_apart
+
+
+def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any]:
+    """host and source: the file to read; key: its public key; ca: of a certificate its facts. key: the proven one, or empty."""
+    found = [(m, each) for m in cluster.masters if m is not node for each in _alike(m, file) if key in ("", each.key)]
+    if len({each.key for __, each in found}) > 1:
+        raise Refuse(f"{file.path} differs between the other control plane nodes: copy the right one manually")
+    own = next(
+        (each for each in files_of(node, file.name) if each.role == "key" and each.key and key in ("", each.key)), None
+    )
+    # A peer's file with several keys is not in found, and the public half of this node's key cannot stand in for it.
+    has_several = any(map(takes_several, cluster.masters))
+    if not found and file.role == "public" and own and len(files_of(node, ACCOUNTS)) == 2 and not has_several:
+        found = [(node, own)]  # it is the public half of that
+    if found:
+        peer, source = found[0]
+        ca = ca_of(peer, file.name) if file.role == "certificate" else None
+        if ca is not None and not key and not _belongs(ca, node, own):
+            raise Refuse(
+                f"{source.path} of {peer.name} does not match the key and the certificates of this node: restore it manually"
+            )
+        return {"host": peer.name, "source": source.path, "key": source.key, "ca": to_plain(ca)}
+    embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
+    if file.role == "certificate" and own and (ca := next((c for c in embedded if c.public_sha256 == own.key), None)):
+        return {"host": node.name, "source": "", "key": own.key, "ca": to_plain(ca)}
+    if kept := _kept(node, cluster, file, key):
+        return kept
+    is_certain = all(m.pki is not None for m in cluster.masters) and not any(n.is_master for n in cluster.unseen)
+    anew = ". If no copy is left anywhere, the whole cluster can move to new keys"
+    raise Refuse(
+        f"no control plane node has a {file.path} that is known to be right: restore it from a backup, and do not"
+        f" restart the control plane before{backup_hint(cluster)}{anew * is_certain}",
+        TO_NEW * is_certain,
+    )
+
+
+def _kept(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+    """A copy that somebody has left on a node, else the backup. The certificate for such a key is the one that the kubelets trust."""
+    wanted = key or wanted_key(cluster, file.name)
+    found, ca = copy_of(cluster, wanted), trusted_cas(cluster).get(wanted)
+    if found is not None and file.role != "certificate":
+        return {"host": found[0], "source": found[1], "key": wanted, "ca": None}
+    if found is not None and ca is not None:
+        return {"host": node.name, "source": "", "key": wanted, "ca": to_plain(ca)}
+    return _saved(node, cluster, file, key)
+
+
+def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+    """From the backup, unless what is left on any node shows that the key was replaced since."""
+    entry = saved_file(node, cluster, file.path)
+    left = {each.key for m in cluster.masters for each in files_of(m, file.name) if each.key and each.state == "ok"}
+    if entry is None or not entry.key or (entry.key != key if key else left and entry.key not in left):
+        return None
+    ca = None
+    if file.role == "certificate":
+        ca = cert_of_pem(file.name, "ca", FileFact(file.path, "ok", entry.size, content=entry.text))
+        if ca.state != "ok" or not (left or _belongs(ca, node, None)):
+            return None
+    return {"host": BACKUP, "source": file.path, "key": entry.key, "ca": to_plain(ca)}
+
+
+def _belongs(ca: Cert, node: Node, key: SharedFile | None) -> bool:
+    """A damaged CA is in no dispute, so only the rest of the node can say that a peer has another one."""
+    if key is not None:
+        return key.key == ca.public_sha256
+    certs = [c for c in managed(node) if c.state == "ok" and authority_of(c) == ca.name]
+    return not certs or any(is_signed_by(cert, ca) for cert in certs)
+
+
+def _alike(peer: Node, file: SharedFile) -> list[SharedFile]:
+    """The usable file with the same purpose. Of several, such as an old and a new public key, only its path can tell."""
+    files = [each for each in files_of(peer, file.name) if each.role == file.role]
+    return [f for f in files if f.state == "ok" and f.key and (len(files) == 1 or f.path == file.path)]
+
+
+def _effect(node: Node, args: Mapping[str, Any]) -> Node:
+    for each in args["files"]:
+        facts = facts_of(node, PkiFacts)
+        accounts = (
+            replace(k, state="ok", public_sha256=each["key"]) if k.path == each["path"] else k for k in facts.accounts
+        )
+        ca = from_plain(Cert, each["ca"]) if each["ca"] else None
+        certs = tuple(_after(cert, each, ca) for cert in facts.certs)
+        retired = (*facts.retired, each["retired"]) if each["retired"] else facts.retired
+        node = replace(node, pki=replace(facts, accounts=tuple(accounts), certs=certs, retired=retired))
+        kubelet = node.kubelet
+        if ca is not None and kubelet is not None and kubelet.ca is not None and kubelet.ca.path == each["path"]:
+            client = _after(kubelet.client, each, ca) if kubelet.client is not None else None
+            trusting = replace(kubelet, ca=replace(ca, path=each["path"]), ca_public=(each["key"],), client=client)
+            node = replace(node, kubelet=trusting)
+        node = with_unloaded(node, each["readers"])
+    return with_mark(node, args.get("mark", ""))
+
+
+def _after(cert: Cert, file: Mapping[str, Any], ca: Cert | None) -> Cert:
+    """ca: what the file has become, if it is a certificate."""
+    if ca is not None and cert.path == file["path"]:
+        return replace(ca, name=cert.name, path=cert.path, key_path=cert.key_path, key_state=_fits(cert, ca))
+    if cert.key_path == file["path"]:
+        return replace(cert, key_state="ok", key_sha256=file["key"])
+    if ca is not None and cert.kind != "ca" and cert.state == "ok" and authority_of(cert) == file["name"]:
+        return replace(cert, signed_by=file["name"] if is_signed_by(cert, ca) else "")
+    return cert
+
+
+def _fits(old: Cert, new: Cert) -> str:
+    return "ok" if old.key_sha256 == new.public_sha256 else old.key_state
+
+
+def _is_unusable(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Otherwise the node has no key to sign with, which may be so on purpose."""
+    return bool(unusable_cas(node))
+
+
+def _has_earlier_key(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    return node.is_master and bool(_earlier_account_key(node, cluster))
+
+
+register(
+    StepKind(
+        "keys_restore",
+        "pki_identity",
+        10,
+        _plan,
+        _effect,
+        answers=(
+            "pki.ca_differs",
+            "pki.account_key_differs",
+            "pki.shared_key_damaged",
+            Case("pki.ca_missing", when=_is_unusable),
+            Case("pki.account_key_lost", when=_has_earlier_key),
+        ),
+        limit=120,
+        undo=Undoing(
+            "never", "the earlier keys were damaged or not those of the cluster; they are in the backup directory"
+        ),
+        doc="""Restore the CAs and service account keys of the cluster on a control plane node.
+
+Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only written if it
+has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
+
+Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then the control plane
+nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on all control plane nodes are only put
+back with the consent C(pki.old_keys).
+
+If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the same
+wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,
+the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused
+during a rotation.
+
+Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.
+""",
+    )
+)

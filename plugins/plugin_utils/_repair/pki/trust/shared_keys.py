@@ -1,0 +1,50 @@
+"""Reads certificates and keys of a control plane node into the memory of this worker, and writes them on the step's node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+
+from ...._inspect.backup import BACKUP
+from ...._inspect.etcd.etcd_gateway import coded
+from ...step_report import Part
+from ...transfer.archived import archived
+from ...transfer.keyring import Keyring, KeyringError
+from ...work import StepRefused, Work
+
+__all__ = ["NewFile", "fetched", "put"]
+
+
+@dataclass(frozen=True)
+class NewFile:
+    """See keys_put.sh."""
+
+    path: str
+    content: bytes = field(repr=False)
+    readers: Sequence[str]
+    is_public: bool = True
+    embedded: str = ""  # of a kubeconfig: the word that is replaced
+    retired: str = ""
+
+
+def fetched(work: Work, host: str, paths: Iterable[str]) -> dict[str, bytes]:
+    """Path -> content. Refuses if they cannot be read."""
+    keyring, wanted = Keyring(), list(dict.fromkeys(paths))
+    if host == BACKUP:
+        return {path: archived(work, work.host, path) for path in wanted}
+    try:
+        keyring.fetch(host, lambda cert: work.pipe("seal.sh keys_send.sh", {"files": wanted, "cert": cert}, at=host))
+        return {path: keyring.content(host, path) for path in wanted}
+    except KeyringError as error:
+        raise StepRefused("not_fetched", f"the keys of {host} could not be read: {error}") from None
+
+
+def put(work: Work, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> Part:
+    """what: a few words before each path. always: also components that are older than the old file have to be restarted."""
+    rows = [
+        "|".join(
+            (f.path, "644" if f.is_public else "600", f.embedded, coded(f.content), ",".join(f.readers), f.retired)
+        )
+        for f in files
+    ]
+    return work.outcome(work.pipe("api.sh keys_put.sh", {"rows": rows, "what": what, "always": always}, at=at), title)

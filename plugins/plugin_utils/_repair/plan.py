@@ -1,0 +1,174 @@
+"""Turns findings into ordered steps and refusals. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from .._diagnose.etcd.etcd_split import wrong_cluster
+from .._diagnose.node_gates import clock_problem, exclusion, is_blank
+from .._diagnose.nodes.node_names import named_twice
+from .._inspect.distributions import foreign
+from ..model import Cluster, Finding, Node, Refusal, Step, once
+from . import registry
+from .consents import names_in
+from .prerequisites import sifted
+from .registry import Refuse
+
+__all__ = ["if_allowed", "plan", "rounds"]
+
+# These consents change the findings themselves, so planning again with the same findings says nothing about them.
+_OF_THE_CLUSTER = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.start_empty", "pki.new_keys")
+_OF_KUBELETS = ("kubelet", "controllers", "kubelet_serving")  # phases whose steps may start a kubelet
+
+
+def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
+    """Steps in the order in which they are applied (phase, order in the phase, host), and the refusals."""
+    registry.load()
+    wanted = _by_step(findings)
+    steps, refusals = _decide_all(cluster, wanted)
+    # They have the codes of the steps before them, whose consent was checked with those.
+    following = tuple(
+        replace(finding, repair=then, consent="")
+        for step in steps
+        if (then := registry.KINDS[step.kind].then) and (step.host, then) not in wanted
+        for finding in wanted[step.host, step.kind]
+    )
+    more, refused = _decide_all(cluster, _by_step(following))
+    steps = sorted(steps + more, key=_rank)
+    kept, skipped = sifted(cluster, findings, steps, refusals + refused)
+    return tuple(kept), (*refusals, *refused, *skipped)
+
+
+def rounds(steps: Iterable[Step]) -> list[list[str]]:
+    """The kinds of these planned steps, in groups that run at the same time. A node has at most one step in each."""
+    hosts: dict[str, set[str]] = {}
+    for step in steps:
+        hosts.setdefault(step.kind, set()).add(step.host)
+
+    def is_independent(one: str, other: str) -> bool:
+        first, second = registry.KINDS[one], registry.KINDS[other]
+        return bool(first.touches and second.touches) and first.phase == second.phase and not hosts[one] & hosts[other]
+
+    found: list[list[str]] = []
+    for kind in hosts:
+        if found and all(is_independent(kind, other) for other in found[-1]):
+            found[-1].append(kind)
+        else:
+            found.append([kind])
+    return found
+
+
+def _decide_all(
+    cluster: Cluster, wanted: dict[tuple[str, str], tuple[Finding, ...]]
+) -> tuple[list[Step], list[Refusal]]:
+    steps: list[Step] = []
+    refusals: list[Refusal] = []
+    for (host, kind), grouped in wanted.items():
+        node = cluster.node(host)
+        if is_blank(node) and kind != "node_rebuild":
+            continue  # a partial repair would not make it a node again
+        try:
+            steps.append(_decide(registry.KINDS[kind], node, cluster, grouped))
+        except Refuse as first:
+            no = _with_consent(first, registry.KINDS[kind], node, cluster, grouped)[0]
+            refusals.append(Refusal(kind, host, _codes(grouped), no.reason, no.consent, no.later, no.diff, no.is_final))
+    return steps, refusals
+
+
+def if_allowed(refusal: Refusal, cluster: Cluster, findings: tuple[Finding, ...]) -> Step | None:
+    """The step that the consent of this refusal would lead to; None: that is only known later."""
+    own = tuple(f for f in findings if (f.host, f.repair) == (refusal.host, refusal.kind))
+    no = Refuse(refusal.reason, refusal.consent)
+    return _with_consent(no, registry.KINDS[refusal.kind], cluster.node(refusal.host), cluster, own)[1]
+
+
+def _with_consent(
+    no: Refuse, kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]
+) -> tuple[Refuse, Step | None]:
+    """Plans the repair as if the consent was given. Returns the refusal to report, and the step if there would be one.
+
+    Nobody is asked for a consent that only leads to another refusal. If it leads to a second question, both are asked at once.
+    """
+    names = frozenset(names_in(no.consent))
+    if not names or names <= cluster.allow or any(name.startswith(_OF_THE_CLUSTER) for name in names):
+        return no, None
+    try:
+        return no, _decide(kind, node, _allowing(cluster, names), findings)
+    except Refuse as then:
+        if then.later or names & set(names_in(then.consent)):
+            return no, None
+        if not then.consent:
+            return then, None
+        both = Refuse(f"{no.reason}; {then.reason}", f"{no.consent} {then.consent}", diff=no.diff or then.diff)
+        return _with_consent(both, kind, node, cluster, findings)
+
+
+@once
+def _allowing(cluster: Cluster, names: frozenset[str]) -> Cluster:
+    return replace(cluster, allow=cluster.allow | names)
+
+
+def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Step:
+    _check_allowed(kind, node, cluster)
+    try:
+        planned = kind.plan(node, cluster, findings)
+    except Refuse:
+        raise
+    except Exception as error:  # a bug in one repair must not hide the others
+        raise Refuse(f"{kind.kind} could not be planned: {type(error).__name__}: {error}") from error
+    asked = [f.consent for f in findings if f.consent]
+    if missing := next((each for each in asked if each not in cluster.allow), ""):
+        raise Refuse(f"{planned.title}: this needs consent", missing)
+    seen = node.seen_at.isoformat() if node.seen_at else ""
+    used = planned.consent or next(iter(asked), "")
+    phase = planned.phase or kind.phase
+    return Step(kind.kind, phase, node.name, planned.title, _codes(findings), planned.args, used, seen)
+
+
+def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> None:
+    """Refuses if no step of that kind may be applied to this node, independent of its findings."""
+    if not node.reachable and not node.is_bare:
+        raise Refuse(f"this node is unreachable: {node.why}")
+    other = _foreign_node(cluster)
+    if other is not None:
+        raise Refuse(f"{other.name}: {foreign(other.distribution)}")
+    if cluster.locked_by is not None:
+        raise Refuse(f"no node is changed: {cluster.locked_by.sentence}")
+    if twice := named_twice(cluster):
+        names = " and ".join(next(iter(twice.values())))
+        raise Refuse(f"no node is changed: {names} are the same machine: remove one of them from the inventory")
+    if why := exclusion(node, holds=kind.holds):
+        raise Refuse(f"this node is not changed: {why}")
+    if kind.phase in _OF_KUBELETS and not _runs_etcd(kind, node) and (why := wrong_cluster(cluster)):
+        raise Refuse(f"{why}, so a kubelet that starts would stop its pods: restore etcd first", later=True)
+    if kind.signs and (why := clock_problem(node, cluster)):
+        raise Refuse(f"{why}: new certificates would not be valid on all nodes; correct the clock first")
+
+
+def _runs_etcd(kind: registry.StepKind, node: Node) -> bool:
+    """The restore needs the kubelets of the control plane, but no restart of one that works."""
+    return node.is_master and not (kind.phase != "controllers" and node.kubelet is not None and node.kubelet.healthy)
+
+
+def _codes(findings: tuple[Finding, ...]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(f.code for f in findings))
+
+
+@once
+def _foreign_node(cluster: Cluster) -> Node | None:
+    """The first node of another Kubernetes distribution."""
+    return next((n for n in cluster.nodes if n.distribution), None)
+
+
+def _by_step(findings: tuple[Finding, ...]) -> dict[tuple[str, str], tuple[Finding, ...]]:
+    groups: dict[tuple[str, str], list[Finding]] = {}
+    for finding in findings:
+        if finding.repair:
+            groups.setdefault((finding.host, finding.repair), []).append(finding)
+    return {key: tuple(value) for key, value in groups.items()}
+
+
+def _rank(step: Step) -> tuple[int, int, str]:
+    kind = registry.KINDS[step.kind]
+    return (registry.PHASES.index(step.phase), kind.order, step.host)

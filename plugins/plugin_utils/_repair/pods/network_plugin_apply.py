@@ -1,0 +1,20 @@
+"""Copies missing programs of the network plugin from other nodes with the same processor."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..step_report import Part
+from ..transfer.node_files import agreed, copied
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """One after the other. All sources are known before the first is copied."""
+    machine = work.pipe("file_copy.sh", {"do": "seen", "path": "/bin/sh"}, 60).values.get("meta", "").rpartition(" ")[2]
+    sources = [agreed(work, path, step.args["peers"], machine) for path in step.args["paths"]]
+    for source in sources:
+        yield copied(work, source, source.path, step.title)

@@ -1,0 +1,18 @@
+"""Replaces the pod of the network plugin on a node, through the API server of a control plane node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..step_report import Part
+from ..work import Work
+from .pod_replacement import Replacer
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """On the node itself, only a backup is made."""
+    yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
+    yield from Replacer(work, step.args, step.args["master"]).replace_all()

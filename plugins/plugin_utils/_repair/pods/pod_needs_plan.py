@@ -1,0 +1,283 @@
+"""Repairs of what pods need of a node before their containers start: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.kubelet.static_pods import not_started
+from ..._diagnose.node_gates import briefly
+from ..._diagnose.nodes.backups import or_backup
+from ..._diagnose.pods.pod_needs import REFERENCE_PLUGINS, donors, image_donors, missing_files, missing_images
+from ..._diagnose.runtime.runtime_data import damaged_images
+from ..._diagnose.start_needs import lacks
+from ..._diagnose.unfinished import OF_IMAGES
+from ..._inspect.kubelet.kubelet import KubeletFacts, settings_in
+from ..._inspect.pods.pods import Pods
+from ..._inspect.runtime.runtimes import abilities
+from ...model import Cluster, Finding, Node, facts_of
+from ..etcd.etcd_start import unheld
+from ..kubelet.kubelet_start import plan_own_start
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__ = ["COPY_SECRET", "with_needs"]
+
+COPY_SECRET = "kubelet.copy_secret_file"  # a consent
+# They may hold a password, a token or a key.
+_SECRET = frozenset(
+    (
+        "--audit-webhook-config-file",
+        "--authentication-token-webhook-config-file",
+        "--authorization-webhook-config-file",
+        "--token-auth-file",
+        "--cloud-config",
+        "admission kubeConfigFile",
+    )
+)
+
+
+def with_needs(node: Node, **needs: Any) -> Node:
+    """The node with these of its needs met."""
+    kubelet = facts_of(node, KubeletFacts)
+    return replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, errors=(), pods=Pods(), **needs)))
+
+
+# Those that restart the kubelet come after all that it needs to start (see kubelet_start.py).
+
+# image_copy
+
+
+def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    kubelet, runtime = facts_of(node, KubeletFacts), node.runtime
+    if runtime is None or not abilities(runtime.kind).handles_images:
+        raise Refuse("images can only be copied between nodes with containerd, CRI-O or Docker")
+    plan_own_start(node, cluster, ())  # the kubelet is restarted
+    images = list(missing_images(node, cluster))
+    damaged = list(damaged_images(node))
+    names = briefly([*damaged, *images]) or "the images of kube-system"
+    peers = image_donors(node, cluster)
+    if not peers:
+        raise Refuse(f"no other node with {runtime.kind} can be reached to copy {names} from")
+    store = {"images": images, "peers": peers, "runtime": runtime.kind, "socket": runtime.socket}
+    args = {**store, "damaged": damaged, "healthz": kubelet.healthz_at, "unheld": unheld(node, cluster)}
+    also = [pod.image for pod in kubelet.pods if pod.image]
+    return Planned(f"copy {names} from another node", {**args, "also": also, "kubelet_root": kubelet.root})
+
+
+def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """With the image of an unfinished upgrade, the node would go on with it, which is the operator's decision."""
+    return not not_started(node, cluster)
+
+
+def _effect_images(node: Node, args: Mapping[str, Any]) -> Node:
+    """The last words of a component that did not start are those of its damaged image."""
+    if args["damaged"]:
+        if node.controllers is not None:
+            each = tuple(replace(c, log_tail=()) for c in node.controllers.controllers)
+            node = replace(node, controllers=replace(node.controllers, controllers=each))
+        node = replace(node, etcd=node.etcd and replace(node.etcd, log_tail=()))
+        node = replace(node, apiserver=node.apiserver and replace(node.apiserver, log_tail=()))
+    if node.host is not None:
+        left = tuple(each for each in node.host.unfinished if each.name not in OF_IMAGES)
+        node = replace(node, host=replace(node.host, unfinished=left))
+    return with_needs(replace(node, runtime=node.runtime and replace(node.runtime, lost_images=False)), empty_pause="")
+
+
+register(
+    StepKind(
+        "image_copy",
+        "kubelet",
+        62,
+        _plan_images,
+        _effect_images,
+        answers=(
+            Case("runtime.image_missing", when=_is_wanted),
+            Case("runtime.copy_unfinished", when=_is_wanted),
+            "runtime.image_damaged",
+        ),
+        limit=600,
+        needs=("runtime.down",),
+        alone=True,
+        undo=Undoing("never", "images are left in place"),
+        doc="""Copy missing or damaged images of the control plane from another node.
+
+Exports an image that the kubelet cannot pull from the container runtime of another node, and imports and pins it under the same name.
+The other images of the static pods and of kube-system follow if missing: the kubelet only names them once it has the pause image.
+Then a pause container must run.
+
+Images are never renamed. A damaged one is removed, with the files of its exited containers, when a copy with the same ID is on the
+node; not while a container of it is running. A damaged layer that other images share is not replaced.
+
+If containerd cannot import it because of snapshot directories that its database has forgotten, these are moved to C(kuberevive-RUN)
+in its directory.
+
+After an interrupted pull, a kubelet with C(KubeletEnsureSecretPulledImages) gives the image to no pod. Its record of that pull is moved
+to the run directory, unless it names credentials.
+
+Restarts the kubelet, because it would wait up to five minutes before it tried again.
+""",
+    )
+)
+
+
+# network_plugin
+
+
+def _copyable(node: Node) -> list[str]:
+    return [name for name in facts_of(node, KubeletFacts).needs.missing_plugins if name in REFERENCE_PLUGINS]
+
+
+def _plan_network(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    names, place = _copyable(node), facts_of(node, KubeletFacts).needs.programs[0][0]
+    args = {"paths": [f"{place}/{name}" for name in names], "peers": donors(node, cluster.nodes)}
+    return Planned(f"copy {briefly(names)} to {place} from another node", args)
+
+
+def _effect_network(node: Node, args: Mapping[str, Any]) -> Node:
+    needs, copied = facts_of(node, KubeletFacts).needs, _copyable(node)
+    return with_needs(node, programs=tuple((place, (*there, *copied)) for place, there in needs.programs))
+
+
+register(
+    StepKind(
+        "network_plugin",
+        "kubelet",
+        2,
+        _plan_network,
+        _effect_network,
+        answers=(Case("kubelet.network_plugin_missing", when=lambda finding, node, cluster: bool(_copyable(node))),),
+        leads_to=("controllers",),
+        undo=Undoing("if_named", "new pods would get no network"),
+        doc="""Copy missing programs of the network plugin from another node.
+
+Only reference plugins of the CNI project, from a node with the same processor, and only if all nodes that are asked have the same
+version. What Calico, Cilium or Flannel install themselves is left to M(kuberevive.cluster.network_pod).
+""",
+    )
+)
+
+
+# pod_addresses
+
+
+def _plan_addresses(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    runtime = node.runtime
+    if runtime is None or not runtime.answers:
+        raise Refuse("the container runtime must list its containers first")
+    full = facts_of(node, KubeletFacts).needs.address_directories
+    args = {"directories": full, "runtime": runtime.kind, "socket": runtime.socket}
+    return Planned("free the IP addresses of pods that no longer exist", args)
+
+
+def _effect_addresses(node: Node, args: Mapping[str, Any]) -> Node:
+    return with_needs(node, reserved=())
+
+
+register(
+    StepKind(
+        "pod_addresses",
+        "kubelet",
+        1,
+        _plan_addresses,
+        _effect_addresses,
+        answers=("kubelet.pod_addresses_exhausted",),
+        scripts="pod_addresses.sh",
+        limit=120,
+        undo=Undoing("never", "other pods may have these addresses now"),
+        doc="""Free IP addresses of pods that no longer exist.
+
+The plugin host-local keeps a file for each address that it gave to a pod. After a power loss, those of the ended pods stay. Files
+whose container is unknown to the container runtime are moved to the backup directory, if they are older than ten minutes.
+""",
+    )
+)
+
+
+# named_file
+
+
+def _plan_files(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    kubelet = facts_of(node, KubeletFacts)
+    lost = missing_files(node, cluster)
+    secret = [each for each in lost if each.flag in _SECRET]
+    if secret and COPY_SECRET not in cluster.allow:
+        names = briefly([f"{each.file.path} ({each.flag})" for each in secret])
+        raise Refuse(f"{names} may contain a secret, which may be meant for another node only", COPY_SECRET)
+    paths = list(dict.fromkeys(each.file.path for each in lost))
+    # If the kubelet lacks more, the later step that repairs that restarts it.
+    can_start = all("named_file" in each.repairs for each in lacks(node, cluster, "kubelet"))
+    restart = bool(kubelet.needs.errors) and kubelet.healthy and can_start
+    if restart:
+        plan_own_start(node, cluster, ())
+    args = {"paths": paths, "peers": donors(node, cluster.masters), "restart": restart, "healthz": kubelet.healthz_at}
+    args |= {"unheld": unheld(node, cluster), "secret": [each.file.path for each in secret]}
+    args["cut"] = [each.file.path for each in lost if each.file.state == "torn"]
+    return Planned(f"copy {briefly(paths)} from the other control plane nodes{or_backup(cluster)}", args)
+
+
+def _effect_files(node: Node, args: Mapping[str, Any]) -> Node:
+    return with_needs(node, files=())
+
+
+register(
+    StepKind(
+        "named_file",
+        "kubelet",
+        4,
+        _plan_files,
+        _effect_files,
+        answers=("kubelet.named_file_missing",),
+        undo=Undoing("if_named", "a component of the control plane would not start again"),
+        doc="""Copy a missing or damaged configuration file from the other control plane nodes.
+
+For example the audit policy, or the ca.crt of a worker. Refused unless all other control plane nodes have the same
+file. A file that may contain a password, a token or a key needs the consent C(kubelet.copy_secret_file), and is encrypted on the way.
+
+Restarts the kubelet if the component does not run, because the kubelet would wait for minutes before it tried again.
+""",
+    )
+)
+
+
+# kubelet_resolver
+
+
+def _plan_resolver(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    kubelet = facts_of(node, KubeletFacts)
+    needs, config = kubelet.needs, kubelet.config
+    if not needs.resolver_instead or needs.resolver == needs.resolver_instead:
+        raise Refuse(
+            f"/etc/resolv.conf has no name server that can replace {needs.resolver}: create that file, or start the service that does"
+        )
+    if config is None or not kubelet.config_kind_ok or settings_in(config.content).get("resolvConf") != needs.resolver:
+        raise Refuse(f"{needs.resolver} is not set in the kubelet's configuration file, but by a flag: change it there")
+    plan_own_start(node, cluster, ())
+    args = {"path": config.path, "key": "resolvConf", "value": needs.resolver_instead, "healthz": kubelet.healthz_at}
+    args["unheld"] = unheld(node, cluster)
+    return Planned(f"set resolvConf to {needs.resolver_instead} in {config.path}", args)
+
+
+def _effect_resolver(node: Node, args: Mapping[str, Any]) -> Node:
+    return with_needs(node, resolver=str(args["value"]), resolver_state="ok")
+
+
+register(
+    StepKind(
+        "kubelet_resolver",
+        "kubelet",
+        61,
+        _plan_resolver,
+        _effect_resolver,
+        answers=("kubelet.resolver_missing",),
+        scripts="kubelet_lib.sh kubelet_setting.sh",
+        limit=180,
+        undo=Undoing("if_named", "no pod would start"),
+        doc="""Let the kubelet give the name servers of /etc/resolv.conf to pods.
+
+Changes C(resolvConf) in the kubelet's configuration file if the file that it names does not exist, and restarts the kubelet.
+
+If systemd-resolved is only stopped, it is started instead (M(kuberevive.cluster.service_start)).
+""",
+    )
+)

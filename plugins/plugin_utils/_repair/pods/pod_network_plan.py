@@ -1,0 +1,125 @@
+"""Repairs network_config and network_pod: when they are possible and what they would change. Both need a working API server."""
+
+from __future__ import annotations
+
+import re
+
+from ..._diagnose.addons.addons import lacks_proxy
+from ..._diagnose.apiserver.webhooks import unanswered, why_unknown
+from ..._diagnose.apiserver.working_apiservers import serving
+from ..._diagnose.controllers.leases import heartbeats, unelected
+from ..._diagnose.pods.pod_needs import REFERENCE_PLUGINS, has_network_pods
+from ..._inspect.kubelet.kubelet import KubeletFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..edits.hand_written import CONSENT
+from ..lists import need_lists
+from ..rbac.rbac_plan import admin_args
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
+
+__all__: list[str] = []
+
+_CONSENT = "network.delete_pod"
+# Of the kubelet's reasons why pods are stuck: those that the pod of the network plugin corrects when it starts.
+_OF_ITS_POD = re.compile("flannel/subnet.env|ClusterInformation|Cilium")
+
+
+def _needs_pod(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    needs = facts_of(node, KubeletFacts).needs
+    if finding.code == "kubelet.pods_stuck":
+        has_other_cause = finding.cause not in ("", f"node.essential_pod_down@{node.name}")
+        return not has_other_cause and any(map(_OF_ITS_POD.search, needs.stuck))
+    if finding.code == "kubelet.network_differs":  # a foreign file that comes first would still be used
+        theirs = (n.kubelet.needs.network_config for n in cluster.nodes if n.kubelet and n.kubelet.needs.network)
+        return has_network_pods(cluster) and min(theirs) < needs.network_config
+    if finding.code == "kubelet.network_plugin_missing":  # reference plugins are copied first
+        return not REFERENCE_PLUGINS & set(needs.missing_plugins)
+    return has_network_pods(cluster)
+
+
+def _plan_pod(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """A pod is only deleted if a new one can be created."""
+    beats = heartbeats(cluster)
+    own = beats.node(node) if beats is not None else None
+    if beats is None or own is None or not own.fresh or not serving(cluster):
+        raise Refuse("the kubelet does not report to an API server, so it would not start a new pod", later=True)
+    for name in sorted({"kube-controller-manager", "kube-scheduler"} - unelected(cluster)):
+        if (pulse := beats.component(name)) is None or not pulse.fresh:
+            raise Refuse(f"{name} has no leader, so a deleted pod would not be replaced", later=True)
+    need_lists(cluster, "workloads")
+    if why := why_unknown(cluster, "services"):
+        raise Refuse(f"it is unknown whether a deleted pod would be replaced: {why}")
+    if hook := next((each for each in unanswered(cluster) if {"pods", "*", "*/*"} & set(each.resources)), None):
+        raise Refuse(f"the admission webhook {hook.name} does not answer, so a deleted pod may not be replaced")
+    master = serving(cluster)[0]
+    if lacks_proxy(master, cluster):
+        raise Refuse("kube-proxy does not work, so a new pod may not reach the API server: repair that first")
+    pods = {"what": "network", "node": own.lease.name}
+    args = {**admin_args(master), "master": master.name, "replaces": pods, "working": "yes"}
+    return Planned(f"delete the pod of the network plugin on {node.name}, so that a new one installs it again", args)
+
+
+register(
+    StepKind(
+        "network_pod",
+        "controllers",
+        45,
+        _plan_pod,
+        answers=tuple(
+            Case(f"kubelet.{name}", when=_needs_pod, consent=_CONSENT, asks=_needs_pod)
+            for name in ("network_config_missing", "network_plugin_missing", "network_differs", "pods_stuck")
+        ),
+        precheck_at="master",
+        alone=True,
+        undo=Undoing("never", "a deleted pod cannot come back; its DaemonSet has replaced it"),
+        doc="""Replace the pod of the network plugin on a node, so that it installs its configuration and programs again.
+
+Evicts the pods of DaemonSets that run in the network of the node and mount its C(/etc/cni/net.d), one at a time, and waits for each new
+pod to be ready. If that fails on one node, the others are not changed. The earlier configuration is backed up.
+Disruption budgets are kept. A pod with an C(emptyDir), as that of Cilium, is only named.
+
+Needs C(kubectl) on a control plane node, and the consent C(network.delete_pod).
+""",
+    )
+)
+
+
+def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    theirs = {n.name: n.kubelet.needs for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.network}
+    files = {(each.network_config, each.network) for each in theirs.values()}
+    if len(files) != 1:
+        raise Refuse(
+            "the other nodes have no configuration, or different ones: install the network plugin, or copy its file manually"
+        )
+    (path, network), own = files.pop(), facts_of(node, KubeletFacts).needs.network_config
+    if own not in ("", path):
+        raise Refuse(f"the other nodes use {path}: move {own} out of its directory")
+    need_lists(cluster, "nodes")
+    beats = heartbeats(cluster)
+    if beats is None or len(beats.nodes) > sum(n.kubelet is not None for n in cluster.nodes):
+        raise Refuse(
+            f"not all nodes were inspected, and one of them may have the address range of this one now: write {path} manually"
+        )
+    args = {"path": path, "network": network, "peers": list(theirs), "may_replace": CONSENT in cluster.allow}
+    args["others"] = [n.name for n in cluster.nodes if n is not node and n.kubelet is not None and n.name not in theirs]
+    return Planned(f"reconstruct {path} from the other nodes, with the address range of {node.name}", args)
+
+
+register(
+    StepKind(
+        "network_config",
+        "controllers",
+        35,
+        _plan_config,
+        answers=(
+            Case("kubelet.network_config_missing", when=lambda finding, node, cluster: not has_network_pods(cluster)),
+        ),
+        undo=Undoing("if_named", "new pods would get no network"),
+        doc="""Reconstruct the configuration of the network plugin from other nodes.
+
+Only if it uses reference plugins of the CNI project, and the files of all other nodes differ in nothing but one IPv4 range. The node
+keeps its own range: the one with the address that host-local last gave to a pod there.
+
+A file that was edited by hand is only replaced with the consent C(config.revert).
+""",
+    )
+)

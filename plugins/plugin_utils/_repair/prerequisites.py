@@ -1,0 +1,84 @@
+"""Which planned steps are skipped, because they could only fail after a long wait, or leave a node worse. Pure."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator
+
+from .._diagnose.starting import exits, is_restarted_in_vain
+from ..model import Cluster, Finding, Refusal, Step
+from . import registry
+from .restarts import secured
+
+__all__ = ["sifted"]
+
+
+def sifted(
+    cluster: Cluster, findings: Collection[Finding], steps: Collection[Step], refusals: Collection[Refusal]
+) -> tuple[list[Step], list[Refusal]]:
+    """Return the steps that can be applied, and a refusal for each of the others. steps: in the order of the run."""
+    known = {finding.id: finding for finding in findings}
+    refused = {(each.kind, each.host): each for each in refusals}
+    # Where something has changed or will change first, a component may behave differently at its next start.
+    changing = {host for __, host in (*cluster.predicted, *cluster.attempts)}
+    planned: set[tuple[str, str]] = set()
+    before: dict[str, list[Step]] = defaultdict(list)
+    after: dict[str, list[Step]] = defaultdict(list)
+    for step in steps:
+        after[step.host].append(step)
+    kept, skipped = [], []
+    for step in steps:
+        after[step.host].pop(0)
+        no = _without_prerequisite(step, cluster, known, planned, refused)
+        if no is None and step.host not in changing:
+            no = _in_vain(step, cluster)
+        decided = no or secured(step, cluster, before[step.host], after[step.host])
+        if isinstance(decided, Step):
+            planned.add((step.kind, step.host))
+            changing.add(step.host)
+            before[step.host].append(decided)
+            kept.append(decided)
+        else:
+            refused[step.kind, step.host] = decided
+            skipped.append(decided)
+    return kept, skipped
+
+
+def _without_prerequisite(
+    step: Step,
+    cluster: Cluster,
+    known: dict[str, Finding],
+    planned: Collection[tuple[str, str]],
+    refused: dict[tuple[str, str], Refusal],
+) -> Refusal | None:
+    """A step that leaves something stopped has the prerequisites of the step that starts it again."""
+    kind = registry.KINDS[step.kind]
+    for code in (*kind.needs, *(registry.KINDS[kind.then].needs if kind.then else ())):
+        repairs = [(f.repair, f.host) for f in _with_causes(known.get(f"{code}@{step.host}"), known) if f.repair]
+        failed = [each for each in repairs if cluster.attempts.get(each) in ("failed", "refused")]
+        stopped = [each for each in repairs if each in failed or each in refused]
+        if not stopped or any(each in planned and each not in failed for each in repairs):
+            continue
+        how = "has failed" if cluster.attempts.get(stopped[0]) == "failed" else "is refused"
+        reason = f'"{step.title}" is skipped: {code} must be repaired first, and {stopped[0][0]} {how}'
+        later = not failed and any(refused[each].later for each in stopped)
+        return Refusal(step.kind, step.host, step.codes, reason, later=later)
+    return None
+
+
+def _in_vain(step: Step, cluster: Cluster) -> Refusal | None:
+    """One more start adds nothing to those that systemd makes."""
+    node, component = cluster.node(step.host), registry.KINDS[step.kind].starts
+    failure = exits(cluster, node, component) if component and is_restarted_in_vain(node, component) else None
+    if failure is None:
+        return None
+    reason = f'"{step.title}" is skipped, because systemd keeps trying that in vain: {failure.cause}'
+    return Refusal(step.kind, step.host, step.codes, reason)
+
+
+def _with_causes(finding: Finding | None, known: dict[str, Finding]) -> Iterator[Finding]:
+    seen: set[str] = set()
+    while finding is not None and finding.id not in seen:
+        seen.add(finding.id)
+        yield finding
+        finding = known.get(finding.cause)

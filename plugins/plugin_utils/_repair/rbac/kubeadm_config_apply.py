@@ -1,0 +1,71 @@
+"""Reconstructs kubeadm-config from the running control plane, if kubeadm generates the same manifests from it."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Iterator
+from typing import Any
+
+from ..._transport.answer import Answer
+from ...model import Step
+from ..step_report import Part
+from ..work import StepRefused, Work
+from .kubeadm_config import COMPONENTS, KubeadmConfigError, Seen, compare, describe, text_of
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """Read the manifests, generate them with kubeadm, add missing settings, generate again, and save the configuration."""
+    args = dict(step.args)
+    names, unlike = tuple(args.pop("names")), list(args.pop("unlike"))
+    shown = work.pipe("api.sh kubeadm_config_seen.sh", args)
+    yield work.outcome(shown, step.title)
+    values = shown.values
+    seen = Seen(
+        values.get("version", ""),
+        _manifests(shown),
+        work.host,
+        values.get("server", ""),
+        values.get("domain", "") or "cluster.local",
+        names,
+        bool(args.get("has_own_dns")),
+    )
+    try:
+        config, lost = _proven(work, seen, args, step.title)
+    except KubeadmConfigError as error:
+        raise StepRefused("not_reconstructed", str(error)) from None
+    done = work.outcome(
+        work.pipe("api.sh x509.sh admin.sh object_lib.sh kubeadm_config_upload.sh", _with(args, config, seen)),
+        step.title,
+    )
+    notes = {
+        "settings that need patches (kubeadm --patches)": lost,
+        "kube-apiserver flags that differ on other nodes": unlike,
+    }
+    yield done.then(Part(lines=tuple(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
+
+
+def _proven(work: Work, seen: Seen, args: dict[str, Any], title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
+    config = describe(seen)
+    lacked: tuple[str, ...] = ()
+    for __ in range(2):
+        made = work.pipe("kubeadm_config_try.sh", _with(args, config, seen))
+        outcome = work.outcome(made, title)
+        if outcome.failed:
+            raise KubeadmConfigError(outcome.failed)
+        config, lacked, lost = compare(config, seen, _manifests(made))
+        if not lacked:
+            return config, lost
+    raise KubeadmConfigError(
+        f"the manifests that kubeadm generates differ from the running ones in {', '.join(lacked)}"
+    )
+
+
+def _manifests(answer: Answer) -> dict[str, str]:
+    return {c: base64.b64decode(answer.values[c]).decode() for c in COMPONENTS if c in answer.values}
+
+
+def _with(args: dict[str, Any], config: dict[str, Any], seen: Seen) -> dict[str, Any]:
+    text = base64.b64encode(text_of(config, seen).encode()).decode()
+    return {**args, "config": text, "etcd": "yes" if "etcd" in seen.manifests else ""}

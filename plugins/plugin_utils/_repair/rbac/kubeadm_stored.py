@@ -1,0 +1,30 @@
+"""Changes what kubeadm keeps of how it made the cluster: the ConfigMap kubeadm-config."""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Callable
+from typing import Any
+
+from ..step_report import Part
+from ..work import Work
+
+__all__ = ["edit_stored"]
+
+
+def edit_stored(
+    work: Work, args: dict[str, Any], title: str, key: str, edit: Callable[[str], str], at: str = ""
+) -> Part:
+    """edit: from the old text below that key to the new one; empty: it stays. args: those of admin_args, and why (see the script)."""
+    answer = work.pipe("api.sh x509.sh admin.sh kubeadm_config_get.sh", args, at=at)
+    text = answer.values.pop("config", "")
+    if not text:
+        return work.outcome(answer, title)
+    config_map = json.loads(base64.b64decode(text))
+    new = edit(str(config_map.get("data", {}).get(key, "")))
+    if not new:
+        return Part()
+    body = {"metadata": {"resourceVersion": config_map["metadata"]["resourceVersion"]}, "data": {key: new}}
+    put = {**args, "body": base64.b64encode(json.dumps(body).encode()).decode(), "was": text}
+    return work.outcome(work.pipe("api.sh x509.sh admin.sh kubeadm_config_put.sh", put, at=at), title)

@@ -1,0 +1,279 @@
+"""Repairs of layer rbac: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+import json
+from ipaddress import ip_network
+from typing import Any
+
+from ..._diagnose.etcd.etcd_membership import reference
+from ..._diagnose.pki.auth_config import missing_authorities
+from ..._diagnose.pki.identity import CAS, dispute
+from ..._diagnose.rbac.rbac import SHOWN, RbacView, some, view
+from ..._inspect.kubelet.kubelet import settings_in
+from ..._inspect.rbac.rbac_defaults import Meaning
+from ..._inspect.text.flags import flag_values
+from ...model import Cluster, Finding, Node
+from ..apiserver.apiserver_plan import asking_args, common_server, keep_keys, restart_args
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+
+__all__ = ["admin_args"]
+
+_GROUP = "rbac.authorization.k8s.io"
+_PLURALS = {
+    "ClusterRole": "clusterroles",
+    "ClusterRoleBinding": "clusterrolebindings",
+    "Role": "roles",
+    "RoleBinding": "rolebindings",
+}
+_SILENT = "kube-apiserver is not running on this node, and creates the bootstrap roles and bindings when it starts"
+_KUBEADM_MANIFESTS = "/etc/kubernetes/manifests"  # the only directory that kubeadm supports
+_INFO = "kube-public/cluster-info"
+
+
+def _path(key: str) -> str:
+    """Its path in the API: collection and name."""
+    kind, __, name = key.partition(" ")
+    namespace, slash, own = name.rpartition("/")
+    root = "/api/v1" if kind == "ConfigMap" else f"/apis/{_GROUP}/v1"
+    return f"{root}{f'/namespaces/{namespace}' if slash else ''}/{_PLURALS.get(kind, 'configmaps')}/{own}"
+
+
+def _body(key: str, meaning: Meaning) -> str:
+    kind, __, name = key.partition(" ")
+    namespace, slash, own = name.rpartition("/")
+    meta = {"name": own, **({"namespace": namespace} if slash else {})}
+    return json.dumps({"apiVersion": f"{_GROUP}/v1", "kind": kind, "metadata": meta, **meaning})
+
+
+def _view(cluster: Cluster) -> RbacView:
+    """The missing objects and rules. Refuses if they are unknown."""
+    seen = view(cluster)
+    if isinstance(seen, str):
+        raise Refuse(seen)
+    return seen
+
+
+def admin_args(node: Node) -> dict[str, Any]:
+    """How this node's own kube-apiserver is queried with administrator rights. Refuses if it is not listening."""
+    api, pki = node.apiserver, node.pki
+    if api is None or not api.listening:
+        raise Refuse(_SILENT, later=True)
+    ca = pki.cert("ca") if pki else None
+    return {
+        **asking_args(node),
+        "ca_key": ca.key_path if ca and ca.key_state == "ok" else "",
+    }
+
+
+def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    api = node.apiserver
+    if api is None or not api.listening:
+        raise Refuse(_SILENT, later=True)
+    if node.etcd is not None and node.etcd.linearizable is False and reference(cluster) is None:
+        raise Refuse("no etcd member reaches a quorum, so kube-apiserver would not start again", later=True)
+    keep_keys(node, cluster)
+    args = restart_args(node, cluster, ("kube-apiserver",))
+    others = [m for m in cluster.masters if m.name != node.name and m.apiserver is not None and m.apiserver.listening]
+    gap = "" if others else " (there is no other one, so the API is unavailable meanwhile)"
+    return Planned(f"restart one kube-apiserver, which recreates the bootstrap roles and bindings{gap}", args)
+
+
+def _plan_missing(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Missing rules were seen in their objects. Missing objects were only not seen, so the step asks for them by name."""
+    planned, seen = _plan_bootstrap(node, cluster, findings), _view(cluster)
+    absent = [] if seen.reduced else [_path(key) for key in seen.missing[:SHOWN]]
+    by_etcd = "yes" if seen.facts.source == "etcd" else ""
+    return Planned(planned.title, {**admin_args(node), **planned.args, "absent": absent, "by_etcd": by_etcd})
+
+
+def _plan_autoupdate(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    seen, args = _view(cluster), admin_args(node)
+    keys = tuple(key for key, lacks in seen.protected.items() if lacks)
+    args.update(_plan_bootstrap(node, cluster, findings).args, paths=[_path(key) for key in keys])
+    return Planned(
+        f"enable autoupdate for {', '.join(keys)} and restart one kube-apiserver, which adds the missing parts", args
+    )
+
+
+def _plan_objects(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    seen, args = _view(cluster), admin_args(node)
+    keys = [key for key in seen.kubeadm if not key.startswith("ConfigMap ")]
+    maps = [key.partition(" ")[2] for key in seen.kubeadm if key.startswith("ConfigMap ")]
+    kubelet_map = next((name.partition("/")[2] for name in maps if name != _INFO), "")
+    args.update(
+        paths=[_path(key).rpartition("/")[0] for key in keys],
+        bodies=[_body(key, seen.defaults.kubeadm[key]) for key in keys],
+        info="yes" if _INFO in maps else "",
+        server=common_server(node, cluster),
+        kubelet_map=kubelet_map,
+        kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
+    )
+    names = tuple(dict.fromkeys(key.partition(" ")[2] for key in seen.kubeadm))
+    return Planned(f"recreate objects of kubeadm: {some(names)}", args)
+
+
+def _plan_auth_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    args = admin_args(node)
+    if any(dispute(cluster, name) for name in CAS):
+        raise Refuse(
+            "the control plane nodes have different CAs, so each API server would write a different one: see pki.ca_differs"
+        )
+    return Planned("delete the ConfigMap extension-apiserver-authentication, so that kube-apiserver recreates it", args)
+
+
+def _stays_broken(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """A running kube-apiserver recreates a deleted ConfigMap and adds a missing CA by itself."""
+    config = node.rbac.auth_config if node.rbac is not None else None
+    return config is not None and bool(config.broken or not missing_authorities(cluster, config))
+
+
+def _has_own_dns(cluster: Cluster) -> bool:
+    """Whether the address at which kubeadm puts CoreDNS, the tenth of the services, is not that which kubelets give to pods."""
+    texts = (n.kubelet.config.content for n in cluster.nodes if n.kubelet is not None and n.kubelet.config is not None)
+    servers = (settings_in(text).get("clusterDNS") for text in set(texts))
+    used = {str(each[0]) for each in servers if isinstance(each, list) and each}
+    flags = (flag_values(n.apiserver.flags) for n in cluster.masters if n.apiserver is not None)
+    ranges = {each.get("service-cluster-ip-range", "").partition(",")[0] for each in flags} - {""}
+    return bool(used and ranges) and used.isdisjoint(str(ip_network(each, strict=False)[10]) for each in ranges)
+
+
+def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    args = admin_args(node)
+    api, served = node.apiserver, node.pki.cert("apiserver") if node.pki else None
+    if api is None or api.manifest is None or api.manifest.path != f"{_KUBEADM_MANIFESTS}/kube-apiserver.yaml":
+        raise Refuse(f"the control plane manifests are not in {_KUBEADM_MANIFESTS}, so kubeadm cannot generate them")
+    args.update(
+        server=common_server(node, cluster),
+        manifests=_KUBEADM_MANIFESTS,
+        names=[name.partition(":")[2] for name in served.sans] if served else [],
+        kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
+        unlike=_unlike(node, cluster),
+        has_own_dns=_has_own_dns(cluster),
+    )
+    return Planned(
+        "reconstruct kubeadm-config from the running control plane, if kubeadm generates the same from it", args
+    )
+
+
+def _unlike(node: Node, cluster: Cluster) -> list[str]:
+    """Flags that differ from those of another master's kube-apiserver, except its address, as "m2 --audit-log-path"."""
+    found = []
+    for other in cluster.masters:
+        if other is node or other.apiserver is None or not other.apiserver.flags or node.apiserver is None:
+            continue
+        differing = set(node.apiserver.flags) ^ set(other.apiserver.flags)
+        names = set(flag_values(differing)) - {"advertise-address"}
+        found += [f"{other.name} --{name}" for name in sorted(names)]
+    return found
+
+
+# api.sh and admin.sh: they query the node's own kube-apiserver with administrator rights.
+# rbac_autoupdate is one call, because the annotation has no effect without the restart.
+register(
+    StepKind(
+        "rbac_autoupdate",
+        "rbac",
+        10,
+        _plan_autoupdate,
+        answers=(Case("rbac.autoupdate_off", when=critical, consent="rbac.autoupdate_off", asks=critical),),
+        scripts="api.sh x509.sh admin.sh object_lib.sh rbac_autoupdate.sh component_restart.sh rbac_updated.sh",
+        limit=900,
+        alone=True,
+        undo=Undoing("if_named", "a component would lack permissions again"),
+        doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
+
+kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody
+set it on purpose, so this needs the consent C(rbac.autoupdate_off).
+
+Sets the annotation to C(true) and restarts one kube-apiserver as M(kuberevive.cluster.rbac_bootstrap) does.
+""",
+    )
+)
+register(
+    StepKind(
+        "rbac_bootstrap",
+        "rbac",
+        20,
+        _plan_missing,
+        answers=("rbac.bootstrap_object_missing", "rbac.bootstrap_rules_missing"),
+        scripts="api.sh x509.sh admin.sh rbac_absent.sh component_restart.sh",
+        limit=900,
+        alone=True,
+        undo=Undoing("needless"),
+        doc="""Restart one kube-apiserver, which recreates the bootstrap roles and bindings.
+
+When it starts, kube-apiserver recreates the roles and bindings of its version and adds missing rules and subjects. It
+removes nothing.
+
+Stops one kube-apiserver (TERM, then KILL after 30 seconds) and waits until the new one is ready, which includes these
+objects.
+
+Uses a control plane node whose kube-apiserver is not ready anyway, else one without a leading controller.
+""",
+    )
+)
+register(
+    StepKind(
+        "rbac_objects",
+        "rbac",
+        30,
+        _plan_objects,
+        answers=("rbac.kubeadm_object_missing",),
+        scripts="api.sh x509.sh admin.sh object_lib.sh rbac_objects.sh",
+        alone=True,
+        undo=Undoing(
+            "if_named",
+            "nodes could not join, or kubelets could not renew their certificates",
+        ),
+        doc="""Recreate missing objects of kubeadm.
+
+Recreates the missing roles, bindings and ConfigMaps that kubeadm creates in a new cluster of the same version.
+C(cluster-info) is created from admin.conf and the CA of this node, the ConfigMap of the kubelet from its kubelet
+configuration. Existing objects are not changed.
+
+Uses the first kubeconfig of the node with full rights, else a certificate of the group system:masters that is only kept
+in memory.
+""",
+    )
+)
+register(
+    StepKind(
+        "auth_config_reset",
+        "rbac",
+        40,
+        _plan_auth_config,
+        answers=(Case("apiserver.extension_auth_config", when=_stays_broken),),
+        scripts="api.sh x509.sh admin.sh auth_config_reset.sh",
+        alone=True,
+        undo=Undoing("never", "kube-apiserver maintains this ConfigMap; the invalid one is in the backup directory"),
+        doc="""Recreate an invalid ConfigMap extension-apiserver-authentication.
+
+kube-apiserver never repairs this ConfigMap if it contains an invalid value, but recreates it after it was deleted.
+
+Backs up the content on the node, deletes the ConfigMap and waits until it exists again.
+""",
+    )
+)
+register(
+    StepKind(
+        "kubeadm_config",
+        "rbac",
+        50,
+        _plan_kubeadm_config,
+        answers=("rbac.kubeadm_config_missing",),
+        alone=True,
+        undo=Undoing("if_named", "no node could join, and kubeadm could not upgrade the cluster"),
+        doc="""Reconstruct the ConfigMap kubeadm-config from the running control plane.
+
+Derives the ClusterConfiguration from the manifests, the serving certificate and the kubeconfig of this control plane
+node. Then lets kubeadm generate manifests from it in a private directory, adds the settings that they lack, and
+generates them again.
+
+Only if these manifests have the same flags, mounts and images as the running ones, the configuration is saved with
+C(kubeadm init phase upload-config kubeadm). Settings that it cannot contain, such as changed probes, are listed.
+
+An existing ConfigMap is not changed.
+""",
+    )
+)

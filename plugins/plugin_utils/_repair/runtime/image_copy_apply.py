@@ -1,0 +1,219 @@
+"""Copies images that a node lacks, or that are damaged there, from the container runtime of another one."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from itertools import chain
+from typing import Any
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from ..._diagnose.runtime.runtime_data import PAUSE
+from ..._diagnose.sizes import human
+from ..._transport.answer import Answer
+from ...model import Step
+from ..step_report import Part
+from ..transfer.node_files import agreed, transfer
+from ..work import StepRefused, Work
+
+__all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images"]
+
+_SCRIPT = "image.sh"
+_NOT_NOW = "not_now"  # a peer is unreachable or has no room. An export may fail for good: discard_unpacked_layers
+_LOSS = "runtime.database_corrupted"  # a consent
+_BY_HAND = "import it, or let the node reach a registry"
+_CONTROL_PLANE = re.compile(
+    r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
+)  # only as its own manifests say
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """One after the other; then the kubelet is restarted, because it would wait up to five minutes before it tried again."""
+    replaced = (
+        part
+        for name in step.args["damaged"]
+        for part in (_replace_pause(work, step) if name == PAUSE else [_copy(work, step, name, is_damaged=True)])
+    )
+    copied = False
+    for part in chain(replaced, (_copy(work, step, image) for image in step.args["images"]), copy_needed(work, step)):
+        copied = copied or part.changed
+        yield part
+    if copied:
+        yield work.outcome(work.pipe("kubelet_lib.sh kubelet_again.sh", {"healthz": step.args["healthz"]}), step.title)
+    elif not (step.args["images"] or step.args["damaged"] or _listed(work, step, "pause")):
+        raise StepRefused("no_image", f"no other node has a pause image: {_BY_HAND}")
+
+
+def copy_needed(work: Work, step: Step) -> Iterator[Part]:
+    """The images of the node's static pods (also), and those that kube-system uses on a peer, as far as a peer has them.
+
+    Ends with the proof that the runtime can run a container.
+    """
+    system, is_finished = _of_kube_system(work, step)
+    images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
+    images = dict.fromkeys(sorted(images, key=lambda name: "/pause" not in name))  # without that one, no pod starts
+    lacked = list(step.args.get("images", ()))
+    for image in [name for name in images if name not in lacked]:
+        try:
+            if (part := _copy(work, step, image)).changed or part.failed:
+                lacked.append(image)
+                yield part
+        except StepRefused as refusal:
+            is_finished = is_finished and refusal.code != _NOT_NOW
+            yield Part(lines=(f"{refusal}",))
+    yield from _unblock(work, step, lacked)
+    if is_finished:  # else the next run asks that peer again
+        yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
+    trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
+    if trials:  # old ones may be left that the runtime does not use
+        yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
+    else:
+        yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
+
+
+@contextmanager
+def own_images(work: Work, step: Step) -> Iterator[dict[str, str]]:
+    """The images of the node's containers, each with the file there that it was exported to, if the step keeps them.
+
+    Refuses if one would be lost, unless another node may have it or the operator accepts that.
+    """
+    files: dict[str, str] = {}
+    try:
+        for image in _listed(work, step, "used") if step.args.get("keeps") else ():
+            args = {**_store(step), "image": image}
+            own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
+            answer = work.pipe(_SCRIPT, {**args, "do": "pack", "machine": own.get("machine", "")})
+            if file := answer.values.get("file"):
+                files[image] = file
+            elif own.get("there") and not (step.args["supplied"] or step.args["shared"]):
+                why = answer.failure or answer.late or (answer.refused[1] if answer.refused else image)
+                raise StepRefused("no_images", f"{why}: make sure that this node reaches a registry", _LOSS)
+        yield files
+    finally:
+        for file in files.values():
+            with suppress(AnsibleConnectionFailure, AnsibleError):  # the next export takes it away
+                work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30)
+
+
+def load_own(work: Work, step: Step, files: dict[str, str]) -> Iterator[Part]:
+    """Imports what own_images has exported."""
+    for image, file in files.items():
+        args = {**_store(step), "do": "load", "image": image, "file": file, "peer": "its old store"}
+        yield work.outcome(work.pipe(_SCRIPT, {**args, "own": "/pause" not in image}), step.title)
+
+
+def copy_held(work: Work, step: Step) -> Iterator[Part]:
+    """The images of an etcd member and its API server that are about to start. While they are held, no log shows a fault.
+
+    A damaged one of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
+    """
+    if not (step.args.get("peers") and step.args["runtime"]):
+        return
+    lacking = work.pipe(_SCRIPT, {**step.args, "do": "lacking"}, 240).values
+    if image := lacking.get("damaged_etcd"):
+        try:
+            yield _copy(work, step, image, is_damaged=True, is_only=True)
+        except StepRefused as refusal:
+            raise StepRefused(refusal.code, f"{image} is damaged, and {refusal}") from refusal
+    damaged = lacking.get("damaged_apiserver", "").split()
+    for image in (*damaged, *lacking.get("images", "").split()):
+        try:
+            part = _copy(work, step, image, is_damaged=image in damaged, is_only=True)
+        except (StepRefused, AnsibleError) as error:
+            part = Part(lines=(f"{error}",))
+        yield Part(lines=(part.failed,)) if part.failed else part
+
+
+def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
+    """Its images on the first peer that has more than the pause image, and whether no peer could know more."""
+    system, is_certain = list[str](), True
+    for peer in step.args["peers"]:
+        try:
+            system = _listed(work, step, "system", peer)
+        except AnsibleError:  # another one may know
+            is_certain = False
+        if len(system) > 1:
+            return system, True
+    return system, is_certain
+
+
+def _unblock(work: Work, step: Step, images: list[str]) -> Iterator[Part]:
+    """Moves away what the kubelet has noted of interrupted pulls of these images."""
+    if images and (root := step.args.get("kubelet_root")):
+        args = {**_store(step), "images": images, "kubelet_root": root}
+        yield work.outcome(work.pipe("kubelet_lib.sh image_pulls.sh", args), step.title)
+
+
+def _tried(work: Work, step: Step, image: str) -> Answer:
+    return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
+
+
+def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
+    """Those that do not run. Refuses only if none could be replaced: an old one may be on no other node."""
+    broken = [image for image in _listed(work, step, "pause") if not _tried(work, step, image).values.get("runs")]
+    refusals = []
+    for image in broken:
+        try:
+            yield _copy(work, step, image, is_damaged=True)
+        except StepRefused as refusal:
+            refusals.append(refusal)
+    if len(refusals) == len(broken):
+        raise refusals[-1] if refusals else StepRefused("no_pause", "no pause image was found that does not run")
+
+
+def _store(step: Step) -> dict[str, Any]:
+    return {"runtime": step.args["runtime"], "socket": step.args["socket"]}
+
+
+def _listed(work: Work, step: Step, which: str, host: str = "") -> list[str]:
+    return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
+
+
+def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
+    """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already.
+
+    A damaged one is only removed when its replacement is on the node. is_only: those of kube-system do not follow.
+    """
+    args = {**_store(step), "image": image}
+    own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
+    if own.get("there") and not is_damaged:
+        return Part(lines=(f"{image} is there",))
+    if own.get("there") and not own.get("id"):
+        raise StepRefused(
+            "no_id", f"the ID of {image} is unknown, so no other can replace it: remove it with crictl rmi"
+        )
+    args["id"] = own.get("id", "")
+    host, file = _packed(work, step, {**args, "machine": own.get("machine", "")})
+    try:
+        source = agreed(work, file, [host])
+        work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
+        transfer(work, source, file)
+        how = {"do": "replace" if own.get("there") else "load", "file": file, "peer": host, "only": is_only}
+        loaded = work.pipe("kubelet_lib.sh image.sh", {**args, **how})
+    finally:
+        for where in (host, ""):
+            with suppress(AnsibleConnectionFailure, AnsibleError):  # the next one takes it away
+                work.pipe(_SCRIPT, {**args, "do": "drop", "file": file}, 30, at=where)
+    return work.outcome(loaded, step.title)
+
+
+def _packed(work: Work, step: Step, args: dict[str, Any]) -> tuple[str, str]:
+    """The first node that has the image, and the file there that it was exported to."""
+    reasons, code = [], "no_image"
+    for host in step.args["peers"]:
+        try:
+            answer = work.pipe(_SCRIPT, {**args, "do": "pack"}, at=host)
+        except (AnsibleConnectionFailure, AnsibleError) as error:
+            reasons.append(str(error))
+            code = _NOT_NOW
+            continue
+        if file := answer.values.get("file"):
+            return host, file
+        if answer.refused and answer.refused[0] == "no_room":
+            code = _NOT_NOW
+        why = answer.failure or answer.late or (answer.refused[1] if answer.refused else "")
+        reasons += [f"{host}: {why}"] if why else []
+    also = f" ({'; '.join(reasons[:3])})" if reasons else ""
+    raise StepRefused(code, f"no other node has {args['image']}{also}: {_BY_HAND}")

@@ -1,0 +1,19 @@
+"""Restores the configuration of the container runtime."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ...model import Step
+from ..step_report import Part
+from ..transfer.named import need_named
+from ..work import Work
+
+__all__ = ["apply"]
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """A runtime starts without the programs that its configuration names, but then no pod does."""
+    if step.args["peer"]:
+        need_named(work, step.args["path"], step.args["content"], step.args["peer"])
+    yield work.outcome(work.pipe("runtime_lib.sh runtime_config.sh", step.args), step.title)

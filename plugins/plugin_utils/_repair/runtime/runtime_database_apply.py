@@ -1,0 +1,48 @@
+"""Starts the container runtime without its corrupted database, and brings the images of kube-system back from another node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from ..._diagnose.runtime.runtime_data import Corruption, corruption_in
+from ..._inspect.runtime.runtime import Crash
+from ..._transport.answer import Answer
+from ...model import Step
+from ..step_report import Part
+from ..work import Work
+from .image_copy_apply import copy_needed, load_own, own_images
+
+__all__ = ["apply"]
+
+_SCRIPTS = "runtime.sh runtime_lib.sh kubelet_lib.sh runtime_database.sh"
+
+
+def apply(work: Work, step: Step) -> Iterator[Part]:
+    """The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry."""
+    with own_images(work, step) as saved:
+        yield from _renew(work, step)
+        yield from load_own(work, step, saved)
+    yield from copy_needed(work, step)
+
+
+def _renew(work: Work, step: Step) -> Iterator[Part]:
+    args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps", "kubelet_root")}
+    moved = {args["part"]}
+    answer = work.pipe(_SCRIPTS, args)
+    # Docker reads its databases one after the other, so that a second corrupted one only shows now.
+    while (found := _next(answer, step)) and found.part not in moved:
+        yield replace(work.outcome(answer, step.title), failed="")
+        moved.add(found.part)
+        answer = work.pipe(_SCRIPTS, {**args, "daemon": "docker", "root": args["docker_root"], "part": found.part})
+    yield work.outcome(answer, step.title)
+
+
+def _next(answer: Answer, step: Step) -> Corruption | None:
+    """Its list of images only if they can be had again, as in the plan."""
+    found = (
+        corruption_in(Crash("docker", answer.values.get("crash", "").strip()))
+        if step.args["unit"] == "docker"
+        else None
+    )
+    return found if found and ("image" not in found.part or step.args["supplied"] or step.args["shared"]) else None

@@ -1,0 +1,325 @@
+"""Repairs of layer runtime: when they are possible and what they would change."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.edits.named import values_of
+from ..._diagnose.host.file_systems import FSCK, stopped_by_corruption
+from ..._diagnose.node_gates import briefly
+from ..._diagnose.pods.pod_needs import image_donors
+from ..._diagnose.runtime.runtime import config_donors, is_masked, is_restorable
+from ..._diagnose.runtime.runtime_data import corruption
+from ..._inspect.pods.pod_needs import PodNeeds
+from ..._inspect.pods.pods import Pods
+from ..._inspect.records import FileFact
+from ..._inspect.runtime.runtime import RuntimeFacts
+from ...model import Cluster, Finding, Node, facts_of
+from ..edits.hand_written import is_hand_written, need_consent
+from ..etcd.etcd_start import unheld
+from ..host.host_plan import runtime_runs
+from ..registry import Case, Planned, Refuse, StepKind, Undoing, critical, register
+
+__all__ = ["RUNTIME_CONFIG", "RUNTIME_START", "plan_database"]
+
+_DATABASE = "runtime.database_corrupted"  # a consent
+_RUNTIMES = "default_runtime_name default_runtime default-runtime BinaryName"
+# Where the images and containers are, and the addresses of Docker.
+_PLACES = ("root", "snapshotter", "data-root", "graph", "storage-driver", "bip")
+_DEFAULTS = {"/var/lib/containerd", "/var/lib/docker", "overlayfs", "overlay2"}
+_CRI_ITEM = r"""["'](io\.containerd\.grpc\.v1\.)?cri["']\s*,?"""
+
+
+def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    mine = facts_of(node, RuntimeFacts)
+    path = mine.config.path if mine.config else ""
+    donors = config_donors(node, cluster)
+    if mine.config and mine.config_fault == "cri_off" and (not donors or is_hand_written(mine.config, ())):
+        args = {"path": path, "content": _with_cri(mine.config.content), "mode": mine.config.mode or "644", "peer": ""}
+        return Planned(
+            f"turn on the CRI plugin in {path}",
+            {**args, "unit": mine.unit, "runtime": mine.kind, "unheld": unheld(node, cluster)},
+        )
+    if not donors:
+        raise Refuse(f"no other reachable node has a valid {path} for {mine.kind}: restore it manually")
+    name, config = _agreed(node, path, donors)
+    if places := sorted(_places(mine.config) - _places(config)):
+        raise Refuse(f"{path} has {', '.join(places)}, unlike that of {name}: correct it manually")
+    theirs, own = _special_runtimes(config), _special_runtimes(mine.config)
+    if lost := sorted(own - theirs):
+        raise Refuse(f"{path} uses {', '.join(lost)}, which {name} does not have: correct it manually")
+    # A node that works without these runtimes, or has another role, probably never had them.
+    if (special := sorted(theirs - own)) and (mine.answers or cluster.node(name).is_master != node.is_master):
+        raise Refuse(
+            f"{path} of {name} uses {', '.join(special)}, which this node may not have: copy it manually if it has"
+        )
+    args = {
+        "path": path,
+        "content": config.content,
+        "mode": config.mode or "644",
+        "unit": mine.unit,
+        "runtime": mine.kind,
+        "peer": name,
+        "unheld": unheld(node, cluster),
+    }
+    return Planned(
+        f"restore {path} from {name}", args, need_consent(cluster, mine.config, config.content, f"that of {name}")
+    )
+
+
+def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileFact]:
+    """A node and its file, if all of the same role have that one. Without such nodes, all others must."""
+    alike = [each for each in donors if each.is_master == node.is_master] or donors
+    variants = {facts_of(each, RuntimeFacts).config_sha256: each.name for each in reversed(alike)}
+    if len(variants) > 1:  # perhaps in the data directory, or the address range
+        raise Refuse(f"{path} differs between {briefly(sorted(variants.values()))}: copy the right one manually")
+    name, facts = alike[0].name, facts_of(alike[0], RuntimeFacts)
+    if facts.config_secret or facts.config is None:
+        raise Refuse(f"{path} of {name} contains credentials, which are not copied to other nodes: copy it manually")
+    return name, facts.config
+
+
+def _places(config: FileFact | None) -> set[str]:
+    text = config.content if config is not None else ""
+    return {f"{key} {value}" for key in _PLACES for value in values_of(text, key) if value not in _DEFAULTS}
+
+
+def _special_runtimes(config: FileFact | None) -> set[str]:
+    names = {each.rpartition("/")[2] for each in values_of(config.content if config else "", _RUNTIMES)}
+    return names - {"runc", "crun", "io.containerd.runc.v2"}
+
+
+def _discards_layers(config: FileFact | None) -> bool:
+    """Return whether containerd cannot export the images that it has pulled."""
+    return config is not None and "true" in values_of(config.content, "discard_unpacked_layers")
+
+
+def _with_cri(content: str) -> str:
+    """The same configuration without the plugin's name in disabled_plugins."""
+    names = re.compile(r"^(\s*disabled_plugins\s*=\s*\[)([^\]]*)\]", re.MULTILINE)
+    return names.sub(lambda m: f"{m[1]}{re.sub(_CRI_ITEM, '', m[2]).strip(', ')}]", content)
+
+
+def _effect_config(node: Node, args: Mapping[str, Any]) -> Node:
+    content = str(args.get("content", ""))
+    config = FileFact(
+        str(args.get("path", "")), "ok", len(content.encode()), str(args.get("mode", "")), content=content
+    )
+    return runtime_runs(
+        replace(node, runtime=replace(facts_of(node, RuntimeFacts), config=config, config_problem="", config_fault=""))
+    )
+
+
+def _by_its_configuration(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """This step also starts the runtime with the restored configuration."""
+    return not _lacks_shim(node) and not is_masked(node) and is_restorable(node, cluster)
+
+
+RUNTIME_CONFIG = register(
+    StepKind(
+        "runtime_config",
+        "runtime",
+        10,
+        _plan_config,
+        _effect_config,
+        answers=(Case("runtime.config_empty", when=critical), Case("runtime.down", when=_by_its_configuration)),
+        undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
+        doc="""Restore the configuration of the container runtime from another node.
+
+Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the same role.
+Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned off is turned on in the same
+file, if that has other settings or no other node has one.
+
+A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
+
+Refused if the file names a program or a file that the other node has and this node lacks.
+
+The old file is backed up on the node.
+
+A configuration with credentials is never copied to other nodes; the step is refused.
+""",
+    )
+)
+
+
+def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    """Needs consent unless another node can supply the images that are lost with the databases."""
+    facts, found = facts_of(node, RuntimeFacts), corruption(node)
+    if found is None:
+        raise ValueError(f"no database of {node.name} is corrupted")
+    peers = image_donors(node, cluster)
+    configs = (facts_of(n, RuntimeFacts).config for n in map(cluster.node, peers) if n.is_master == node.is_master)
+    supplied = any(not _discards_layers(config) for config in configs)
+    # A containerd that answers can export its own images: their packed layers are in another directory.
+    keeps = found.has_lost_layers and not _discards_layers(facts.config)
+    loses_images = not keeps and (facts.kind == "containerd" or "image" in found.part)
+    if loses_images and not supplied and _DATABASE not in cluster.allow:
+        role = "control plane node" if node.is_master else "worker"
+        raise Refuse(
+            f"no other {role} of this run can supply its images: make sure that this node reaches a registry, and allow this repair",
+            _DATABASE,
+        )
+    needs = node.kubelet.needs if node.kubelet is not None else PodNeeds()
+    args = {
+        "daemon": found.crash.unit,
+        "root": facts.roots[found.crash.unit],
+        "part": found.part,
+        "docker_root": facts.roots.get("docker", ""),
+        "addresses": next(iter(needs.address_directories), ""),
+        "unit": facts.unit,
+        "socket": "" if facts.shim else facts.socket,
+        "runtime": facts.kind,
+        "shared": _DATABASE in cluster.allow,
+        "supplied": supplied,
+        "also": [pod.image for pod in (node.kubelet.pods if node.kubelet is not None else ()) if pod.image],
+        "peers": peers,
+        "keeps": keeps,
+        "kubelet_root": node.kubelet.root if node.kubelet is not None else "",
+    }
+    if keeps:
+        return Planned("start containerd with a new store, and import the images of its pods again", args)
+    without = f"without {found.what}" if found.part else "with new databases"
+    return Planned(f"start {found.crash.unit} {without}, and copy lost images of kube-system from another node", args)
+
+
+def _effect_database(node: Node, args: Mapping[str, Any]) -> Node:
+    if node.kubelet is not None:
+        node = replace(node, kubelet=replace(node.kubelet, needs=replace(node.kubelet.needs, errors=(), pods=Pods())))
+    return runtime_runs(replace(node, runtime=replace(facts_of(node, RuntimeFacts), crashes=())))
+
+
+register(
+    StepKind(
+        "runtime_database",
+        "runtime",
+        5,
+        plan_database,
+        _effect_database,
+        answers=("runtime.database_corrupted",),
+        limit=900,
+        leads_to=("kubelet",),
+        precheck="runtime_lib.sh kubelet_lib.sh runtime_database.sh",
+        alone=True,
+        undo=Undoing("never", "the containers of today are in the new databases"),
+        doc="""Start containerd or Docker without a corrupted database.
+
+Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
+networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from another node,
+and a pause container must run.
+
+If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them again.
+
+With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had written outside
+of volumes is lost.
+
+Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same role has
+the images, or if there are containers that are not those of Kubernetes, this needs the consent C(runtime.database_corrupted).
+""",
+    )
+)
+
+
+def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    if node.runtime is None or node.runtime.kind != "docker":
+        raise Refuse(
+            "only containers of Docker are removed: find them with crictl ps -a --pod ID, and remove them with crictl rm"
+        )
+    return Planned("remove the exited containers whose sandbox or layer is lost")
+
+
+register(
+    StepKind(
+        "container_remove",
+        "kubelet",
+        3,
+        _plan_containers,
+        answers=("runtime.container_orphaned",),
+        scripts="container_remove.sh",
+        limit=300,
+        undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
+        doc="""Remove exited containers whose sandbox or layer is lost.
+
+If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have exited are
+removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+""",
+    )
+)
+
+
+def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
+    facts = facts_of(node, RuntimeFacts)
+    if "runtime" in stopped_by_corruption(node):
+        raise Refuse(f"{facts.unit} exits because a file system is corrupted: {FSCK}")
+    named = "" if facts.shim in ("none", "?") else facts.shim
+    says: list[str] = []
+    if facts.active != "active":
+        says.append(f"start {facts.unit}")
+    elif not facts.shim:
+        if not facts.keeps_containers:
+            raise Refuse(
+                f"restarting {facts.unit} would stop all containers on {node.name}, because live-restore is not enabled: restart it"
+                " manually, one node at a time"
+            )
+        says.append(f"restart {facts.unit}")
+    if named and not (facts.shim_runs and facts.socket_there):
+        says.append(f"{'restart' if facts.shim_unit and facts.shim_unit.active == 'active' else 'start'} {named}")
+    args = {
+        "unit": facts.unit,
+        "runtime": facts.kind,
+        "socket": "" if facts.shim else facts.socket,
+        "keeps": facts.keeps_containers,
+        "shim": named,
+        "shim_socket": facts.socket,
+        "unheld": unheld(node, cluster),
+    }
+    return Planned(" and ".join(says), args)
+
+
+def _effect_start(node: Node, args: Mapping[str, Any]) -> Node:
+    facts = facts_of(node, RuntimeFacts)
+    shim = replace(facts.shim_unit, active="active", result="success") if facts.shim_unit else None
+    runs = facts.shim_runs or bool(args.get("shim"))
+    return runtime_runs(replace(node, runtime=replace(facts, shim_unit=shim, shim_runs=runs)))
+
+
+def _by_a_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
+    """Masked units are not changed, and runtime_database starts the runtime itself, but not cri-dockerd."""
+    facts = facts_of(node, RuntimeFacts)
+    if _lacks_shim(node):
+        unit = facts.shim_unit
+        return facts.shim != "none" and unit is not None and not unit.masked
+    return facts.kind != "none" and not is_masked(node) and (corruption(node) is None or bool(facts.shim))
+
+
+def _lacks_shim(node: Node) -> bool:
+    """Whether Docker itself is running, so that cri-dockerd is the one that is down."""
+    facts = facts_of(node, RuntimeFacts)
+    return bool(facts.shim) and facts.active in ("active", "")
+
+
+RUNTIME_START = register(
+    StepKind(
+        "runtime_start",
+        "runtime",
+        20,
+        _plan_start,
+        _effect_start,
+        answers=(Case("runtime.down", when=_by_a_start),),
+        scripts="runtime_lib.sh runtime_start.sh",
+        starts="runtime",
+        undo=Undoing("needless"),
+        doc="""Start the container runtime.
+
+Starts containerd, Docker or CRI-O and waits until it answers on its socket.
+
+Starts cri-dockerd if the kubelet uses Docker through it.
+
+A running Docker is not restarted if that would stop all containers (without C(live-restore)).
+
+A stale pid file of Docker is moved away first.
+""",
+    )
+)

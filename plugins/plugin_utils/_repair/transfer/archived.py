@@ -1,0 +1,72 @@
+"""The backup of this run as a source: of small files, and of large ones for a node."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from ansible.errors import AnsibleError
+
+from ..._backup.archive import Unpacker, blob_of
+from ..._backup.errors import BackupError
+from ..._backup.store import located, opened
+from ..._inspect.backup import Blob, Entry
+from ..work import StepRefused, Work
+
+__all__ = ["WORK", "archived", "archived_entry", "stage", "unpacked", "workplace"]
+
+WORK = "etcd_tools.sh backup_work.sh"
+
+
+@contextmanager
+def unpacked(work: Work) -> Iterator[Unpacker]:
+    """Refuses if it is no longer the archive that the run has verified."""
+    backup = work.store.backup()
+    if backup is None:
+        raise StepRefused("no_backup", "this run has no backup: set kuberevive_backup and kuberevive_backup_key")
+    try:
+        with opened(located(backup.location, backup.endpoint)[0], backup.name, backup.key) as unpacker:
+            if unpacker.index != backup.index:
+                raise BackupError(f"{backup.name} was replaced after it was verified: run again")
+            yield unpacker
+    except BackupError as error:
+        raise StepRefused("backup", str(error)) from None
+
+
+def archived_entry(work: Work, host: str, path: str) -> Entry | None:
+    """That file of a host, if the run has a backup in which it is not empty."""
+    backup = work.store.backup()
+    machine = backup.index.machine(host) if backup is not None else None
+    entry = machine.file(path) if machine is not None else None
+    return entry if entry is not None and entry.size else None
+
+
+def archived(work: Work, host: str, path: str) -> bytes:
+    """Its content. Refuses if there is none."""
+    entry = archived_entry(work, host, path)
+    if entry is None:
+        raise StepRefused("no_source", f"the backup has no {path} of {host}")
+    with unpacked(work) as unpacker:
+        return b"".join(unpacker.member(blob_of(host, entry)))
+
+
+@contextmanager
+def workplace(work: Work, host: str, purpose: str) -> Iterator[str]:
+    """A directory of that host, which is removed afterwards. No inspection looks into it."""
+    place = f"/var/lib/kuberevive/.{purpose}-{work.store.run_id}"
+    if why := work.outcome(work.pipe(WORK, {"do": "begin", "place": place}, at=host), f"create {place}").failed:
+        raise AnsibleError(why)
+    try:
+        yield place
+    finally:
+        with suppress(AnsibleError):  # the next one removes it
+            work.pipe(WORK, {"do": "end", "place": place}, at=host)
+
+
+def stage(work: Work, unpacker: Unpacker, blob: Blob, path: str, host: str = "") -> None:
+    """Copies a member to that path of a host. Raises AnsibleError, StepRefused or BackupError."""
+    if not work.streams(host):
+        raise AnsibleError(f"the connection to {host or work.host} cannot stream {blob.name}: use ssh or paramiko")
+    args = {"do": "take", "path": blob.name, "number": 0, "staged": path, "size": blob.size, "upto": blob.size}
+    if why := work.outcome(work.pipe("file_copy.sh", args, 120, at=host, feed=unpacker.member(blob)), "copy").failed:
+        raise AnsibleError(why)

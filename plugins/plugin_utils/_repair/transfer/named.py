@@ -1,0 +1,37 @@
+"""Keeps a file of another node off a node that lacks what the file names."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from ..._diagnose.edits.named import named_in
+from ..._inspect.backup import BACKUP
+from ..work import Work
+from .node_files import Source, completed, read
+
+__all__ = ["missing_on", "need_named", "need_named_by"]
+
+
+def missing_on(work: Work, names: list[str], host: str = "") -> list[str]:
+    """Return the paths and programs that the host lacks. Raise AnsibleError if it does not answer."""
+    if not names:
+        return []
+    answer = work.pipe("named.sh", {"named": names}, 60, at=host)
+    completed(work, answer)
+    return [name for name in names if f", {name}, " in f", {answer.values.get('missing', '')}, "]
+
+
+def need_named(work: Work, path: str, text: str, peer: str, coming: Collection[str] = ()) -> None:
+    """Refuse if the text names something that the peer has and this node lacks.
+
+    coming: the files that the same step writes.
+    """
+    missing = missing_on(work, [name for name in named_in(text) if name not in coming])
+    if needed := sorted(set(missing) - set(missing_on(work, missing, peer))):
+        completed(work, work.pipe("named.sh", {"named": needed, "path": path, "peer": peer}, 60))
+
+
+def need_named_by(work: Work, source: Source, coming: Collection[str], secret: bool) -> None:
+    """Do the same for a file that is copied as it is. A file from the backup is the node's own."""
+    if source.host != BACKUP:
+        need_named(work, source.path, read(work, source.path, source.host, secret), source.host, coming)

@@ -1,0 +1,200 @@
+"""Copies files from one node to another through the controller, as a stream: neither of the three needs the memory for a whole one."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import secrets
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import chain
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
+from ..._inspect.backup import BACKUP
+from ..._transport.answer import Answer
+from ..step_report import Part
+from ..work import StepRefused, Work
+from .archived import archived, archived_entry
+
+with suppress(ImportError):  # ansible-core depends on it; only ansible-test imports this file without
+    from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
+
+__all__ = [
+    "Source",
+    "after_mark",
+    "agreed",
+    "completed",
+    "copied",
+    "read",
+    "read_bytes",
+    "streamed",
+    "transfer",
+    "written",
+]
+
+_SCRIPT = "file_copy.sh"
+_MARK = b"@data\n"
+_MIB = 1048576
+_COUNT = 8  # MiB in a piece, over a connection that cannot stream
+
+
+@dataclass(frozen=True)
+class Source:
+    """A file on another node."""
+
+    host: str
+    path: str
+    sha256: str
+    size: int  # bytes
+    mode: str = ""
+    owner: str = ""  # USER:GROUP
+    machine: str = ""  # as uname -m says
+
+
+def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> Source:
+    """That file of other nodes, or else the node's own from the backup of the run. Refuses unless all that have it have the same.
+
+    machine: only of nodes with that processor.
+    """
+    found: dict[str, Source] = {}
+    for host in hosts:
+        source = _seen(work, path, host)
+        if source is not None and machine in ("", source.machine):
+            found.setdefault(source.sha256, source)
+    if not found and (entry := archived_entry(work, work.host, path)):
+        return Source(BACKUP, path, entry.sha256, entry.size, entry.mode, entry.owner)
+    if len(found) != 1:
+        known = ", ".join(source.host for source in found.values())
+        why = f"{path} differs between {known}" if found else f"no other node that can be reached has {path}"
+        raise StepRefused("no_source", f"{why}: copy the right one manually")
+    return next(iter(found.values()))
+
+
+def _seen(work: Work, path: str, host: str) -> Source | None:
+    with suppress(AnsibleConnectionFailure, AnsibleError):  # another one may have it
+        answer = work.pipe(_SCRIPT, {"do": "seen", "path": path}, 60, at=host)
+        size, mode, owner, machine = (answer.values.get("meta") or "0   ").split(" ", 3)
+        if answer.values.get("sha256"):
+            return Source(host, path, answer.values["sha256"], int(size), mode, owner, machine)
+    return None
+
+
+def transfer(work: Work, source: Source, staged: str, to: str = "", secret: bool = False) -> None:
+    """Copy it to that path of a host (default: that of the task). Raises AnsibleError.
+
+    secret: it is encrypted on the way, because -vvv prints what a node answers. The password is only in what the nodes are sent.
+    """
+    where = {"path": source.path, "password": secrets.token_hex(32) if secret and source.host != BACKUP else ""}
+
+    def take(data: Iterable[bytes], number: int = 0, upto: int = source.size) -> None:
+        args = {**where, "do": "take", "number": number, "staged": staged, "size": source.size, "upto": upto}
+        completed(work, work.pipe(_SCRIPT, args, 120, at=to, feed=data))
+
+    if source.host == BACKUP:
+        take([archived(work, work.host, source.path)])
+        return
+    if work.streams(source.host) and work.streams(to):
+        work.pull(
+            _SCRIPT,
+            {**where, "do": "give"},
+            source.host,
+            lambda output: take(after_mark(output, f"{source.host}: {source.path}")),
+        )
+        return
+    for number in range(0, max(1, -(-source.size // _MIB)), _COUNT):
+        args = {**where, "do": "piece", "number": number, "count": _COUNT}
+        piece = work.pipe(_SCRIPT, args, 120, at=source.host).values.get("piece", "")
+        upto = min(source.size, (number + _COUNT) * _MIB)
+        take([base64.b64decode(piece)], number, upto)
+        work.progress(to, f"copy of {source.path.rpartition('/')[2]}", upto, source.size)
+
+
+def streamed(work: Work, source: Source, take: Callable[[Iterator[bytes]], None]) -> None:
+    """Hands its data to take while it comes. Only over a connection that streams."""
+
+    def counted(output: Iterator[bytes]) -> Iterator[bytes]:
+        done = 0
+        for chunk in after_mark(output, f"{source.host}: {source.path}"):
+            done += len(chunk)
+            work.progress(source.host, f"copy of {source.path.rpartition('/')[2]}", done, source.size)
+            yield chunk
+
+    work.pull(_SCRIPT, {"path": source.path, "do": "give"}, source.host, lambda output: take(counted(output)))
+
+
+def after_mark(output: Iterator[bytes], name: str) -> Iterator[bytes]:
+    """What follows the mark: a login script may print something first."""
+    head = b""
+    while _MARK not in head:
+        if (more := next(output, None)) is None:
+            raise AnsibleError(f"{name} could not be read")
+        head = head[-len(_MARK) :] + more
+    return chain([head.partition(_MARK)[2]], output)
+
+
+def completed(work: Work, answer: Answer) -> Part:
+    """The result of a script that copies. Raises AnsibleError if it failed."""
+    part = work.outcome(answer, "copy")
+    if part.failed:
+        raise AnsibleError(part.failed)
+    return part
+
+
+def copied(work: Work, source: Source, path: str, title: str, *, secret: bool = False, cut: bool = False) -> Part:
+    """Copy it to its place on the task's own host, with mode and owner; an old file is backed up. cut: only if that is its beginning."""
+    staged = f"{path}.kuberevive"
+    transfer(work, source, staged, secret=secret)
+    if cut:
+        completed(work, work.pipe(_SCRIPT, {"do": "begins", "path": path, "staged": staged}, 60))
+    return _placed(work, source, staged, path, title)
+
+
+def read(work: Work, path: str, host: str, secret: bool = False) -> str:
+    """A small file; empty if it is not there. secret: as of transfer."""
+    return read_bytes(work, path, host, secret).decode(errors="replace")
+
+
+def read_bytes(work: Work, path: str, host: str, secret: bool = False) -> bytes:
+    """The same, exactly as it is."""
+    password = secrets.token_hex(32) if secret else ""
+    answer = work.pipe(
+        _SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1, "password": password}, 60, at=host
+    )
+    data = base64.b64decode(answer.values.get("piece", ""))
+    return _decrypted(data, password) if secret and data.startswith(b"Salted__") else data
+
+
+def _decrypted(data: bytes, password: str) -> bytes:
+    """What openssl enc -aes-256-cbc -md sha256 has made: the salt, then the text. Key and IV are hashes of password and salt."""
+    seed = password.encode() + data[8:16]
+    key = hashlib.sha256(seed).digest()
+    cipher = Cipher(algorithms.AES(key), modes.CBC(hashlib.sha256(key + seed).digest()[:16])).decryptor()
+    padded = cipher.update(data[16:])
+    return padded[: -padded[-1]] if padded else b""
+
+
+def written(
+    work: Work, text: str, path: str, peer: str, title: str, mode: str = "644", owner: str = "root:root"
+) -> Part:
+    """As copied, for a small file that was made from that of the peer."""
+    data, staged = text.encode(), f"{path}.kuberevive"
+    piece = {"do": "take", "path": path, "number": 0, "staged": staged, "size": len(data), "upto": len(data)}
+    completed(work, work.pipe(_SCRIPT, piece, 60, feed=[data]))
+    return _placed(
+        work, Source(peer, path, hashlib.sha256(data).hexdigest(), len(data), mode, owner), staged, path, title
+    )
+
+
+def _placed(work: Work, source: Source, staged: str, path: str, title: str) -> Part:
+    args = {
+        "do": "place",
+        "path": path,
+        "staged": staged,
+        "sha256": source.sha256,
+        "mode": source.mode,
+        "owner": source.owner,
+        "peer": source.host,
+    }
+    return work.outcome(work.pipe(_SCRIPT, args), title)

@@ -1,0 +1,214 @@
+"""Undoes on a node what an earlier run changed there. Certificates are put back like new ones are installed: with the same proof."""
+
+from __future__ import annotations
+
+import base64
+import re
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from ..._diagnose.node_gates import exclusion
+from ..._inspect.etcd.etcd_gateway import coded
+from ...model import Cluster, Node, Step
+from .. import registry
+from ..pki import certs_renew_apply as certs_renew
+from ..pki.trust.etcd_restart_apply import keeps_quorum
+from ..pki.trust.keys_reload_plan import quorum_args
+from ..rbac.rbac_plan import admin_args
+from ..step_report import Part
+from ..work import StepRefused, Work
+from . import etcd_undo
+from .object_undo import object_changes
+from .undo import CERTIFICATES, FileChange, Undo, changes_of, objects_of, title_of, undo_of, with_etcd
+from .undo_by_time import completed
+
+__all__ = ["SCRIPTS", "apply", "kept", "read", "undo_in", "words"]
+
+SCRIPTS = "kubelet_lib.sh run_undo.sh"
+_OBJECTS = "api.sh x509.sh admin.sh object_lib.sh object_undo.sh"
+_ETCD = "etcd_quorum_restore"
+_MAY_STOP = "the other etcd members have a quorum without this one, which may stop now"
+_NO_QUORUM = "the undo may stop the etcd member of this node, and etcd is not proven to have a quorum without it"
+_SWITCHES = {
+    "swapon": "enable the swap area",
+    "rmmod": "unload the kernel module",
+    "modprobe": "load the kernel module",
+}
+_STAYS = {  # when that object is as before
+    "/configmaps/kube-proxy": "not undone: the pods of kube-proxy keep their server; if the earlier one answers, restart them:"
+    " kubectl -n kube-system rollout restart daemonset kube-proxy",
+    "/daemonsets/kube-proxy": "not undone: the rules that kube-proxy has made stay on each node until it reboots",
+}
+_NOTHING = {
+    "back": "",
+    "away": "",
+    "switches": "",
+    "settings": "",
+    "host_name": "",
+    "addresses": "",
+    "kubelet": "",
+    "healthz": "",
+}
+
+
+def read(work: Work, run: str, named: Collection[str], cluster: Cluster) -> Undo:
+    """What of that run can be undone on the node. Raises StepRefused if nobody knows, or if the node must not be changed."""
+    node = _node(work)
+    answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
+    if not answer.done:
+        raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
+    if "too_new" in answer.values:
+        raise StepRefused("too_new", answer.values["too_new"])
+    needed = _NO_QUORUM if _has_member(node) and not _quorum(node, cluster) else ""
+    undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed)
+    if any(each.startswith(f"{node.login}/") for each in undo.addresses):
+        raise StepRefused(
+            "login", f"the undo would remove the address at which {work.host} is reached: change its ansible_host"
+        )
+    restored = etcd_undo.restored_by(run, cluster)
+    if restored is None:
+        return undo
+    if restored.name != node.name:
+        return with_etcd(undo, ())  # it is undone, or not, from there
+    # "all" names what a node would lack, but no data.
+    if _ETCD not in named and (lost := etcd_undo.would_lose(restored, _revision(answer.values))):
+        return with_etcd(undo, (), f"{lost}; to undo it anyway, name {_ETCD} in kuberevive_undo")
+    return with_etcd(undo, sorted(etcd_undo.find(work, run, cluster)))
+
+
+def _has_member(node: Node) -> bool:
+    """Of etcd; also if that is unknown."""
+    return (node.is_master or "etcd" in node.groups) and (node.etcd is None or node.etcd.here)
+
+
+def _quorum(node: Node, cluster: Cluster) -> dict[str, Any]:
+    """As in quorum_args; empty: etcd is not known to have a quorum without the member of this node."""
+    if node.etcd is not None and node.etcd.here:
+        with suppress(registry.Refuse):
+            quorum: dict[str, Any] = quorum_args(node, cluster)["quorum"]
+            return quorum if len(quorum["others"]) >= quorum["needed"] else {}
+    return {}
+
+
+def _prove_quorum(work: Work, quorum: dict[str, Any]) -> Part:
+    """A member that this run may have stopped does not count: it may still answer for some seconds."""
+    stopped = {step.host for step in work.store.steps() if _MAY_STOP in step.lines}
+    with suppress(StepRefused):
+        if keeps_quorum(work, {**quorum, "others": [each for each in quorum["others"] if each["peer"] not in stopped]}):
+            return Part(lines=(_MAY_STOP,))
+    raise StepRefused("no_quorum", f"{_NO_QUORUM}: run it again when all other members are healthy")
+
+
+def _objects_now(work: Work, node: Node, values: dict[str, str]) -> dict[str, str]:
+    """Those that the run has changed, as far as this node's API server shows them."""
+    paths = objects_of(changes_of(_text(values, "journal")))
+    if not paths:
+        return {}
+    if node.apiserver is None or not node.apiserver.listening:
+        work.say("undo", "objects of the API cannot be read, because kube-apiserver is not running on this node")
+        return {}
+    answer = work.pipe(_OBJECTS, {**admin_args(node), "do": "read", "paths": paths}, 300)
+    if not answer.done:
+        work.say("undo", f"objects of the API cannot be read: {answer.why}")
+    return answer.values
+
+
+def _revision(values: dict[str, str]) -> int:
+    """Of etcd when it was restored, from the journal of the node with the data."""
+    found = re.findall(r"\trestored etcd at revision (\d+)$", _text(values, "journal"), re.MULTILINE)
+    return int(found[-1]) if found else 0
+
+
+def _text(values: dict[str, str], name: str) -> str:
+    return base64.b64decode(values.get(name, "")).decode(errors="replace")
+
+
+def undo_in(
+    values: dict[str, str], named: Collection[str], now: Mapping[str, str] | None = None, needed: str = ""
+) -> Undo:
+    """The same, from what the node has answered. now: see object_changes. needed: see undo_of."""
+    rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
+    files = {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
+    times = (line.split(" ", 1) for line in _text(values, "modified").splitlines())
+    ended = max(map(int, values.get("ended", "").split()), default=0)
+    journal, files = completed(_text(values, "journal"), files, {path: int(time) for time, path in times}, ended)
+    return undo_of(changes_of(journal), files, named, object_changes(_text(values, "objects"), now or {}), needed)
+
+
+def apply(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
+    """Certificates first, for only they can be refused by the state of the cluster. The data of etcd last, for it may have no quorum."""
+    run = str(step.args["run"])
+    undo = read(work, run, step.args["named"], cluster)
+    if undo.certificates:
+        yield from _certificates(work, step, cluster)
+    for path, change in undo.objects:
+        method, body = change.request
+        request = {"do": "write", "path": path, "method": method, "body": coded(body)}
+        yield work.outcome(work.pipe(_OBJECTS, {**admin_args(_node(work)), **request}, 120), step.title)
+    if undo.back or undo.away or undo.switches or undo.settings or undo.host_name or undo.addresses:
+        node = _node(work)
+        if undo.may_stop_etcd and _has_member(node):
+            yield _prove_quorum(work, _quorum(node, cluster))
+        names = ("back", "away", "switches", "settings", "host_name", "addresses", "kubelet")
+        args = {name: getattr(undo, name) for name in names}
+        args["healthz"] = node.kubelet.healthz_at if node.kubelet else ""
+        yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), step.title)
+    if undo.modes:
+        yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), step.title)
+    if undo.etcd:
+        yield from etcd_undo.apply(work, run, cluster)
+    yield Part(lines=kept(undo))
+
+
+def _certificates(work: Work, step: Step, cluster: Cluster) -> Iterator[Part]:
+    everything = replace(cluster, renew_all=frozenset({step.host}))
+    try:
+        planned = registry.KINDS[CERTIFICATES].plan(cluster.node(step.host), everything, ())
+    except registry.Refuse as no:
+        raise StepRefused("certificates", f"the earlier certificates cannot be restored: {no.reason}") from None
+    args = {**planned.args, "earlier": step.args["run"], "requests": {}}
+    own, work.KIND = work.KIND, CERTIFICATES  # the journal names who changed them, for a later undo
+    try:
+        yield from certs_renew.apply(work, replace(step, args=args))
+    finally:
+        work.KIND = own
+
+
+def words(undo: Undo) -> list[str]:
+    """What is changed, one sentence each."""
+    found = ["restore the earlier certificates of the control plane"] if undo.certificates else []
+    found += [
+        f"restore the object {path}" if change.before else f"delete the object {path}, which did not exist"
+        for path, change in undo.objects
+    ]
+    found += [f"restore {path}" for path in undo.back] + [f"remove {path}, which did not exist" for path in undo.away]
+    found += [f"{_SWITCHES.get(word, word)} {name}" for word, name in (each.split(" ", 1) for each in undo.switches)]
+    found += [f"set {each.replace(' ', ' to ')}" for each in undo.settings]
+    found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
+    found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
+    found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]
+    return found + ([f"put the earlier etcd data of {', '.join(undo.etcd)} back"] if undo.etcd else [])
+
+
+def kept(undo: Undo) -> tuple[str, ...]:
+    """What stays as the run has made it, and why."""
+    repairs = (f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
+    return (
+        *repairs,
+        *(what for path, __ in undo.objects for end, what in _STAYS.items() if path.endswith(end)),
+        *(
+            f"not undone: start {name}: the cluster depends on it; to stop it: systemctl stop {name}"
+            for name in undo.running
+        ),
+    )
+
+
+def _node(work: Work) -> Node:
+    node = work.store.node(work.host)
+    if node is None or not node.reachable:
+        raise StepRefused("unreachable", f"this node is unreachable: {node.why if node else 'it was not inspected'}")
+    if reason := exclusion(node):
+        raise StepRefused("excluded", f"this node is not changed: {reason}")
+    return node

@@ -1,0 +1,97 @@
+"""What a repair can do while it is applied. StepBase implements this interface with Ansible."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, Protocol
+
+from .._inspect.backup import Backup
+from .._inspect.edits.history import History
+from .._transport.answer import Answer
+from ..model import Cluster, Finding, Node
+from .step_report import Part, StepReport
+
+__all__ = ["StepRefused", "StepStopped", "Work"]
+
+
+class StepStopped(Exception):
+    """Ends a step, even a step that could do without a refused part."""
+
+    def __init__(self, code: str, reason: str, consent: str = "") -> None:
+        """`consent` is the name with which the operator can allow the step, if there is such a name."""
+        super().__init__(reason)
+        self.code = code
+        self.consent = consent
+
+
+class StepRefused(StepStopped):
+    """The step must not be applied now; nothing was changed."""
+
+
+class RunNotes(Protocol):
+    """The part of RunStore that repairs use."""
+
+    @property
+    def run_id(self) -> str: ...
+
+    def node(self, name: str) -> Node | None: ...
+
+    def backup(self) -> Backup | None: ...
+
+    def steps(self) -> Iterator[StepReport]: ...
+
+    def put_note(self, name: str, value: object) -> None: ...
+
+
+class Work(Protocol):
+    """The connections and the notes of the running step. `at` names another host than that of the step."""
+
+    KIND: str
+    host: str
+
+    @property
+    def store(self) -> RunNotes:
+        """Return what this run has noted so far."""
+
+    @property
+    def batch(self) -> list[str]:
+        """Return the hosts on which the play runs at once."""
+
+    @property
+    def masters(self) -> list[str]:
+        """Return the control plane nodes of the inventory."""
+
+    def variable(self, name: str) -> str:
+        """Return the operator's value of a variable as text, or an empty text."""
+
+    def pipe(
+        self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
+    ) -> Answer:
+        """Run scripts on a node under a time limit, and return what they print."""
+
+    def pull(self, script: str, args: dict[str, Any], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
+        """Run a script that only reads, and stream its output to `take`."""
+
+    def streams(self, at: str) -> bool:
+        """Return whether the connection to that host can stream data."""
+
+    def history(self, cluster: Cluster, host: str) -> History:
+        """Read the configuration files of a host, and their earlier versions."""
+
+    def findings_now(self) -> tuple[Finding, ...]:
+        """Inspect this host and the control plane again, and return the findings."""
+
+    def outcome(self, answer: Answer, title: str) -> Part:
+        """Turn the answer of a script into a part of the step. Raise StepRefused if the script has refused."""
+
+    def say(self, layer: str, text: str) -> None:
+        """Tell the operator what happens on this host."""
+
+    def progress(self, host: str, work: str, done: int, total: int) -> None:
+        """Tell the operator now and then how many bytes are done."""
+
+    def after_fork(self) -> None:
+        """Forget the connections of the parent process."""
+
+    def leave(self) -> None:
+        """Close the connections to other hosts."""

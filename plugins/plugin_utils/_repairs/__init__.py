@@ -1,1 +1,0 @@
-"""Turns findings into the steps of a plan. Pure."""

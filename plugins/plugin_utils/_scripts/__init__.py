@@ -1,1 +1,0 @@
-"""What a repair runs on a node: POSIX sh."""

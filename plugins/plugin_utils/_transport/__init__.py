@@ -1,0 +1,1 @@
+"""Run scripts on nodes over the connections of Ansible. The transport knows no repair."""

@@ -1,1 +1,0 @@
-"""What the facts of several nodes say together. Pure."""

@@ -1,0 +1,80 @@
+"""The table of failures, and the lines that a message is tied to."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from builders.captured import captured, changed
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_conditions import EXAMINATIONS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure_rules import Rule, match, rules
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, OnNode, Run
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
+
+TOKENS = "/etc/kubernetes/tokens.csv"
+
+
+@pytest.mark.parametrize("rule", rules(), ids=lambda rule: rule.name)
+def test_a_sample_is_matched_by_its_own_rule(rule: Rule) -> None:
+    found = match(rule.sample)
+    assert found is not None
+    assert found.rule is rule
+    assert rule.check in EXAMINATIONS
+
+
+def _first(message: str, file_changed: int = -100) -> Finding:
+    cluster = captured("current", "healthy")
+    api = cluster.node("m1").apiserver
+    text = api.manifest.content.replace("- kube-apiserver\n", f"- kube-apiserver\n    - --token-auth-file={TOKENS}\n")
+    run = Run((f'"command failed" err="{message}"',), api.now - 1, api.now, 1)
+    ending = Ending((run,), {TOKENS: OnNode(api.now + file_changed, "-rw-------")})
+    manifest = replace(api.manifest, content=text)
+    down = changed(cluster, "m1", "apiserver", listening=False, started=0, manifest=manifest, ending=ending)
+    return judged(down).findings[0]
+
+
+def test_a_file_in_no_volume_is_named_with_its_flag_and_line() -> None:
+    found = _first(f"open {TOKENS}: no such file or directory")
+    assert found.summary.startswith("kube-apiserver exits: --token-auth-file (line ")
+    assert found.summary.endswith("names a file that is on the host, but in none of the pod's volumes")
+    assert not found.settling
+
+
+def test_a_message_without_a_rule_is_the_headline_and_has_its_place() -> None:
+    message = f"token file '{TOKENS}' must have at least 3 columns"
+    assert _first(message).summary.startswith(f"kube-apiserver exits: {message}; see --token-auth-file (line ")
+
+
+def test_a_message_from_before_its_file_changed_does_not_count() -> None:
+    found = _first(f"open {TOKENS}: no such file or directory", file_changed=5)
+    assert (found.summary.startswith("kube-apiserver does not answer"), found.settling) == (True, True)
+
+
+def test_copied_certificates_are_the_first_finding() -> None:
+    cluster = captured("current", "healthy")
+    for host in ("m2", "m3"):
+        cluster = changed(cluster, host, "pki", certs=cluster.node("m1").pki.certs)
+    first = judged(cluster).findings[0]
+    assert (first.severity, first.summary) == ("critical", "m2 and m3 have the certificates of m1")
+
+
+def _etcd_with(flag: str, message: str = "") -> Cluster:
+    cluster = captured("current", "healthy")
+    etcd, now = cluster.node("m1").etcd, cluster.node("m1").apiserver.now
+    manifest = replace(etcd.manifest, content=etcd.manifest.content.replace("--listen-client-urls", flag))
+    ending = Ending((Run((message,), now - 1, now, 2),) if message else ())
+    unasked = {"asked_with": "", "endpoint": "", "status": None, "linearizable": None, "listening": None}
+    return changed(cluster, "m1", "etcd", manifest=manifest, ending=ending, **unasked)
+
+
+def test_etcd_that_rejects_its_misspelt_address_is_reported_without_a_query() -> None:
+    first = judged(_etcd_with("--listen-clent-urls", "flag provided but not defined: -listen-clent-urls")).findings[0]
+    assert first.id == "etcd.member_unreachable@m1"
+    assert first.summary.startswith("etcd exits: --listen-clent-urls (line ")
+
+
+def test_curl_is_not_blamed_if_etcd_has_no_address() -> None:
+    why = [each.why for each in judged(_etcd_with("--log-level")).unknown if each.code == "etcd.member_unreachable"]
+    assert why == ["its manifest has no --listen-client-urls, at which the member could be queried"]

@@ -1,0 +1,393 @@
+"""What is really sent to a node is one text of several files: in none of them does a name mean two things, or a program have no limit.
+
+The texts are derived from the code (the scripts of every kind of step, every pipe(…) of the collection), so that a new one is among them.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+import subprocess
+from collections.abc import Iterator
+from functools import cache
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+from builders.sh_files import OF_RUNTIMES, OF_STEPS, sh_file
+
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _sh
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect import probe_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.runtimes import RUNTIMES
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import declared, lacking
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import joined
+
+PLUGINS = Path(_sh.__file__).parents[2]
+HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
+# Who may send a text to a node at all.
+SENDERS = {"plugin_utils/_transport/channel.py", "plugin_utils/_actions/step_base.py", "plugin_utils/_actions/look.py"}
+OF_THE_KINDS = {"action/step.py", "plugin_utils/_actions/precheck.py"}  # send what the entry of a kind of step names
+# A function that sets a variable its caller still needs, but to the same value.
+SAME = {
+    ("kr_health", "kr_ca"),  # handed on to kr_get, which keeps it under the same names
+    ("kr_health", "kr_max"),
+    ("kr_heartbeats", "kr_ca"),  # as above, by way of kr_as
+}
+
+
+def sources() -> Iterator[tuple[str, ast.Module]]:
+    for folder in ("action", "plugin_utils"):
+        for path in sorted((PLUGINS / folder).glob("**/*.py")):
+            yield str(path.relative_to(PLUGINS)), ast.parse(path.read_text(encoding="utf-8"))
+
+
+def constants(path: str, tree: ast.Module) -> dict[str, list[str]]:
+    """Of a module and its classes: the strings that a name stands for (of a dict its values), also an imported one."""
+    found: dict[str, list[str]] = {}
+    for node in ast.walk(tree):
+        if isinstance(node, ast.ImportFrom) and node.level:
+            package = ".".join(("ansible_collections.kuberevive.cluster.plugins", *Path(path).parent.parts))
+            there = vars(import_module("." * node.level + (node.module or ""), package))
+            found |= {n.asname or n.name: [there[n.name]] for n in node.names if isinstance(there.get(n.name), str)}
+        if not isinstance(node, ast.Assign | ast.AnnAssign):
+            continue
+        targets = node.targets if isinstance(node, ast.Assign) else [node.target]
+        values = node.value.values if isinstance(node.value, ast.Dict) else [node.value]
+        texts = [v.value for v in values if isinstance(v, ast.Constant) and isinstance(v.value, str)]
+        for target in targets:
+            if isinstance(target, ast.Name):
+                found[target.id] = texts if len(texts) == len(values) else []
+    return found
+
+
+def sent(path: str, tree: ast.Module) -> Iterator[str]:
+    """The script lists that this file sends. What cannot be read off is an error: it would escape these tests."""
+    known = constants(path, tree)
+    for call in ast.walk(tree):
+        if not (
+            isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute) and call.func.attr in ("pipe", "pull")
+        ):
+            continue
+        if not call.args:  # os.pipe
+            continue
+        script = call.args[0]
+        if isinstance(script, ast.Constant):
+            yield str(script.value)
+        elif isinstance(script, ast.Subscript) and isinstance(script.value, ast.Name) and known.get(script.value.id):
+            yield from known[script.value.id]
+        elif isinstance(script, ast.Name) and known.get(script.id):
+            yield from known[script.id]
+        else:
+            assert path in OF_THE_KINDS, f"{path}:{call.lineno}: what is sent must be plain to read"
+
+
+@cache
+def combinations() -> list[str]:
+    registry.load()
+    named = {scripts for kind in registry.KINDS.values() for scripts in (kind.scripts, kind.precheck) if scripts}
+    return sorted(named | {scripts for path, tree in sources() for scripts in sent(path, tree)})
+
+
+PROBE = "the probe"
+TEXTS = [PROBE, *combinations(), *(f"{path.stem}: kubelet_lib.sh image.sh" for path in OF_RUNTIMES)]
+
+
+@cache
+def text_of(name: str) -> str:
+    runtime, _, scripts = name.rpartition(": ")
+    return (
+        probe_script.assemble(probe_script.LIMITS) if name == PROBE else joined(f"as_seen.sh {scripts}", HEAD, runtime)
+    )
+
+
+def test_every_script_is_sent_by_someone() -> None:
+    named = {script for scripts in combinations() for script in scripts.split()} | {
+        "lib.sh",
+        "waiting.sh",
+        "process.sh",
+        "kubeconfig.sh",
+        "watchdog.sh",
+        "crictl.sh",
+        "as_seen.sh",  # before the scripts of a step, see text_of
+    }
+    repairs = {name for name in named if sh_file(name) in OF_STEPS}  # the others are the probe's
+    assert {path.name for path in OF_STEPS} == repairs
+
+
+def test_nobody_else_sends_anything() -> None:
+    ways = ("_low_level_execute_command", "alias(name='ask')")
+    found = {path for path, tree in sources() if any(way in ast.dump(tree) for way in ways)}
+    assert found == SENDERS
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_each_shell_can_read_the_whole(name: str, shell: list[str]) -> None:
+    done = subprocess.run([*shell, "-n"], input=text_of(name), capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+_FUNCTION = re.compile(r"\b([A-Za-z_]\w*)[ \t]*\(\)[ \t]*[{(]")
+
+
+def plain(text: str, parts: bool = True) -> str:
+    """Without comments and without what stands in single quotes (awk has variables of its own); words: but in double ones."""
+    kept, at, inside = "", 0, [""]  # where we are: in double quotes, in a bracket, or in neither
+    while at < len(text):
+        char, before = text[at], text[at - 1 : at]
+        if char == "\\":
+            kept, at = kept + text[at : at + 2], at + 2
+            continue
+        if char == "'" and inside[-1] != '"':
+            kept, at = kept + "''", text.index("'", at + 1) + 1
+            continue
+        if char == "#" and inside[-1] != '"' and before in ("", " ", "\n", "\t"):
+            at = text.index("\n", at)
+            continue
+        if char == '"':
+            inside = inside[:-1] if inside[-1] == char else [*inside, char]
+        elif char == "(" and (inside[-1] != '"' or before == "$"):
+            inside = [*inside, char]
+        elif char == ")" and inside[-1] == "(":
+            inside = inside[:-1]
+        kept, at = kept + (char if parts or inside[-1] != '"' else ""), at + 1
+    return kept
+
+
+def defined(text: str) -> list[str]:
+    names = _FUNCTION.findall(plain(text))
+    assert set(re.findall(r"(?m)^(kr_\w+)\(\) [{(]", text)) <= set(names)  # quotes were read rightly
+    return names
+
+
+def duplicates(text: str) -> list[str]:
+    names = defined(text)
+    return sorted({name for name in names if names.count(name) > 1})
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_no_function_is_defined_twice(name: str) -> None:
+    assert duplicates(text_of(name)) == []
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_a_function_takes_no_programs_name(name: str) -> None:
+    assert [f for f in defined(text_of(name)) if not f.startswith("kr_")] == []
+
+
+def test_a_name_means_the_same_in_all_repairs() -> None:
+    """So any of their scripts can be sent together."""
+    assert duplicates("\n".join(path.read_text(encoding="utf-8") for path in OF_STEPS)) == []
+
+
+def test_what_would_be_found() -> None:
+    assert duplicates("kr_a() { :; }\nif x; then kr_a() { :; }; fi\n# kr_b() {\nkr_b() (\n:\n)") == ["kr_a"]
+
+
+# --- variables: a function must not change what its caller still needs ---
+
+
+def functions(text: str) -> dict[str, str]:
+    """Name to body, of functions that begin at a line's begin; what only a subshell of theirs changes is left out."""
+    found: dict[str, str] = {}
+    name, body = "", [""]
+    for line in plain(text).splitlines():
+        head = re.match(r"(kr_\w+)\(\) [{(](.*)$", line)
+        if head and not name:
+            if line.rstrip().endswith("}"):
+                found[head[1]] = in_shell(head[2])
+            else:
+                name, body = head[1], [head[2]]
+        elif name and line in ("}", ")"):
+            found[name] = in_shell("\n".join(body))
+            name = ""
+        elif name:
+            body.append(line)
+    return found
+
+
+def in_shell(body: str) -> str:
+    """The body with only the variables that are read left of each $(…)."""
+    kept, at = "", 0
+    while at < len(body):
+        if body.startswith("$(", at) and not body.startswith("$((", at):
+            depth, end = 1, at + 2
+            while end < len(body) and depth:
+                depth += {"(": 1, ")": -1}.get(body[end], 0)
+                end += 1
+            kept += " ".join(f"${v}" for v in re.findall(r"\$\{?(kr_\w+)", body[at:end]))
+            at = end
+        else:
+            kept += body[at]
+            at += 1
+    return kept
+
+
+_SET = re.compile(r"(?:^|[\s;&|{(])(kr_\w+)=|\bfor (kr_\w+) in|\bread (?:-r )?((?:\w+ ?)+)", re.MULTILINE)
+
+
+def assigned(body: str) -> set[str]:
+    return {v for found in _SET.findall(body) for parts in found for v in parts.split() if v.startswith("kr_")}
+
+
+def changed_by(name: str, bodies: dict[str, str], seen: frozenset[str] = frozenset()) -> set[str]:
+    """All that it and what it calls sets."""
+    called = {n for n in re.findall(r"\bkr_\w+", bodies[name]) if n in bodies} - seen - {name}
+    below = [changed_by(n, bodies, seen | {name}) for n in called]
+    return assigned(bodies[name]).union(*below)
+
+
+def clashes(text: str) -> set[tuple[str, str, str]]:
+    """(function, variable, whom it calls): set before the call, changed by it, read after it."""
+    bodies = functions(text)
+    changes = {name: changed_by(name, bodies) for name in bodies}
+    found = set()
+    for name, body in bodies.items():
+        for variable in assigned(body):
+            sets = [
+                m.start() for m in re.finditer(rf"\b{variable}=|for {variable} in|read [^\n;]*\b{variable}\b", body)
+            ]
+            reads = [m.start() for m in re.finditer(rf"\$\{{?{variable}\b", body)]
+            for call in re.finditer(
+                r"(?:^|[;&|{!]|\b(?:if|while|until|then|do|else))[ \t]*(kr_\w+)\b(?!=)", body, re.M
+            ):
+                if (
+                    call[1] == name
+                    or variable not in changes.get(call[1], ())
+                    or not any(s < call.start() for s in sets)
+                ):
+                    continue
+                if any(r > call.end() and not any(call.start() < s <= r for s in sets) for r in reads):
+                    found.add((name, variable, call[1]))
+    return found
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_no_function_changes_a_variable_that_its_caller_still_needs(name: str) -> None:
+    assert [c for c in clashes(text_of(name)) if c[:2] not in SAME] == []
+
+
+def test_nothing_that_is_waited_for_changes_what_the_wait_goes_by() -> None:
+    """kr_wait runs what it is given, which the test above cannot follow."""
+    text = plain(sh_file("waiting.sh").read_text(encoding="utf-8"))
+    body = text[text.index("kr_wait_on() {") :].partition("\n}")[0]
+    own = "|".join(sorted(set(re.findall(r"\b(kr_\w+)=", body))))
+    assert own.count("|") == 4
+    others = [path for path in OF_STEPS if path.name != "waiting.sh"]
+    found = [p.name for p in others if re.search(rf"\b({own})=", plain(p.read_text(encoding="utf-8")))]
+    assert found == []
+
+
+def test_which_variables_would_be_found() -> None:
+    text = "kr_a() {\n  kr_x=1\n  kr_b\n  echo $kr_x\n}\nkr_b() { kr_x=2; }\nkr_c() {\n  kr_x=1\n  kr_y=$(kr_b)\n  echo $kr_x\n}"
+    assert clashes(text) == {("kr_a", "kr_x", "kr_b")}
+
+
+def test_what_lib_keeps_for_itself_nobody_else_sets() -> None:
+    answers = {"KR_MOVED_TO", "KR_STAGED", "KR_STAGED_FOR"}  # of the call just made
+    own = set(re.findall(r"\b(KR_\w+)=", plain(sh_file("lib.sh").read_text(encoding="utf-8")))) - answers
+    for path in OF_STEPS:
+        if path.name != "lib.sh":
+            text = plain(path.read_text(encoding="utf-8")).replace(
+                "KR_BACKUP=$(kr_backup_dir)", ""
+            )  # what lib.sh itself does
+            named = set(re.findall(r"\b(KR_\w+)=", text))
+            assert not named & own, path.name
+
+
+# --- limits: what can hang has one of its own, beside the step's or the section's as a whole ---
+
+_HANGS = re.compile(
+    r"(?<![\w./$*=-])(journalctl|systemctl|curl|wget|docker|podman|ctr|crictl|openssl s_client|kubeadm|swapoff|mount)(?= )"
+)
+_COMMAND = re.compile(r"[;&|(){!]|\b(?:then|do|else|if|elif|while|until|in)\b")
+
+
+def without_a_limit(text: str) -> list[str]:
+    """Lines in which such a program is called without kr_limit and without a limit of its own (curl, wget)."""
+    found = []
+    for line in plain(text.replace("\\\n", " "), parts=False).splitlines():
+        for match in _HANGS.finditer(line):
+            before, rest = line[: match.start()], line[match.end() :]
+            own = re.search({"curl": r" -m |--max-time", "wget": r" -T "}.get(match[1], r"^\b$"), rest)
+            called = re.sub(r"^(?:\w+=\S* +)+", "", _COMMAND.split(before)[-1].lstrip(" \t$"))
+            if not own and (not called or re.match(r"kr_(out|wait) ", called)) and "kr_limit " not in called:
+                found.append(line.strip())
+    return found
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_what_can_hang_has_a_limit(name: str) -> None:
+    assert without_a_limit(text_of(name)) == []
+
+
+@pytest.mark.parametrize(
+    ("line", "limited"),
+    [
+        ("kr_limit 5 systemctl stop x", True),
+        ('x=$(kr_limit "$2" journalctl -u x)', True),
+        ("systemctl stop x", False),
+        ('kr_fail "no: $(journalctl -u x)"', False),
+        ('kr_fail "no systemctl here, and curl is not"', True),
+        ("curl -sS -m 3 \\\n  x", True),
+        ("curl -sS x", False),
+        ("kr_out name systemctl show", False),
+        ("kr_out name kr_limit 3 systemctl show", True),
+        ("if A=b docker ps; then x; fi", False),
+        ("kr_have curl || x", True),
+    ],
+)
+def test_which_calls_would_be_found(line: str, limited: bool) -> None:
+    assert (without_a_limit(line) == []) is limited
+
+
+@pytest.mark.parametrize("name", TEXTS)
+def test_the_factor_scales_the_limits_of_programs(name: str) -> None:
+    calls = [
+        line for line in text_of(name).replace("\\\n", " ").splitlines() if re.search(r"curl|wget|--noproxy", line)
+    ]
+    limits = re.findall(r" (?:-m|-T|--max-time|--connect-timeout) +(\$\(\(.*?\)\)|\S+)", "\n".join(calls))
+    assert [limit for limit in limits if "KR_FACTOR" not in limit] == []
+
+
+def test_a_ca_is_believed_also_where_it_is_an_intermediate_one() -> None:
+    """Go, and with it kubeadm and every component, needs no root in ca.crt."""
+    checks = [line for path in OF_STEPS for line in re.findall(r"openssl verify.*", path.read_text())]
+    assert checks
+    assert [line for line in checks if "-partial_chain" not in line] == []
+
+
+def test_no_variable_is_set_for_a_function_alone() -> None:
+    """dash before 0.5.11 (Debian 10, Ubuntu 20.04) does not export it to what the function starts."""
+    alone = re.compile(
+        r"(?:^|[;&|({]|\b(?:then|do|else))[ \t]*[A-Za-z_]\w*=(?:\$?\w+|\"[^\"\n]*\") +kr_\w+\b(?!=)", re.M
+    )
+    assert alone.search("x\n  KR_DB=$1 kr_limit 3 awk")
+    assert {name: found[0] for name in TEXTS if (found := alone.search(plain(text_of(name))))} == {}
+
+
+@pytest.mark.parametrize("path", [*OF_STEPS, *OF_RUNTIMES], ids=lambda path: path.stem)
+def test_a_script_declares_exactly_the_arguments_that_it_uses(path: Path) -> None:
+    text = read_script(path)
+    used = {name.lower() for name in re.findall(r"KR_ARG_(\w+)", text)}
+    used |= {"runtime"} if "kr_rt_" in text and path not in OF_RUNTIMES else set()
+    required, optional = declared(f"runtime/{path.name}" if path in OF_RUNTIMES else path.name)
+    assert (required | optional, required & optional) == (used, set())
+
+
+def test_a_misspelt_argument_is_noticed() -> None:
+    assert lacking("lib.sh key_mode.sh", ["rows"]) == ""
+    assert lacking("lib.sh key_mode.sh", ["row"]) == "key_mode.sh lacks rows"
+
+
+@pytest.mark.parametrize("path", OF_RUNTIMES, ids=lambda path: path.stem)
+def test_each_runtime_has_exactly_the_functions_that_scripts_call(path: Path) -> None:
+    called = {name for each in OF_STEPS for name in re.findall(r"kr_rt_\w+", read_script(each))}
+    assert {name for name in defined(read_script(path)) if name.startswith("kr_rt_")} == called
+    assert {each.stem for each in OF_RUNTIMES} == {*RUNTIMES, "other"}
+
+
+def test_only_repairs_of_the_faults_of_one_runtime_call_its_client() -> None:
+    calling = {p.stem for p in OF_STEPS if re.search(r"kr_limit \S+ (docker|ctr|crictl|podman) ", read_script(p))}
+    assert calling == {"crictl", "container_remove", "kubelet_driver"}
