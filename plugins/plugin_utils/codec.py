@@ -1,4 +1,4 @@
-"""Frozen dataclasses to JSON and back, by their type hints; nothing else is understood."""
+"""Convert frozen dataclasses to JSON values and back, guided by their type hints."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ T = TypeVar("T")
 
 
 def to_plain(value: Any) -> Any:
-    """Only dicts, lists, strings, numbers, booleans and None."""
+    """Convert a value to plain dicts, lists, strings, numbers, booleans and None."""
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
         return {f.name: to_plain(getattr(value, f.name)) for f in dataclasses.fields(value)}
     if isinstance(value, datetime):
@@ -30,19 +30,22 @@ def to_plain(value: Any) -> Any:
 
 
 def for_yaml(value: Any) -> Any:
-    """The same, and no subclasses: PyYAML rejects the strings of ansible-core before 2.19, which even str() returns as they are."""
+    """Convert a value like to_plain, and also replace subclasses with built-in types.
+
+    PyYAML rejects the string subclasses of ansible-core before 2.19, which even str() returns unchanged.
+    """
     return json.loads(json.dumps(to_plain(value)))
 
 
 def from_plain(kind: type[T], data: dict[str, Any]) -> T:
-    """The dataclass again. Raises TypeError or KeyError where data is not of that shape."""
+    """Rebuild a dataclass from plain data. Raise TypeError or KeyError if the data has another shape."""
     result: T = _reader(typing.cast(Any, kind))(data)
     return result
 
 
 @cache
 def _reader(kind: Any) -> Callable[[Any], Any]:
-    """What makes values of that type of plain ones: hints are read once for each type, not for each value."""
+    """Return a function that converts plain data to this type. Cached, so that hints are read once per type."""
     origin, args = typing.get_origin(kind), typing.get_args(kind)
     if origin in (typing.Union, types.UnionType):
         return _reader(next(a for a in args if a is not type(None)))
@@ -64,7 +67,10 @@ def _as_it_is(data: Any) -> Any:
 
 
 def _reader_of_fields(kind: Any) -> Callable[[Any], Any]:
-    """Where all fields are there, they are set at once: a frozen dataclass's own __init__ takes most of the time."""
+    """Return a function that builds this dataclass from a dict.
+
+    If all fields are present, the function bypasses __init__, which takes most of the time for a frozen dataclass.
+    """
     hints = typing.get_type_hints(kind)
     names = {f.name for f in dataclasses.fields(kind)}
     readers = {name: reader for name in names if (reader := _reader(hints[name])) is not _as_it_is}

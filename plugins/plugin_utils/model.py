@@ -1,6 +1,6 @@
-"""The values that flow through one run: observed nodes in, findings and steps out.
+"""The values that flow through one run: inspected nodes in, findings and steps out.
 
-Everything here is frozen and free of Ansible, files and clocks, so that judge and plan can be tried on any machine.
+Everything here is frozen and uses no Ansible, file or clock, so judging and planning can be tested on any machine.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ __all__ = [
 Severity = Literal["critical", "warning", "info"]
 State = Literal["ok", "found", "not_applicable", "could_not_tell"]
 
-# The order of observation, of root causes and of repair (etcd_hold is a phase of etcd that comes before kubelets start).
+# The order of inspection, root causes and repair. One exception: the phase etcd_hold runs before kubelets start.
 LAYERS = ("host", "runtime", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 
 
@@ -55,16 +55,25 @@ LAYERS = ("host", "runtime", "pki", "kubelet", "etcd", "apiserver", "rbac", "con
 class Node:
     """The result of inspecting one node. A layer is None if its section was not requested, cut off or unreadable."""
 
-    name: str  # inventory_hostname
-    groups: tuple[str, ...]  # its roles: masters or workers, and etcd if the inventory says so
-    seen_at: datetime | None = None  # controller's clock, UTC
+    # inventory_hostname.
+    name: str
+    # The node's roles: masters or workers, and etcd if the inventory says so.
+    groups: tuple[str, ...]
+    # The time of the inspection, by the controller's clock, in UTC.
+    seen_at: datetime | None = None
     reachable: bool = True
-    why: str = ""  # why not reachable, or why incomplete: one sentence for the operator
-    complete: bool = True  # the probe's end mark arrived
-    sections: dict[str, str] = field(default_factory=dict)  # layer -> ok | timeout | missing | unparsable: <why>
-    login: str = ""  # ansible_host, if it is an address
-    outside: bool = False  # --limit leaves it out: it was inspected for the others' sake, and nothing may be done there
-    clock_skew: float | None = None  # seconds, node minus controller, round trip subtracted; None: not reported
+    # Why the node is unreachable or its facts are incomplete: one sentence for the operator.
+    why: str = ""
+    # The probe's end mark arrived.
+    complete: bool = True
+    # Layer -> ok | timeout | missing | unparsable: <why>.
+    sections: dict[str, str] = field(default_factory=dict)
+    # ansible_host, if it is an address.
+    login: str = ""
+    # --limit excludes the node: it was inspected only to judge the others, and must not be changed.
+    outside: bool = False
+    # The node's clock minus the controller's, in seconds, less the round trip; None if not reported.
+    clock_skew: float | None = None
     host: HostFacts | None = None
     runtime: RuntimeFacts | None = None
     pki: PkiFacts | None = None
@@ -73,72 +82,83 @@ class Node:
     apiserver: ApiserverFacts | None = None
     rbac: RbacFacts | None = None
     controllers: ControllersFacts | None = None
-    distribution: str = ""  # set if it is not a kubeadm node; nothing else is known about it then
-    kept_from: dict[str, datetime] = field(
-        default_factory=dict
-    )  # layer -> when it was read, if that was before seen_at
-    history: History | None = None  # of the second look; None: the node has no problem, or that look has failed
-    runs: tuple[str, ...] = ()  # what is set up on the machine: kubelet, kubernetes, control-plane, etcd, standalone
-    is_bare: bool = False  # it answers, but nothing of Kubernetes is set up on it, so it counts as unreachable
-    listed_as: tuple[str, ...] = ()  # the roles that the inventory gives it, if the machine has others
+    # The distribution's name if this is not a kubeadm node; nothing else is known about the node then.
+    distribution: str = ""
+    # Layer -> when it was read, if that was before seen_at.
+    kept_from: dict[str, datetime] = field(default_factory=dict)
+    # Recent changes, read by the second look; None if the node has no problem or that look failed.
+    history: History | None = None
+    # What is set up on the machine: kubelet, kubernetes, control-plane, etcd, standalone.
+    runs: tuple[str, ...] = ()
+    # The machine answers but has no Kubernetes set up, so it counts as unreachable.
+    is_bare: bool = False
+    # The roles that the inventory gives the node, if they differ from the machine's real roles.
+    listed_as: tuple[str, ...] = ()
 
     def seen(self, layer: str) -> datetime | None:
-        """When that layer was read."""
+        """Return the time at which the layer was read."""
         return self.kept_from.get(layer, self.seen_at)
 
     @property
     def is_master(self) -> bool:
-        """Whether the inventory has it in masters."""
+        """Tell whether the node is a control plane node."""
         return "masters" in self.groups
 
     @property
     def is_etcd_only(self) -> bool:
-        """Whether it runs etcd, and is no node of Kubernetes."""
+        """Tell whether the machine runs etcd without being a Kubernetes node."""
         return self.groups == ("etcd",)
 
     @property
     def layout(self) -> Layout:
-        """The usual one, if it was not inspected."""
+        """Return the node's file locations, or the default ones if its PKI was not inspected."""
         pki = self.pki
         return Layout(pki.conf_dir, pki.other_admin_conf, pki.directory, pki.certs) if pki is not None else Layout()
 
 
 @dataclass(frozen=True)
 class Cluster:
-    """All nodes of one inspection, with the moment of judging and the operator's settings as arguments."""
+    """All nodes of one inspection, with the time of judging and the operator's settings."""
 
-    nodes: tuple[Node, ...]  # of Kubernetes
+    # The Kubernetes nodes; hosts that run only etcd are in etcd_only.
+    nodes: tuple[Node, ...]
     now: datetime
-    allow: frozenset[str] = frozenset()  # consent, by name
-    settings: dict[str, Any] = field(default_factory=dict)  # kuberevive_* variables that checks read
-    canaries: dict[str, str] = field(
-        default_factory=dict
-    )  # host -> ok, or why a test write through its apiserver failed
-    encryption: EncryptionProof | None = (
-        None  # which key decrypts which record; None: nothing is encrypted, or it was not inspected
-    )
-    renew_all: frozenset[str] = (
-        frozenset()
-    )  # hosts whose certificates the operator wants renewed however long they last
-    unseen: tuple[Node, ...] = ()  # the inventory's other hosts, outside --limit or expected down: only names are known
-    predicted: frozenset[tuple[str, str]] = frozenset()  # --check: kind and host of the steps that would be done by now
+    # The names of the consents that the operator gave.
+    allow: frozenset[str] = frozenset()
+    # kuberevive_* variables that checks read.
+    settings: dict[str, Any] = field(default_factory=dict)
+    # Host -> ok, or why a test write through its apiserver failed.
+    canaries: dict[str, str] = field(default_factory=dict)
+    # Which key decrypts which record; None if nothing is encrypted or encryption was not inspected.
+    encryption: EncryptionProof | None = None
+    # Hosts whose certificates the operator wants renewed however long they last.
+    renew_all: frozenset[str] = frozenset()
+    # The inventory's other hosts, outside --limit or expected down: only names are known.
+    unseen: tuple[Node, ...] = ()
+    # Under --check, the kind and host of the steps that would be done by now.
+    predicted: frozenset[tuple[str, str]] = frozenset()
     # Kind and host of the steps that this run has begun -> done, failed or refused.
     attempts: dict[tuple[str, str], str] = field(default_factory=dict)
-    locked_by: Holder | None = None  # another run that is repairing it
-    pod_canaries: dict[str, PodCanary] = field(default_factory=dict)  # by host
-    etcd_only: tuple[Node, ...] = ()  # apart from the nodes, so that none is compared with them or gets their files
-    backup: Backup | None = None  # the one that the operator has given this run, with its key
-    # By host and path: what the files of etcd have. They are only read if the cluster may have to continue with one.
+    # Another run that is repairing the cluster.
+    locked_by: Holder | None = None
+    # Host -> the result of its canary pod.
+    pod_canaries: dict[str, PodCanary] = field(default_factory=dict)
+    # Hosts that run only etcd. Kept apart from the nodes, so that they are not compared with nodes or given their
+    # files.
+    etcd_only: tuple[Node, ...] = ()
+    # The backup that the operator gave this run, with its key.
+    backup: Backup | None = None
+    # (host, path) -> what can be salvaged from that etcd file. Read only if the cluster may have to continue from one.
     salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
-    # By host and public key: the path of a copy of a private key. They are only searched if the cluster has lost one.
+    # Host -> public key -> path of a copy of the private key. Searched for only if the cluster has lost a key.
     found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
 
     def node(self, name: str) -> Node:
-        """The node of that inventory name (KeyError when there is none)."""
+        """Return the node with this inventory name, or raise KeyError."""
         return self._by_name[name]
 
     def would(self, kind: str, host: str = "") -> bool:
-        """Whether --check has predicted a step of that kind, on that host or on any."""
+        """Tell whether --check has predicted a step of this kind on the host, or on any host if none is given."""
         return (kind, host) in self.predicted if host else kind in self._predicted_kinds
 
     @cached_property
@@ -151,34 +171,35 @@ class Cluster:
 
     @cached_property
     def _known(self) -> dict[tuple[Any, ...], Any]:
-        """Cached derived values (see once)."""
+        """Return the cache that the decorator `once` fills."""
         return {}
 
     @cached_property
     def masters(self) -> tuple[Node, ...]:
-        """The nodes of group masters, in inventory order."""
+        """Return the control plane nodes, in inventory order."""
         return tuple(n for n in self.nodes if n.is_master)
 
     @cached_property
     def workers(self) -> tuple[Node, ...]:
-        """All other nodes, in inventory order."""
+        """Return the nodes that are not masters, in inventory order."""
         return tuple(n for n in self.nodes if not n.is_master)
 
     @cached_property
     def hosts(self) -> tuple[Node, ...]:
-        """All machines."""
+        """Return the Kubernetes nodes and the hosts that run only etcd."""
         return (*self.nodes, *self.etcd_only)
 
     @cached_property
     def control_plane(self) -> tuple[Node, ...]:
-        """The masters and the hosts of etcd."""
+        """Return the masters and the etcd hosts."""
         return tuple(n for n in self.hosts if n.is_master or self.is_etcd_host(n))
 
     @cached_property
     def etcd_hosts(self) -> tuple[Node, ...]:
-        """The machines that have a member of the cluster's etcd, or may have one.
+        """Return the machines that have, or may have, a member of the cluster's etcd.
 
-        Those of the group etcd may, unless that turns out to be of another application. Otherwise all masters may.
+        Hosts in the group etcd count unless their etcd belongs to another application. All masters count unless that
+        group contains a master or a proven member.
         """
         proven = {n.name for n in self.hosts if self._has_member(n)}
         group = [n for n in (*self.hosts, *self.unseen) if "etcd" in (n.listed_as or n.groups)]
@@ -188,11 +209,11 @@ class Cluster:
         return tuple(n for n in self.hosts if n.name in proven or n.name in listed or (n.is_master and not is_ours))
 
     def is_etcd_host(self, node: Node) -> bool:
-        """Whether it is among the etcd_hosts."""
+        """Tell whether the node has, or may have, a member of the cluster's etcd."""
         return any(each.name == node.name for each in self.etcd_hosts)
 
     def _has_member(self, node: Node) -> bool:
-        """Whether it has one with an address or a CA that the control plane knows."""
+        """Tell whether the node has a member of this cluster's etcd: on a master, or with a known address or CA."""
         if node.etcd is None or not node.etcd.here:
             return False
         if node.is_master or addresses(node.etcd) & self._etcd_addresses:
@@ -202,7 +223,7 @@ class Cluster:
 
     @cached_property
     def _etcd_addresses(self) -> set[str]:
-        """Of all members that the control plane nodes use or know."""
+        """Return the addresses of all etcd members that the masters use or know, and of those members' peers."""
         used = remote(url for n in self.masters if n.apiserver is not None for url in n.apiserver.etcd_servers)
         known = used.union(*(addresses(n.etcd) for n in self.masters if n.etcd is not None))
         others = (addresses(n.etcd) for n in self.hosts if n.etcd is not None and n.etcd.here)
@@ -224,7 +245,10 @@ _LAYER_OF: dict[type, str] = {
 
 
 def facts_of(node: Node, kind: type[T]) -> T:
-    """A layer's facts, for callers that know the node has them: a check that needs that layer, and its repair."""
+    """Return the node's facts of the given type, or raise ValueError if that layer was not read.
+
+    Meant for callers that know that the facts exist: a check that needs the layer, and its repair.
+    """
     layer = _LAYER_OF[kind]
     facts: T | None = getattr(node, layer)
     if facts is None:
@@ -250,21 +274,30 @@ def once(function: Callable[Concatenate[Cluster, P], T]) -> Callable[Concatenate
 class Finding:
     """One thing that is wrong on one node."""
 
-    code: str  # stable: <layer>.<what>
+    # Stable: <layer>.<what>.
+    code: str
     host: str
     severity: Severity
-    summary: str  # one sentence: what is wrong
-    evidence: tuple[str, ...] = ()  # numbers, files, exact lines
-    cause: str = ""  # "<code>@<host>" of the finding that explains it, or empty: a root cause
-    repair: str = ""  # kind of the step that repairs it, or empty: _repair fills it in
-    consent: str = ""  # name that must be in kuberevive_allow, or empty: as above
-    refs: tuple[str, ...] = ()  # the pages of the manual that explain it
-    settling: bool = False  # may resolve by itself within minutes (a probe not green yet, a lease not renewed yet)
-    about: str = ""  # the name of the add-on or the component, where one code stands for several
+    # One sentence: what is wrong.
+    summary: str
+    # numbers, files, exact lines.
+    evidence: tuple[str, ...] = ()
+    # "<code>@<host>" of the finding that explains this one; empty for a root cause.
+    cause: str = ""
+    # The kind of the step that repairs the finding, if any. Filled in by _repair.
+    repair: str = ""
+    # The name that the repair needs in kuberevive_allow, if any. Filled in by _repair.
+    consent: str = ""
+    # The pages of the manual that explain the finding.
+    refs: tuple[str, ...] = ()
+    # May resolve by itself within minutes (a probe not green yet, a lease not renewed yet).
+    settling: bool = False
+    # The name of the add-on or the component, where one code stands for several.
+    about: str = ""
 
     @property
     def id(self) -> str:
-        """What other findings name as their cause."""
+        """Return "<code>@<host>", by which other findings name this one as their cause."""
         return f"{self.code}@{self.host}"
 
 
@@ -275,12 +308,18 @@ class Outcome:
     code: str
     host: str
     state: State
-    why: str = ""  # for not_applicable and could_not_tell
-    vital: str = ""  # for could_not_tell: why the cluster cannot be called healthy without it; empty: not vital
-    lacks: str = ""  # of could_not_tell: the tool that is missing, or empty
-    on: tuple[str, ...] = ()  # hosts on which that tool is missing
-    has_run: bool = True  # of could_not_tell: false if its layer was not inspected, or the check itself failed
-    cause: str = ""  # of could_not_tell: "<code>@<host>" of the finding because of which it got no answer, or empty
+    # The reason for not_applicable or could_not_tell. The fields below apply only to could_not_tell.
+    why: str = ""
+    # Why the cluster cannot be called healthy without this result; empty if the check is not vital.
+    vital: str = ""
+    # The tool that is missing, if any.
+    lacks: str = ""
+    # Hosts on which that tool is missing.
+    on: tuple[str, ...] = ()
+    # False if the check's layer was not inspected, or the check itself failed.
+    has_run: bool = True
+    # "<code>@<host>" of the finding that kept the check from getting an answer, if any.
+    cause: str = ""
 
 
 @dataclass(frozen=True)
@@ -288,46 +327,58 @@ class Step:
     """One repair on one node. args are plain JSON values, none of them secret."""
 
     kind: str
-    phase: str  # one of _repair.registry.PHASES: the play that runs it
+    # One of _repair.registry.PHASES: the play that runs the step.
+    phase: str
     host: str
-    title: str  # imperative, for the operator: "renew 9 certificates"
-    codes: tuple[str, ...]  # the findings it repairs
+    # imperative, for the operator: "renew 9 certificates".
+    title: str
+    # The codes of the findings that the step repairs.
+    codes: tuple[str, ...]
     args: dict[str, Any] = field(default_factory=dict)
     consent: str = ""
-    seen_at: str = ""  # ISO 8601 time of the inspection behind it
+    # ISO 8601 time of the inspection from which the step was planned.
+    seen_at: str = ""
 
     @classmethod
     def from_plain(cls, data: Mapping[str, Any]) -> Step:
-        """From what judge returned, which has extra fields. Raises TypeError if something is missing."""
+        """Build a Step from the judge action's result, ignoring extra keys. Raise TypeError if a field is missing."""
         return from_plain(cls, {f.name: data[f.name] for f in fields(cls) if f.name in data})
 
     @property
     def id(self) -> str:
-        """Unique within one plan."""
+        """Return "<kind>@<host>", which is unique within one plan."""
         return f"{self.kind}@{self.host}"
 
 
 @dataclass(frozen=True)
 class Refusal:
-    """A known repair that is not run: no consent, no proof, no CA."""
+    """A known repair that is not run, for example for lack of consent, proof or a CA."""
 
     kind: str
     host: str
     codes: tuple[str, ...]
-    reason: str  # one sentence, with what would be needed
-    consent: str = ""  # the name that would allow it, or empty: nothing allows it
-    later: bool = False  # an earlier repair of the same run may remove the reason
-    diff: tuple[str, ...] = ()  # what it would change in somebody's files, without secrets
-    is_final: bool = False  # nothing that the operator does by hand makes it possible
+    # One sentence, with what would be needed.
+    reason: str
+    # The consent that would allow the repair; empty if none would.
+    consent: str = ""
+    # An earlier repair of the same run may remove the reason.
+    later: bool = False
+    # What the repair would change in hand-edited files, without secrets.
+    diff: tuple[str, ...] = ()
+    # No manual action by the operator can make the repair possible.
+    is_final: bool = False
 
 
 @dataclass(frozen=True)
 class Forecast:
     """What --check expects of a run, besides the findings that would be left."""
 
-    cleared: tuple[Finding, ...]  # the steps repair them, or remove what was observed of them
-    awaited: tuple[Finding, ...]  # their causes are repaired; only running components can show that they are gone
-    unknown: tuple[Outcome, ...]  # checks that can only have a result after the steps
+    # Findings that the steps repair, or whose symptoms they remove.
+    cleared: tuple[Finding, ...]
+    # Findings whose causes are repaired; only running components can show that they are gone.
+    awaited: tuple[Finding, ...]
+    # Checks that can only have a result after the steps.
+    unknown: tuple[Outcome, ...]
 
 
 @dataclass(frozen=True)
@@ -337,17 +388,21 @@ class Judgement:
     findings: tuple[Finding, ...]
     steps: tuple[Step, ...]
     refusals: tuple[Refusal, ...]
-    unknown: tuple[Outcome, ...]  # could_not_tell only
-    outcomes: tuple[Outcome, ...] = ()  # everything, for tests and the report
-    undecided: tuple[Refusal, ...] = ()  # not possible yet; the run decides after its earlier steps
-    forecast: Forecast | None = None  # at the end of --check
+    # The outcomes in state could_not_tell.
+    unknown: tuple[Outcome, ...]
+    # All outcomes, for tests and the report.
+    outcomes: tuple[Outcome, ...] = ()
+    # Repairs that are not possible yet; the run decides after its earlier steps.
+    undecided: tuple[Refusal, ...] = ()
+    # Set at the end of --check.
+    forecast: Forecast | None = None
 
     @property
     def unproven(self) -> tuple[Outcome, ...]:
-        """What must be known before the cluster can be called healthy, and could not be determined."""
+        """Return the vital checks that could not tell, and so keep the cluster from being called healthy."""
         return tuple(o for o in self.unknown if o.vital)
 
     @property
     def critical(self) -> tuple[Finding, ...]:
-        """The findings with which the cluster is broken."""
+        """Return the critical findings, which mean that the cluster is broken."""
         return tuple(f for f in self.findings if f.severity == "critical")
