@@ -1,4 +1,4 @@
-"""Writes what follows from the code: modules' documentation, their routing, the tables of findings and of consents, reports.
+"""Writes the files that follow from the code: modules' documentation and routing, tables of the manual, reports.
 
 `make generated` writes the files; a test says when one is stale.
 """
@@ -75,7 +75,7 @@ kuberevive:
 """
 '''
 _RULES = ROOT / "extras" / "prometheus" / "kuberevive.rules.yml"
-# By today's name of an alert, that of 0.1.0.
+# Maps the name of an alert to its name in 0.1.0.
 FORMER_ALERTS = {
     "KubereviveCertificateExpiring": "KubereviveCertificateEnding",
     "KubereviveClientCertificateExpiring": "KubereviveClientCertificateEnding",
@@ -94,7 +94,7 @@ _ALLOW = registry.Option(
 
 
 def files() -> dict[Path, str]:
-    """Each file as it is to be."""
+    """Map each generated file to its expected content."""
     registry.load()
     engine.load()
     kinds = [kind for _, kind in sorted(registry.KINDS.items()) if kind.doc]
@@ -118,7 +118,7 @@ def files() -> dict[Path, str]:
 
 
 def _report(name: str, cluster: Cluster) -> dict[Path, str]:
-    """What the operator reads of a cluster, what -v adds to it, or report.json."""
+    """Render the cluster's report in the format that the file's name says: text, verbose text, Markdown or JSON."""
     judgement = before_run(judged(cluster), cluster)
     path = ROOT / "tests" / "fixtures" / "report" / name
     if path.suffix == ".txt":
@@ -131,9 +131,12 @@ def _report(name: str, cluster: Cluster) -> dict[Path, str]:
 
 
 def _rules_with_former_names() -> str:
-    """An alert has one name, and a second rule beside it would page twice. So it is a file to load instead."""
+    """Return the alert rules with the names of 0.1.0. They get their own file: duplicate rules would page twice."""
     rules = "".join(line for line in _RULES.read_text(encoding="utf-8").splitlines(True) if line.lstrip()[:1] != "#")
-    head = "---\n# Generated: ../kuberevive.rules.yml with the names that its alerts had in 0.1.0. Load only one of the two files.\n"
+    head = (
+        "---\n# Generated: ../kuberevive.rules.yml with the names that its alerts had in 0.1.0."
+        " Load only one of the two files.\n"
+    )
     return head + re.sub(
         r"Kuberevive\w+", lambda name: FORMER_ALERTS.get(name[0], name[0]), rules.removeprefix("---\n")
     )

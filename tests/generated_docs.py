@@ -1,4 +1,4 @@
-"""The parts of the manual that follow from the code: the tables of findings and consents, and what rollback.yml undoes.
+"""Fills the parts of the manual that follow from the code: the tables of findings, consents and repairs.
 
 A page marks such a part with `<!-- generated: NAME ARGUMENT … -->` and `<!-- end -->`. `make generated` fills it.
 """
@@ -30,13 +30,13 @@ _ROLLBACK = "kuberevive rollback -i hosts.ini --run RUN"
 
 
 def pages() -> dict[Path, str]:
-    """Each page that has a generated part, as it is to be."""
+    """Map each page that has a generated part to its expected content."""
     texts = {path: path.read_text(encoding="utf-8") for path in sorted(_DOCS.rglob("*.md"))}
     return {path: filled(text) for path, text in texts.items() if _PART.search(text)}
 
 
 def filled(text: str) -> str:
-    """The page with all its generated parts up to date."""
+    """Return the page with all its generated parts up to date."""
     registry.load()
     engine.load()
 
@@ -48,7 +48,7 @@ def filled(text: str) -> str:
 
 
 def undone_when(kind: StepKind) -> str:
-    """One of always, if_named, never and needless: when rollback.yml undoes this repair."""
+    """Return when rollback.yml undoes this repair: always, if_named, never or needless."""
     return "if_named" if kind.kind == _RESTORE else kind.undo.when
 
 
@@ -58,7 +58,7 @@ def _findings(layer: str) -> str:
 
 @cache
 def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
-    """By layer, in the order of the files."""
+    """Map each layer to the table rows of its findings, in the order of the checks."""
     rows: dict[str, list[tuple[str, ...]]] = {}
     reported = [
         ("host", "host.unreachable", engine._unreachable.__doc__, "c"),
@@ -80,7 +80,7 @@ def _rows_of_findings() -> dict[str, list[tuple[str, ...]]]:
 
 
 def _undo_of_finding(code: str) -> str:
-    """One word if it holds for all repairs of this finding, else one for each."""
+    """Say whether the finding's repairs are undone: in one word if all agree, else for each repair."""
     kinds = (kind for kind in registry.KINDS.values() if any(case.code == code for case in kind.cases))
     words = {kind.kind: _UNDO[undone_when(kind)] for kind in kinds}
     if len(set(words.values())) > 1:
@@ -93,7 +93,7 @@ def _consents() -> str:
 
 
 def _undo(*names: str) -> str:
-    """For a runbook: what becomes of its repairs, and the command, if that undoes any of them."""
+    """Render a runbook's table of how its repairs are undone, and the rollback command if that undoes any."""
     kinds = [registry.KINDS[name] for name in names]
     table = _table(("repair", "undone by [rollback](../undo.md)?"), [(_title(kind), _answer(kind)) for kind in kinds])
     if not {undone_when(kind) for kind in kinds} & {"always", "if_named"}:
@@ -117,7 +117,7 @@ def _why(kind: StepKind) -> str:
 
 
 def _repairs(when: str) -> str:
-    """All repairs that are undone in this case."""
+    """List the repairs for which undone_when() returns `when`."""
     kinds = [kind for _, kind in sorted(registry.KINDS.items()) if undone_when(kind) == when]
     count = f"{len(kinds)} of the {len(registry.KINDS)} repairs:"
     if when in ("always", "needless"):

@@ -50,7 +50,7 @@ class ActionModule(StepBase):
     KIND = "backup"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Every failure is one sentence."""
+        """Do what the option `do` names, and turn each expected error into a one-sentence message."""
         check_options("backup", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -84,7 +84,7 @@ class ActionModule(StepBase):
         )
 
     def _check(self) -> dict[str, Any]:
-        """What can be known before a node is inspected."""
+        """Check the recipients and the location. This needs no inspection of a node."""
         keys.recipients(self._option("recipients", "list"))
         place, name = self._location()
         if name:
@@ -148,7 +148,7 @@ class ActionModule(StepBase):
         return {"backups": to_plain(found)}
 
     def _open(self) -> dict[str, Any]:
-        """Once for a run, and to its end, so that no node is changed with an archive that turns out to be cut off."""
+        """Choose the archive and verify all of it, once per run, so that a truncated archive changes no node."""
         if self.store.note("backup-tried"):
             return {}
         self.store.put_note("backup-tried", True)

@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Finds the nodes of a cluster by what its inspected nodes say, and writes an inventory of them."""
+"""Discovers the nodes of a cluster from the facts of the inspected nodes, and writes an inventory."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class ActionModule(StepBase):
     KIND = "cluster_nodes"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """The nodes that are still to be inspected; with a path, the inventory."""
+        """Return the addresses that are not inspected yet, or write the inventory if a path is given."""
         check_options("cluster_nodes", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -59,7 +59,7 @@ class ActionModule(StepBase):
         return {"changed": False, "new": new, "msg": f"{len(found)} nodes were found, {len(new)} of them are new"}
 
     def _stored(self, inspected: list[Node]) -> tuple[list[str], str]:
-        """What the database of etcd has on the first node where it has Node objects; without one, also why others were not read."""
+        """Return the addresses in etcd's database files, and any read errors if no file has Node objects."""
         found: list[str] = []
         unread: list[str] = []
         for node in inspected:
@@ -74,7 +74,7 @@ class ActionModule(StepBase):
         return found, "; ".join(unread)
 
     def _names(self, host: str, database: str) -> dict[str, str]:
-        """The playbook asks after each round of inspections, but gigabytes are only read once."""
+        """Scan a database file for addresses. The result is cached: the file may be huge, and each round asks again."""
         kept = self.store.directory / f"names-{quote(host, safe='')}.json"
         if not kept.exists():
             try:
@@ -138,10 +138,10 @@ class ActionModule(StepBase):
         return {"changed": True, "path": str(path), "msg": f"wrote {shown} with {count}{missing}"}
 
     def _login(self, inspected: list[Node], folder: Path) -> dict[str, Any]:
-        """How the nodes were logged in to: variables, else options. Passwords are never written. folder: of the inventory."""
+        """Return the login variables, except passwords, for an inventory in `folder`. Variables beat CLI options."""
         own = (self._vars.get("hostvars") or {}).get(inspected[0].name, {})
         given = {name: context.CLIARGS[option] for option, name in _OPTIONS.items() if context.CLIARGS.get(option)}
-        # An option that is not given has that value.
+        # Ansible fills in this default when the option is not given.
         if given.get("ansible_become_method") == constants.DEFAULT_BECOME_METHOD:
             del given["ansible_become_method"]
         login = {name: value for name in _LOGIN if (value := own.get(name, given.get(name))) not in (None, "")}

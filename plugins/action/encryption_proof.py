@@ -39,7 +39,10 @@ class ActionModule(StepBase):
     KIND = "encryption_proof"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """First the keys of all masters, then the records from the first etcd member that answers. Read-only; never fails."""
+        """Fetch the keys of all masters, and try them on the records of the first etcd member that answers.
+
+        This changes nothing on a node and never fails the task.
+        """
         check_options("encryption_proof", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -72,7 +75,8 @@ class ActionModule(StepBase):
                 self.store.put_encryption(proof)
                 message = (
                     proof.why
-                    or f"{proof.encrypted} encrypted records, {proof.closed_count} of them cannot be decrypted with any key"
+                    or f"{proof.encrypted} encrypted records, {proof.closed_count} of them cannot be"
+                    " decrypted with any key"
                 )
                 if not proof.why:
                     break
@@ -88,7 +92,7 @@ class ActionModule(StepBase):
         return 0 <= age <= float(self._task.args.get("max_age") or 0) and not changed
 
     def _has_started(self, cluster: Cluster) -> bool:
-        """Waits for members that earlier repairs of this run have made possible. Whether one answers that did not before."""
+        """Wait for the etcd members that this run's repairs let start. Return True if a member has begun to answer."""
         is_due = not self._task.check_mode and any(step.state == "done" for step in self.store.steps())
         count = etcd_membership.quorum(cluster)
         if not is_due or not count.possible or etcd_membership.reference(cluster) is not None:

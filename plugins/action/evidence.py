@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Collects logs and facts of the nodes on the controller, without secrets, for those who explain the failure later."""
+"""Collects the logs and facts of the nodes on the controller, without secrets, for a post-mortem."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ class ActionModule(StepBase):
     KIND = "evidence"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """The logs of this node; with pack, one archive of what was collected."""
+        """Collect this node's logs or, with `pack`, archive all collected logs."""
         check_options("evidence", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -39,7 +39,7 @@ class ActionModule(StepBase):
             return {"changed": False, "path": "", "msg": f"the evidence could not be written: {error}"}
 
     def _collected(self, folder: Path) -> dict[str, Any]:
-        """The logs of this node."""
+        """Write this node's facts and logs below `folder`, and return the task's result."""
         node = self.store.node(self.host)
         if node is None or not node.reachable:
             return {
@@ -63,7 +63,7 @@ class ActionModule(StepBase):
 
 
 def _packed(folder: Path) -> dict[str, Any]:
-    """The archive; the directory is removed."""
+    """Replace `folder` with a tar archive of its files, and return the task's result."""
     if not folder.exists():
         return {"changed": False, "path": "", "msg": "no evidence was collected, because no node responds"}
     files = sorted(path for path in folder.rglob("*") if path.is_file())

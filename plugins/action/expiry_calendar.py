@@ -27,7 +27,7 @@ class ActionModule(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Read the run store, make the rows, show and write them."""
+        """Build the calendar from the run's store, print it and write its files."""
         check_options("expiry_calendar", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
@@ -36,7 +36,7 @@ class ActionModule(ActionBase):
         settings = settings_of(self._templar, variables)
         store = RunStore.of_this_run()
         names = hosts_of(groups)
-        # Never as --check predicts them: whoever reads the file looks for certificates that are there.
+        # Ignore the predictions of --check: the calendar must list the certificates that really exist.
         cluster = cluster_of(store, groups, settings, False, variables.get("ansible_play_hosts_all") or ())
         try:
             renew_within(cluster)
@@ -70,7 +70,7 @@ def _write(folder: Path, made: Calendar, run_id: str, quiet: bool) -> list[str]:
 
 
 def _wrong(result: dict[str, Any], sentence: str, quiet: bool) -> dict[str, Any]:
-    """The end of the run, but no more than a warning where the run has a report, and an end, of its own."""
+    """Return a failed result, or only a warning with `quiet`, where the run's own report decides the outcome."""
     if not quiet:
         return {**result, "failed": True, "msg": sentence}
     warning = f"The certificate report was not written: {sentence}"

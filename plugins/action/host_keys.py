@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Collects the SSH host key of a node in a file of its own, for operators who say that they trust what answers now."""
+"""Records a node's SSH host key in a separate known_hosts file (trust on first use)."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class ActionModule(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """A key that the operator's own known_hosts has for the node is never replaced."""
+        """Record the node's host key, unless this file or the operator's known_hosts already has a key for the node."""
         check_options("host_keys", self._task.args)
         variables = task_vars or {}
         path = Path(str(self._task.args["path"])).expanduser().absolute()
@@ -57,7 +57,7 @@ class ActionModule(ActionBase):
 
 
 def _key_of(host: str, options: list[str]) -> str:
-    """As ssh itself writes it down, which unlike ssh-keyscan gets through a bastion. The login after that need not work."""
+    """Return the host's known_hosts lines. Unlike ssh-keyscan, ssh gets through a bastion; the login may fail."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "known_hosts"
         own = {
@@ -81,7 +81,7 @@ def _key_of(host: str, options: list[str]) -> str:
 
 
 def _ran(argv: list[str], stdin: str = "") -> str:
-    """What the program prints; empty if it fails."""
+    """Run a program and return its output, or "" if its exit code is not 0."""
     try:
         done = subprocess.run(
             argv, input=stdin, capture_output=True, text=True, errors="replace", timeout=_PATIENCE * 3, check=False

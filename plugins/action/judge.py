@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Judges what was observed and plans the repairs; says it to the operator. Runs once, changes no node."""
+"""Judges the facts, plans the repairs and prints the report. Runs once, and changes no node."""
 
 from __future__ import annotations
 
@@ -52,13 +52,13 @@ preload()
 
 
 class ActionModule(ActionBase):
-    """The controller's own step: pure judgement over the run store, a small result."""
+    """See plugins/modules/judge.py."""
 
     _supports_check_mode = True
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Judge, plan, show, return."""
+        """Judge the stored facts, print and save the report, and return the planned steps with a summary."""
         check_options("judge", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
@@ -136,7 +136,10 @@ class ActionModule(ActionBase):
     def _without_vain_questions(
         self, judgement: Judgement, cluster: Cluster, store: RunStore, variables: dict[str, Any]
     ) -> Judgement:
-        """The nodes are asked again only if the questions are others, or a step has run since."""
+        """Add the prechecks' obstacles to the judgement, so that no consent is requested for an impossible repair.
+
+        The prechecks only run again if other consents are needed, or a step has run since.
+        """
         asked = {(r.kind, r.host, r.consent) for r in judgement.refusals if r.consent}, cluster.attempts
         before, found = store.note(_OBSTACLES) or (None, {})
         if asked[0] and asked != before:
@@ -146,14 +149,14 @@ class ActionModule(ActionBase):
         return with_obstacles(judgement, found)
 
     def _looks_closer(self, variables: dict[str, Any], cluster: Cluster, judgement: Judgement) -> bool:
-        """Reads what only matters with these findings. Returns whether there is anything new to judge."""
+        """Read the extra facts that these findings call for. Return True if there is anything new to judge."""
         with self._work(variables) as work:
             is_new = examine_sources(work, cluster, judgement.findings) | search_keys(work, cluster, judgement)
         return second_look(self, variables, cluster, judgement.findings) or is_new
 
     @contextmanager
     def _work(self, variables: dict[str, Any]) -> Iterator[StepBase]:
-        """For questions to any host."""
+        """Yield a StepBase that can run scripts on any host, and close its connections afterwards."""
         work = StepBase(
             self._task, self._connection, self._play_context, self._loader, self._templar, self._shared_loader_obj
         )
@@ -167,7 +170,7 @@ class ActionModule(ActionBase):
 
     @staticmethod
     def _show(judgement: Judgement, cluster: Cluster, show: str, **more: Any) -> None:
-        """In full with -v. Colours are for the terminal alone, not for Ansible's log file."""
+        """Print the report, in full with -v. Ansible's log file gets a copy without colours."""
         display = Display()
 
         def text(paint: Paint | None) -> str:
@@ -181,7 +184,7 @@ class ActionModule(ActionBase):
 
 
 def _foretold(judgement: Judgement, cluster: Cluster, inside: set[str]) -> Judgement:
-    """The forecast only improves the report, so a bug in it is shown, and does not stop the repair of a cluster."""
+    """Add the forecast to the judgement. A bug in the forecast is only a warning: it must not stop a repair."""
     try:
         return before_run(judgement, cluster, inside)
     except Exception as error:
@@ -238,7 +241,7 @@ def _counts(judgement: Judgement) -> dict[str, Any]:
 
 
 def _log_sources(judgement: Judgement, cluster: Cluster) -> list[str]:
-    """Hosts whose logs explain the failure: the control plane, and some of the others with findings."""
+    """Return the hosts whose logs explain the failure: the control plane, and some other hosts with findings."""
     masters = [n.name for n in cluster.control_plane]
     others = dict.fromkeys(f.host for f in judgement.findings if f.host not in masters)
     return [*masters, *list(others)[:_OTHERS]]

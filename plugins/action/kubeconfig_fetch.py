@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Copies an administrator's kubeconfig from a control plane node to the controller, with a server address that responds from there."""
+"""Copies admin.conf from a control plane node to the controller, with a server URL that the controller can reach."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class ActionModule(StepBase):
     KIND = "kubeconfig_fetch"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """From the first control plane node that has one."""
+        """Write the first usable admin.conf to the given path, and keep any earlier file."""
         check_options("kubeconfig_fetch", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -51,7 +51,8 @@ class ActionModule(StepBase):
         server, tried = _server(config, masters)
         if not server:
             raise AnsibleError(
-                f"No kubeconfig was written, because no API server of this cluster responds to this machine: {'; '.join(tried)}"
+                "No kubeconfig was written, because no API server of this cluster responds to this"
+                f" machine: {'; '.join(tried)}"
             )
         for entry in config["clusters"]:
             entry["cluster"]["server"] = server
@@ -68,7 +69,7 @@ class ActionModule(StepBase):
         return {"changed": True, "path": str(path), "server": server, "msg": msg}
 
     def _read(self, masters: list[Node]) -> tuple[dict[str, Any], str]:
-        """The kubeconfig and the name of its node."""
+        """Return the first usable admin.conf and the name of its node."""
         reasons = []
         for node in masters:
             try:
@@ -79,7 +80,7 @@ class ActionModule(StepBase):
         raise AnsibleError(f"No kubeconfig was written, because none could be read: {reason}")
 
     def _fetch(self, node: Node) -> dict[str, Any]:
-        """The parsed admin.conf of that node. Raises KeyringError or AnsibleError."""
+        """Return the node's parsed admin.conf. Raise KeyringError or AnsibleError if the file is unusable."""
         path = node.layout.admin_conf
         keyring = Keyring()
         keyring.fetch(
@@ -104,7 +105,7 @@ class ActionModule(StepBase):
 
 
 def _server(config: dict[str, Any], masters: list[Node]) -> tuple[str, list[str]]:
-    """The first URL that responds with a valid certificate, and why the ones before it do not."""
+    """Return the first API server URL with a valid certificate (or ""), and the errors of the URLs tried before."""
     cluster = config["clusters"][0]["cluster"]
     urls = [str(cluster.get("server", "")), *(own_url(node.apiserver) for node in masters if node.apiserver)]
     tried: list[str] = []
@@ -117,12 +118,12 @@ def _server(config: dict[str, Any], masters: list[Node]) -> tuple[str, list[str]
 
 
 def _problem(url: str, authority: str) -> str:
-    """Why no connection with a valid certificate is possible, or empty."""
+    """Return the error of a verified TLS handshake with the URL, or ""."""
     parts = urlsplit(url)
     host = parts.hostname or ""
     try:
         context = ssl.create_default_context(cadata=authority)
-        # Python 3.13 wants key identifiers, which kubeadm's old CAs lack. The chain and the name are verified all the same.
+        # Python 3.13 requires key identifiers, which kubeadm's old CAs lack. The chain and the name are still verified.
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         with socket.create_connection((host, parts.port or 443), _PATIENCE) as plain:
             context.wrap_socket(plain, server_hostname=host).close()
@@ -132,7 +133,7 @@ def _problem(url: str, authority: str) -> str:
 
 
 def _write(path: Path, text: str, before: Path | None) -> None:
-    """For the owner alone; the old file is moved away."""
+    """Write the file with mode 0600, and move the old file to `before`."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
     with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:

@@ -26,7 +26,7 @@ class ActionModule(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Observe one node once."""
+        """Inspect the host and, with `control_plane`, the control plane hosts outside this batch."""
         check_options("node_info", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = self._task.args, task_vars or {}
@@ -59,7 +59,7 @@ class ActionModule(ActionBase):
 
 
 def _other_masters(host: str, variables: dict[str, Any]) -> list[str]:
-    """The control plane nodes and etcd hosts on which the task does not run. The first host of the batch inspects them."""
+    """Return the masters and etcd hosts outside this batch if `host` is the batch's first host, else []."""
     batch = variables.get("ansible_play_batch") or [host]
     masters = control_plane(groups_of(variables))
     return [str(name) for name in masters if name not in batch] if host == batch[0] else []

@@ -23,7 +23,7 @@ class ActionModule(StepBase):
     KIND = "pod_canary"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """A pod that does not run is a result, not a failure: the final checks decide."""
+        """Run the canary pod if one is due. A pod that does not run is no failure: the final checks decide."""
         check_options("pod_canary", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -44,7 +44,10 @@ class ActionModule(StepBase):
         return any(step.host == self.host and step.state == "done" for step in self.store.steps())
 
     def _master(self) -> Node | None:
-        """The node itself if it has an API server; workers use all of them in turn. With --limit, none may have made a test write."""
+        """Choose the master that creates the pod: this node if possible; workers are spread over all masters.
+
+        Masters whose test write succeeded are preferred. With --limit, there may be no such master.
+        """
         writes = self.store.proofs()
         nodes = {name: self.store.node(name) for name in self._reachable_masters()}
         serving = [name for name, node in nodes.items() if node and node.apiserver and node.apiserver.serves]

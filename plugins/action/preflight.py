@@ -30,7 +30,7 @@ class ActionModule(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Touches no node."""
+        """Check the inventory and the variables, without contacting a node."""
         check_options("preflight", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         variables = task_vars or {}
@@ -41,7 +41,7 @@ class ActionModule(ActionBase):
             given = hosts[host]
             own[host] = {name: given[name] for name in (*OF_THE_RUN, *_CHECKED) if name in given}
             names.update(given)
-        # Those of the play are not among the variables of a host.
+        # Play variables are not in hostvars.
         of_play = {name: setting(self._templar, variables, name) for name in _CHECKED if name in variables}
         found = unreadable([of_play, *own.values()]) or unknown_groups(variables)
         allow = self._task.args.get("allow", [])

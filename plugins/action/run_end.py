@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ends the repairs of a run: gives back the lock of the cluster, and removes old backups on the nodes that the run changed."""
+"""Ends the repairs of a run: releases the cluster's lock, and removes old backups on the changed nodes."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class ActionModule(StepBase):
     KIND = "run_end"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Nothing if this run has no lock, changed nothing, and is not to remove anything."""
+        """Remove old and explicitly named backups, then release the lock if this run holds it."""
         check_options("run_end", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -44,7 +44,7 @@ class ActionModule(StepBase):
         return {"changed": changed, "lines": lines, "msg": "; ".join(lines)}
 
     def _prune(self, named: list[str]) -> tuple[list[str], bool]:
-        """What there is to say, and whether a run that was named was removed."""
+        """Remove old backups and those of the named runs. Return the messages, and whether a named run was removed."""
         if not boolean(self._task.args.get("healthy", True)):
             return [
                 f"the backups of run {run} are not removed while the cluster is not healthy" for run in named
@@ -66,7 +66,7 @@ class ActionModule(StepBase):
         return lines, answer.changed
 
     def _may_have_backups(self) -> bool:
-        """Of this run. One control plane node takes the snapshot for another."""
+        """Return True if this run may have left backups here. One master may take the snapshot for another."""
         changed = {step.host for step in self.store.steps() if step.state == "done"}
         if not changed or self.host in changed:
             return bool(changed)

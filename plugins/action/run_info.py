@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Lists the runs that changed a node, by what they left there."""
+"""Lists the runs that changed a node, from their journals on the node."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class ActionModule(StepBase):
     KIND = "run_info"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Ask the node. Changes nothing."""
+        """Return this node's runs or, with `show: all`, print the runs already read from all nodes."""
         check_options("run_info", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)

@@ -30,14 +30,15 @@ class ActionModule(StepBase):
     LIMIT = 1200
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """In check mode, say what would be undone."""
+        """Undo the run on this node or, in check mode, say what would be undone."""
         check_options("run_undo", self._task.args)
         variables = task_vars or {}
         run = str(self._task.args.get("run") or "")
         named = [str(name) for name in self._task.args.get("also") or ()]
         if not re.fullmatch(RUN_ID, run):
             raise AnsibleError(
-                f"{run!r} is not a run: -e kuberevive_run=ID, with an id that {mention('runs')} lists, such as 20261220T031500Z-0a1b2c3d"
+                f"{run!r} is not a run: -e kuberevive_run=ID, with an id that {mention('runs')} lists,"
+                " such as 20261220T031500Z-0a1b2c3d"
             )
         host = str(variables.get("inventory_hostname", ""))
         if not self._task.check_mode:
@@ -49,7 +50,8 @@ class ActionModule(StepBase):
             due = run_undo.words(undo)
             lines = [*(f"would {line}" for line in due), *run_undo.kept(undo)]
         except (AnsibleError, StepRefused) as error:
-            if isinstance(error, StepRefused) and error.code == "too_new":  # or it would end as if all were undone
+            # Fail, or the playbook would end as if everything were undone.
+            if isinstance(error, StepRefused) and error.code == "too_new":
                 return {"changed": False, "failed": True, "due": False, "lines": [], "msg": str(error)}
             due, lines = [], [str(error)]
         finally:
@@ -60,7 +62,7 @@ class ActionModule(StepBase):
         return {"changed": bool(due), "due": bool(due), "lines": lines, "msg": msg}
 
     def apply(self, step: Step) -> Iterator[Part]:
-        """See run_undo.py."""
+        """Undo the run's changes, and yield the outcome of each part."""
         yield from run_undo.apply(self, step, self._cluster())
 
     def _cluster(self) -> Cluster:

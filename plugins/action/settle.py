@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Waits until the repaired components are healthy, and verifies that objects can be written and read. Leaves no changes."""
+"""Waits until the repaired components are healthy, and tests writing and reading objects. Leaves no changes."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class ActionModule(StepBase):
     KIND = "settle"
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Wait on this node. If something is still not healthy, that is a result, not a failure: the final checks decide."""
+        """Wait on this node. A component that stays unhealthy is no failure: the final checks decide."""
         check_options("settle", self._task.args)
         variables = task_vars or {}
         self.begin(str(variables.get("inventory_hostname", "")), variables)
@@ -67,7 +67,7 @@ class ActionModule(StepBase):
         return result
 
     def _wait(self, args: dict[str, Any], seconds: int, shows_progress: bool) -> dict[str, Any]:
-        """Wait in parts, so that something can be said between them. shows_progress: the operator reads what this node waits for."""
+        """Wait in short intervals. With `shows_progress`, print after each interval what is still awaited."""
         left = max(0, seconds - _MARGIN)
         while True:
             part = min(_PROGRESS, left)

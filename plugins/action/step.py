@@ -1,5 +1,5 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Applies all repairs: the scripts for the node and their time limit are in the kind's own entry in _repair."""
+"""Applies any kind of repair. The kind's entry in _repair names its scripts and their time limit."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ class ActionModule(StepBase):
     """See plugins/modules/step.py. meta/runtime.yml leads here from the name of each kind, too."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Called by a kind's name it takes only steps of that kind."""
+        """Apply the given step, or plan and apply one. Under a kind's name, accept only steps of that kind."""
         name = str(self._task.action).rpartition(".")[2]
         check_options(name, self._task.args)
         planned = str((self._task.args.get("step") or {}).get("kind") or "")
@@ -47,7 +47,7 @@ class ActionModule(StepBase):
         return {**ActionBase.run(self, tmp, task_vars), **repair(self, task_vars or {})}
 
     def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
-        """With --diff, also the findings before the step and after it. They never contain a secret."""
+        """Apply the step. With --diff, add the findings before and after the step; findings contain no secrets."""
         if not self._task.diff:
             return super().do(step, task_vars)
         settings, groups = settings_of_task(self, task_vars), groups_of(task_vars)
@@ -60,7 +60,7 @@ class ActionModule(StepBase):
         return {**result, "diff": [findings, *([result["diff"]] if "diff" in result else [])]}
 
     def apply(self, step: Step) -> Iterator[Part]:
-        """What cannot be undone may leave no trace in the node's journal, from which runs.yml and rollback.yml must list it."""
+        """Yield the step's parts. Journal an irreversible change too, so that runs.yml and rollback.yml list it."""
         self._check_relied_on(step)
         is_due = registry.KINDS[self.KIND].undo.when == "never"
         for part in self._parts(step):
@@ -71,7 +71,7 @@ class ActionModule(StepBase):
             yield part
 
     def _check_relied_on(self, step: Step) -> None:
-        """Refuse unless the earlier steps have succeeded without which a component could not start again."""
+        """Refuse the step unless its `relies_on` steps have succeeded: a component could not restart without them."""
         if not (kinds := step.args.get("relies_on")):
             return
         since = datetime.fromisoformat(step.seen_at) if step.seen_at else None
@@ -82,7 +82,7 @@ class ActionModule(StepBase):
             raise StepRefused("no_restart", f"it may restart what could not start again: run {first} first")
 
     def _parts(self, step: Step) -> Iterator[Part]:
-        """Pipe the kind's scripts, with the step's args; of several parts <kind>_apply.py knows the order."""
+        """Run the kind's scripts with the step's arguments, or call <kind>_apply.py if the kind names no scripts."""
         if scripts := registry.KINDS[self.KIND].scripts:
             yield self.outcome(self.pipe(scripts, step.args), step.title)
         else:

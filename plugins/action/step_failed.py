@@ -22,7 +22,7 @@ class ActionModule(ActionBase):
         """Record a failure that no step reported itself."""
         check_options("step_failed", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
-        # As they are: the task's arguments still have their templates, which mean nothing here.
+        # Do not template these variables: the failed task's arguments contain templates that are undefined here.
         variables = task_vars or {}
         task = variables.get("ansible_failed_task") or {}
         failed = self._task.args.get("result") or variables.get("ansible_failed_result") or {}

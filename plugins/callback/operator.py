@@ -11,8 +11,8 @@ version_added: 1.0.0
 author: The Kuberevive engineers (@kuberevive)
 description:
   - Prints what was done on which node as soon as it is done, and what failed, in one sentence each.
-  - Tasks of this collection without a result for the operator are not printed. An unhealthy cluster is the verdict of the report, not a
-    failed task.
+  - Tasks of this collection without a result for the operator are not printed. An unhealthy cluster is the verdict of
+    the report, not a failed task.
   - Other tasks, and all tasks with C(-v), are printed as P(ansible.builtin.default#callback) does.
 requirements:
   - Set C(stdout_callback = kuberevive.cluster.operator) in C(ansible.cfg).
@@ -34,12 +34,13 @@ from ..plugin_utils._report.progress import event, layer_of
 from ..plugin_utils._report.terminal import Tone
 from ..plugin_utils._run.task_results import parts
 
-_OF_ALL_HOSTS = (".cluster_nodes", ".backup")  # actions
+# The result of these actions is about the whole cluster, so it is printed without a host.
+_OF_ALL_HOSTS = (".cluster_nodes", ".backup")
 _OURS = "kuberevive.cluster."
 
 
 class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type information
-    """Events of this collection's tasks to lines for the operator. Other tasks, and all with -v, as Ansible prints them."""
+    """Prints short lines for this collection's tasks. Other tasks, and all with -v, get Ansible's default output."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "stdout"
@@ -48,14 +49,15 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
     def __init__(self) -> None:
         super().__init__()
         self._started: dict[tuple[str, str], float] = {}
-        self._running: dict[tuple[str, str], str] = {}  # repairs without a result: their tasks' names
+        # The task names of unfinished repairs, by host and task id.
+        self._running: dict[tuple[str, str], str] = {}
         self._process = os.getpid()
         atexit.register(self._interrupted)
         self._is_inspected = False
         self._has_others = False
 
     def is_ours(self, task: Any) -> bool:
-        """Whether the operator sees only what matters of this task."""
+        """Return True if the task gets the short output: it belongs to this collection, and -v is off."""
         role = getattr(task, "_role", None)
         action, of_role = str(task.action), str(role.get_name()) if role is not None else ""
         ours = action.startswith(_OURS) or of_role.startswith(_OURS) or action.endswith("meta")
@@ -63,13 +65,13 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         return ours and not self._display.verbosity
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
-        """Ansible's own output of tasks needs to know it."""
+        """Remember the play, which the default callback needs, and print its banner only with -v."""
         self._play = play
         if self._display.verbosity:
             super().v2_playbook_on_play_start(play)
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
-        """What takes its time is announced."""
+        """Announce the first inspection, because it takes a while."""
         if not self.is_ours(task):
             super().v2_playbook_on_task_start(task, is_conditional)
         elif str(task.action) == f"{_OURS}node_info" and not self._is_inspected:
@@ -77,7 +79,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             self._say("inspect", "", "inspecting the nodes")
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        """When it began on that host."""
+        """Record when the task began on the host, and whether the task is a repair."""
         place = str(host), str(task._uuid)
         self._started[place] = time.monotonic()
         if str(task.action) == f"{_OURS}step":
@@ -86,7 +88,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             super().v2_runner_on_start(host, task)
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        """A repair."""
+        """Print one line for a finished repair or another change."""
         host, task, data = parts(result)
         seconds = self._end(host, task)
         if not self.is_ours(task):
@@ -103,7 +105,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             self._say("", host, _sentence(task, data, "changed"))
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        """The reason, and where the backup is."""
+        """Print why the task failed, and where the backup is."""
         host, task, data = parts(result)
         seconds = self._end(host, task)
         if not self.is_ours(task):
@@ -115,12 +117,12 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
             backup = f"; backup: {done['backup']}" if done.get("backup") else ""
             text = f"{done['state']}: {done['msg']}{backup}"
             self._say(layer_of(done["kind"]), host, text, seconds, "critical")
-        elif str(task.action) != "ansible.builtin.fail":  # that one sets the exit code after the report
+        elif str(task.action) != "ansible.builtin.fail":  # `fail` only sets the exit code after the report
             where = "" if str(task.action).endswith(".backup") else host
             self._say("", where, _sentence(task, data, data.get("msg") or "failed"), tone="critical")
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        """The reason."""
+        """Print why the host is unreachable."""
         host, task, data = parts(result)
         self._end(host, task)
         if not self.is_ours(task):
@@ -129,20 +131,20 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         self._say("", host, f"unreachable: {data.get('msg')}", tone="critical")
 
     def v2_runner_on_skipped(self, result: Any) -> None:
-        """Nothing."""
+        """Hide the skipped tasks of this collection."""
         host, task, __ = parts(result)
         self._end(host, task)
         if not self.is_ours(task):
             super().v2_runner_on_skipped(result)
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        """The report is the last thing on the screen."""
+        """Hide the recap, so that the report comes last, unless other tasks ran or -v is on."""
         self._running.clear()
         if self._has_others or self._display.verbosity:
             super().v2_playbook_on_stats(stats)
 
     def _interrupted(self) -> None:
-        """At the end of a run that was interrupted: what was half done, and how to go on."""
+        """Print at exit which repairs were interrupted, and how to continue."""
         if not self._running or os.getpid() != self._process:
             return
         repairs = ", ".join(f"{host} ({name})" for (host, __), name in self._running.items())
@@ -155,7 +157,7 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
         )
 
     def _end(self, host: str, task: Any) -> float:
-        """The seconds that the task took there."""
+        """Mark the task as finished on the host, and return its duration in seconds."""
         self._running.pop((host, str(task._uuid)), None)
         now = time.monotonic()
         return now - self._started.get((host, str(task._uuid)), now)
@@ -166,14 +168,14 @@ class CallbackModule(AnsiblesOwn):  # type: ignore[misc]  # Ansible has no type 
 
 
 def _sentence(task: Any, data: dict[str, Any], result: str) -> str:
-    """Our actions and assertions have a sentence for the operator; what a module says makes sense after the name of its task."""
+    """Return the message of one of our actions or of an assertion; for other tasks, "task name: result"."""
     action = str(task.action)
     has_own = data.get("msg") and (action.startswith(_OURS) or action == "ansible.builtin.assert")
     return str(data["msg"] if has_own else f"{task.name}: {result}")
 
 
 def _of_others(name: str) -> Callable[..., None]:
-    """Ansible's own output of an event with a result, a task or an included file: not for this collection's tasks."""
+    """Build a handler that passes the event to the default callback, unless the task gets the short output."""
 
     def on_event(self: CallbackModule, subject: Any, *args: Any) -> None:
         task = getattr(subject, "task", None) or getattr(subject, "_task", None) or subject

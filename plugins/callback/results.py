@@ -10,7 +10,8 @@ short_description: Hand the report of a run to the command that started it
 version_added: 1.1.0
 author: The Kuberevive engineers (@kuberevive)
 description:
-  - The command C(kuberevive) enables it, to get the report of its own run wherever that was written. Without the command, it does nothing.
+  - The command C(kuberevive) enables it, to get the report of its own run wherever that was written. Without the
+    command, it does nothing.
 """
 
 import json
@@ -25,7 +26,8 @@ from ..plugin_utils._run import call
 from ..plugin_utils._run.task_results import parts
 
 _OURS = "kuberevive.cluster."
-_KEPT = ("allow", "backup", "backups", "due", "lines", "msg", "path", "runs")  # of a result
+# The keys of a task's result that the command gets.
+_KEPT = ("allow", "backup", "backups", "due", "lines", "msg", "path", "runs")
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type information
@@ -44,7 +46,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._phases: set[str] = set()
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        """A report is read at once, before another run in the same directory replaces it."""
+        """Keep the result, and read its report at once, before another run in the same directory replaces the file."""
         host, task, data = parts(result)
         if not str(task.action).startswith(_OURS):
             return
@@ -62,17 +64,17 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
                 self._report = json.loads(Path(path).read_text(encoding="utf-8"))
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        """The task that only sets the exit code is no error: the report has its sentence."""
+        """Record the error, except that of the `fail` task, which only sets the exit code after the report."""
         __, task, data = parts(result)
         if str(task.action) != "ansible.builtin.fail":
             self._errors.append(str(data.get("msg") or f"{task.name} failed"))
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        """The same."""
+        """Record an unreachable host as an error."""
         self.v2_runner_on_failed(result)
 
     def v2_playbook_on_stats(self, stats: Any) -> None:
-        """The fields are those of Result in the command."""
+        """Write the results file, with the fields of the command's class Result."""
         if called := call.current():
             registry.load()
             kinds = [name for name, kind in registry.KINDS.items() if kind.phase in self._phases]

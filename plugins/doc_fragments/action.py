@@ -7,7 +7,7 @@ __all__ = ["ModuleDocFragment"]
 
 
 class ModuleDocFragment:
-    """What all of them support."""
+    """The attributes and the author of these actions."""
 
     DOCUMENTATION = r"""
 attributes:

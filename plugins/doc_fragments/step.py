@@ -13,7 +13,8 @@ class ModuleDocFragment:
 options:
   step:
     description:
-      - A step that M(kuberevive.cluster.judge) planned for this host, with C(kind), C(host), C(title), C(codes) and C(args).
+      - A step that M(kuberevive.cluster.judge) planned for this host, with C(kind), C(host), C(title), C(codes) and
+        C(args).
       - Without it, the module inspects this host and every control plane node, and runs its repair if needed.
         What cannot be done safely is refused, and the task fails with the reason.
       - Either way, the node is inspected again before anything is changed.
@@ -26,7 +27,8 @@ attributes:
   diff_mode:
     description: Will return details on what has changed (or possibly needs changing in check_mode), when in diff mode.
     support: full
-    details: It shows the findings that the step resolves, as check mode predicts them. Some repairs also show the lines that they changed.
+    details: It shows the findings that the step resolves, as check mode predicts them. Some repairs also show the
+      lines that they changed.
   platform:
     description: Target systems it works on.
     support: full

@@ -27,7 +27,7 @@ _UNITS = {"d": "days", "h": "hours"}
 
 
 def certificates(text: Any, within: str = "") -> list[dict[str, Any]]:
-    """Each certificate of a PEM text or a kubeconfig, in its order; within: only those that expire in that time, or have."""
+    """Describe each certificate of a PEM text or a kubeconfig; with `within`, only those that expire by then."""
     now = datetime.now(timezone.utc)
     latest = now + _duration(within) if within else None
     try:
@@ -55,7 +55,7 @@ def _duration(text: str) -> timedelta:
 
 
 def _pems(text: str) -> list[str]:
-    """Itself, or what a kubeconfig holds in base64. Raises ValueError where it is neither."""
+    """Return the text if it is PEM, else the certificates embedded in the kubeconfig. Raise ValueError for neither."""
     if "-----BEGIN CERTIFICATE-----" in text:
         return [text]
     current = cert_of_kubeconfig("", "kubeconfig", FileFact("", "ok", content=text), {})
@@ -87,8 +87,8 @@ def _is_ca(certificate: x509.Certificate) -> bool:
 
 
 class FilterModule:
-    """Where Ansible looks for it."""
+    """The entry point that Ansible loads."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """By name."""
+        """Map the filter's name to its function."""
         return {"certificates": certificates}

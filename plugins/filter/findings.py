@@ -21,11 +21,12 @@ def findings(
     host: str | list[str] | None = None,
     severity: str | list[str] | None = None,
 ) -> list[dict[str, Any]]:
-    """Those whose code fits a pattern, of these hosts and severities, in the report's order."""
+    """Return the findings that match the code patterns, hosts and severities, in the report's order."""
     found = report.get("findings") if isinstance(report, Mapping) else report
     if not isinstance(found, list) or not all(map(_is_finding, found)):
         raise AnsibleFilterError(
-            "there is no list of findings in what was given: give the content of report.json after from_json, its findings,"
+            "there is no list of findings in what was given: give the content of report.json"
+            " after from_json, its findings,"
             " or what kuberevive.cluster.judge returned"
         )
     if severity is not None and not set(_each(severity)) <= set(_SEVERITIES):
@@ -40,7 +41,7 @@ def findings(
 
 
 def _with_codes(found: list[Any], patterns: list[str]) -> Iterator[Any]:
-    """A finding that only fits by a former code is returned under that code, and none is returned twice."""
+    """Yield the findings that match a pattern. A finding that matches only by a former code gets that code."""
 
     def fits(code: str) -> bool:
         return any(fnmatchcase(code, pattern) for pattern in patterns)
@@ -63,8 +64,8 @@ def _each(values: str | list[str]) -> list[str]:
 
 
 class FilterModule:
-    """Where Ansible looks for it."""
+    """The entry point that Ansible loads."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """By name."""
+        """Map the filter's name to its function."""
         return {"findings": findings}

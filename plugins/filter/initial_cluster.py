@@ -14,20 +14,21 @@ _SCHEMES = ("https://", "http://", "unix://", "unixs://")
 
 
 def initial_cluster(value: Any) -> list[dict[str, str]]:
-    """Name and peer URL of each entry, in order; a member with several URLs has as many entries."""
+    """Return the name and peer URL of each entry, in order. A member has one entry for each of its URLs."""
     members = []
     for number, (name, url) in enumerate(initial_members(str(value).split(",")), 1):
         if not name or not url.startswith(_SCHEMES):
             raise AnsibleFilterError(
-                f"entry {number} of the value of --initial-cluster is not NAME=URL: give it as in m1=https://10.0.0.1:2380"
+                f"entry {number} of the value of --initial-cluster is not NAME=URL: give it as in"
+                " m1=https://10.0.0.1:2380"
             )
         members.append({"name": name, "peer_url": url})
     return members
 
 
 class FilterModule:
-    """Where Ansible looks for it."""
+    """The entry point that Ansible loads."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """By name."""
+        """Map the filter's name to its function."""
         return {"initial_cluster": initial_cluster}

@@ -13,10 +13,10 @@ from ..plugin_utils._inspect.text.manifests import ManifestUnreadable, command_l
 
 
 def manifest_flags(manifest: Any, container: str = "") -> dict[str, str]:
-    """What the container's program has of each flag, by the flag's name without dashes."""
+    """Map each flag of the container, without dashes, to its effective value."""
     try:
         containers = pod_of(str(manifest))["spec"]["containers"]
-    except ManifestUnreadable:  # the reason may quote a line of it
+    except ManifestUnreadable:  # hide the reason, which may quote a line of the manifest
         raise AnsibleFilterError(
             "what was given is not the manifest of a Pod with containers: give the text of a file such as"
             " /etc/kubernetes/manifests/etcd.yaml"
@@ -33,8 +33,8 @@ def manifest_flags(manifest: Any, container: str = "") -> dict[str, str]:
 
 
 class FilterModule:
-    """Where Ansible looks for it."""
+    """The entry point that Ansible loads."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """By name."""
+        """Map the filter's name to its function."""
         return {"manifest_flags": manifest_flags}

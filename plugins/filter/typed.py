@@ -12,7 +12,7 @@ from ..plugin_utils._run.variables import READERS
 
 
 def typed(value: object, kind: str = "list") -> Any:
-    """A value as people type it, read as the plugins read it."""
+    """Convert a value as people type it ("yes", "a,b") to the given kind, in the same way as the plugins do."""
     if kind not in READERS:
         raise AnsibleFilterError(f"typed: the kind must be one of {', '.join(READERS)}, not {kind!r}")
     try:
@@ -22,8 +22,8 @@ def typed(value: object, kind: str = "list") -> Any:
 
 
 class FilterModule:
-    """What Ansible loads."""
+    """The entry point that Ansible loads."""
 
     def filters(self) -> dict[str, Callable[..., Any]]:
-        """By name."""
+        """Map the filter's name to its function."""
         return {"typed": typed}

@@ -12,10 +12,10 @@ from ..plugin_utils._run.groups import ROLES, groups_of, hosts_of
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no type information
-    """What Ansible loads."""
+    """The entry point that Ansible loads."""
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
-        """The hosts with these roles, or with any."""
+        """Return the hosts that have one of the given roles, or any role if none is given."""
         if wrong := [term for term in terms if term not in ROLES]:
             raise AnsibleLookupError(f"hosts: a role is one of {', '.join(ROLES)}, not {wrong[0]!r}")
         groups = groups_of(variables or {})

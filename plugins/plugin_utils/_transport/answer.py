@@ -1,4 +1,4 @@
-"""What a repair script prints, as values."""
+"""Parses the output of a repair script."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Answer:
 
     @property
     def why(self) -> str:
-        """Why the script failed. Without the lines that are records of etcd (encryption_scan.sh)."""
+        """Return why the script failed, leaving out the etcd records that encryption_scan.sh prints."""
         if self.refused:
             return self.refused[1]
         output = [line for line in self.rest if not line.startswith("r ")]

@@ -1,6 +1,6 @@
-"""Runs a sh script on a node, with its input and output as streams: bulk data needs no memory, and progress is seen at once.
+"""Runs a sh script on a node and streams its input and output: bulk data needs no memory, and progress shows at once.
 
-Ansible's connections take all input and return all output in one piece. So Ansible logs in and becomes root as always,
+Ansible's connections take all input and return all output in one piece. So Ansible logs in and becomes root as usual,
 and this module takes over when the script is to be sent.
 """
 
@@ -29,13 +29,13 @@ __all__ = ["ask", "is_streaming"]
 _CHUNK = 1 << 20  # bytes
 _POLL = 0.2  # seconds
 _PROGRESS = re.compile(rb"\n?@progress([^\n]*)\n")
-# A shell that reads its script from its input may read ahead, and so may head and dd. Only read must leave the data.
+# A shell that reads its script from stdin may read ahead, and so may head and dd. Only `read` leaves the rest unread.
 _FROM_FIRST_LINE = """/bin/sh -c 'IFS= read -r kr_text && eval "$(printf %b "$kr_text")"'"""
 _Take = Callable[[Iterator[bytes]], None]
 
 
 def is_streaming(action: Any) -> bool:
-    """Whether its connection is OpenSSH or paramiko. With any other, input and output are held in memory."""
+    """Return True if the connection can stream (OpenSSH, paramiko). Others hold input and output in memory."""
     return hasattr(action._connection, "_send_initial_data") or paramiko_input.is_paramiko(action._connection)
 
 
@@ -48,9 +48,10 @@ def ask(
     take: _Take | None = None,
     hear: Callable[[str], None] = lambda _: None,
 ) -> dict[str, Any]:
-    """Runs it on the node of that action's task. Raises AnsibleConnectionFailure if the node is silent for so many seconds.
+    """Run the script `text` on the action's node. Raise AnsibleConnectionFailure after `seconds` of silence.
 
-    feed: the input of the script. take: gets its output instead of the result. hear: gets what follows each @progress.
+    `feed` is the script's input. `take` consumes the output, which the result then lacks. `hear` is called with the
+    text of each @progress line.
     """
     command, script = "/bin/sh -s", text.encode()
     if feed is not None:
@@ -75,7 +76,7 @@ class _NoAnswer(BaseException):
 
 
 class _Aborted(BaseException):
-    """The same for an error of feed, take or hear."""
+    """Carries an error of feed, take or hear past the retries of the connection plugin."""
 
     def __init__(self, error: Exception) -> None:
         self.error = error
@@ -90,7 +91,8 @@ class _Talk:
     take: _Take | None
     hear: Callable[[str], None]
     seconds: int
-    undisturbed: Any = None  # see _deadline
+    # A context manager that pauses the timer of _deadline.
+    undisturbed: Any = None
     output: bytes = b""
     errors: bytearray = field(default_factory=bytearray)
 
@@ -105,7 +107,7 @@ class _Talk:
             raise _Aborted(error) from None
 
     def _output(self, events: Iterator[Event]) -> Iterator[bytes]:
-        silence = 0.0  # counted, not measured: the time that feed and take need is not that of this node
+        silence = 0.0  # count idle polls, so that time spent in feed and take is not blamed on the node
         for stream, data in events:
             silence = silence + _POLL if stream == "idle" else 0
             if silence > self.seconds:
@@ -120,7 +122,7 @@ class _Talk:
                     self.hear(said)
 
     def unread_errors(self) -> bytes:
-        """The standard error without progress; each byte only once."""
+        """Return and clear the buffered standard error, which has no progress lines."""
         errors = bytes(self.errors)
         self.errors.clear()
         return errors
@@ -188,7 +190,7 @@ def _exchange(process: subprocess.Popen[bytes], stdin: Any, data: Iterator[bytes
 
 @contextmanager
 def _deadline(seconds: int) -> Iterator[Callable[[], Any]]:
-    """Raise _NoAnswer if it takes longer: the connection does not notice that a node hangs. Yields a context that stops the clock."""
+    """Raise _NoAnswer after `seconds`, because the connection misses a hung node. Yield a way to pause the timer."""
     if threading.current_thread() is not threading.main_thread() or signal.getitimer(signal.ITIMER_REAL)[0]:
         yield suppress  # no signals here, or the task has a timeout of its own
         return

@@ -1,7 +1,7 @@
 """Scripts over ansible_connection: paramiko, for controllers without OpenSSH's client, or without sshpass.
 
-Ansible's plugin takes no standard input, and a script in a file or on the command line would need free disk space, or show its
-arguments in the list of processes.
+Ansible's plugin takes no standard input. A script in a file would need free disk space, and a script on the command
+line would show its arguments in the list of processes.
 """
 
 from __future__ import annotations
@@ -17,24 +17,24 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 __all__ = ["Event", "Exchange", "execute", "is_paramiko"]
 
 _PAUSE = 0.02  # seconds between two looks for the prompt of sudo
-_PATIENCE = 30  # seconds for it
+_PATIENCE = 30  # seconds to wait for that prompt
 _CHUNK = 1 << 16  # bytes
 
-# output or errors, with their bytes; sent: the node has taken input; idle: nothing has happened for one poll.
+# ("output" or "errors", the bytes); ("sent", b"") if the node took input; ("idle", b"") after a poll without events.
 Event = tuple[str, bytes]
-# Sends that input to a script that has started, and tells what happens until it ends. The number: seconds of a poll.
+# Sends the input to a running script and yields events until the script ends. The float is the poll interval.
 Exchange = Callable[[Iterator[bytes], float], Iterator[Event]]
 
 
 def is_paramiko(connection: Any) -> bool:
-    """Whether it is Ansible's plugin for paramiko."""
+    """Return True if the connection is Ansible's paramiko plugin."""
     return getattr(connection, "transport", "") == "paramiko"
 
 
 def execute(
     connection: Any, talk: Callable[[Exchange], None], cmd: str, in_data: bytes | None = None, sudoable: bool = True
 ) -> tuple[int, bytes, bytes]:
-    """In place of its exec_command. talk has the input, and keeps the output."""
+    """Run `cmd` in place of the plugin's exec_command. `talk` sends the input and keeps the output."""
     connection._connect()
     try:
         channel = connection.ssh.get_transport().open_session()
@@ -48,7 +48,7 @@ def execute(
 
 
 def _exchange(channel: Any, data: Iterator[bytes], poll: float) -> Iterator[Event]:
-    rest: bytes | None = b""  # None: all is sent
+    rest: bytes | None = b""  # becomes None when all input is sent
     waited = 0.0
     while True:
         has_ended = channel.eof_received or channel.closed
@@ -69,7 +69,7 @@ def _exchange(channel: Any, data: Iterator[bytes], poll: float) -> Iterator[Even
                 rest = None
             yield "sent", b""
         else:
-            select.select([channel], [], [], _PAUSE)  # it does not tell when more can be sent
+            select.select([channel], [], [], _PAUSE)  # select cannot tell when the channel accepts more input
             waited += _PAUSE
             if waited >= poll:
                 waited = 0
@@ -77,7 +77,7 @@ def _exchange(channel: Any, data: Iterator[bytes], poll: float) -> Iterator[Even
 
 
 def _become(become: Any, channel: Any) -> bytes:
-    """Gives the password, if one is asked for. Returns what was printed meanwhile."""
+    """Wait for privilege escalation, and send the password if asked. Return the output so far."""
     output, prompts, asked = b"", b"", False
     until = time.monotonic() + _PATIENCE
     while not any(become.check_success(line) for line in output.splitlines()):
@@ -87,7 +87,7 @@ def _become(become: Any, channel: Any) -> bytes:
             prompts += channel.recv_stderr(4096)
         elif channel.exit_status_ready():
             break
-        elif time.monotonic() > until:  # it would take the lines of the script for passwords
+        elif time.monotonic() > until:  # sudo would read the lines of the script as passwords
             raise AnsibleConnectionFailure(f"Timeout ({_PATIENCE}s) waiting for privilege escalation prompt")
         else:
             time.sleep(_PAUSE)

@@ -1,7 +1,8 @@
 """Connects an action to another host of the inventory than that of its task, with the variables of that host.
 
-delegate_to applies to a whole task: a repair on several hosts would be a list of tasks, with its decisions in templates.
-It also resolves `ansible_host: "{{ inventory_hostname }}.example.com"` with the name of the wrong host (ansible-core 2.16 to 2.21).
+delegate_to applies to a whole task: a repair on several hosts would be a list of tasks that decide in templates.
+delegate_to also resolves `ansible_host: "{{ inventory_hostname }}.example.com"` with the name of the wrong host
+(ansible-core 2.16 to 2.21).
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ __all__ = ["reach"]
 
 
 def reach(action: Any, host: str, task_vars: Mapping[str, Any]) -> Any:
-    """The same action with a connection to that host. The caller closes the connection."""
+    """Return a copy of the action that is connected to `host`. The caller closes the connection."""
     if host not in (task_vars.get("hostvars") or {}):
         raise AnsibleError(f"the inventory has no host {host}")
     own = _Variables(host, task_vars)
@@ -34,9 +35,8 @@ def reach(action: Any, host: str, task_vars: Mapping[str, Any]) -> Any:
     )
     if connection is None:
         raise AnsibleError(f"{host}: there is no connection plugin {name}")
-    keys = {
-        k: v for k, v in task.dump_attrs().items() if k != "retries"
-    }  # the connection has its own option with this name
+    # The connection has its own option named retries.
+    keys = {k: v for k, v in task.dump_attrs().items() if k != "retries"}
     keys["timeout"] = context.timeout
     keys.update({k: v for k, v in (("password", context.password), ("become_pass", context.become_pass)) if v})
     _set(connection, "connection", own, keys)
@@ -70,7 +70,7 @@ class _Variables:
         self._play["inventory_hostname"] = host  # a variable of the task that hostvars do not have
 
     def get(self, name: str, default: Any = None) -> Any:
-        """The value of that name."""
+        """Return the host's value of a variable, else the play's value, else the default."""
         return self._own[name] if name in self._own else self._play.get(name, default)
 
     def __contains__(self, name: str) -> bool:

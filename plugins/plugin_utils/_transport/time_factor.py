@@ -9,7 +9,7 @@ _LARGEST = 100
 
 
 def factor_of(value: object) -> int:
-    """As a number. Raises ValueError with a sentence for the operator. It is whole, because sh cannot calculate with others."""
+    """Parse the time factor, or raise ValueError with advice. The factor is whole, because sh has only integers."""
     text = str(value).strip().removesuffix(".0")
     if not (text.isascii() and text.isdigit() and 1 <= int(text) <= _LARGEST):
         raise ValueError(

@@ -1,4 +1,4 @@
-"""How the controller waits: as long as there is progress, and for a limited time without. _sh/waiting.sh does the same on a node."""
+"""Waits on the controller while there is progress, and for a limited time without. Nodes use _sh/waiting.sh."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _factor = [1]  # of this process, which runs one task
 
 
 def adopt_factor(action: Any, task_vars: Mapping[str, Any]) -> None:
-    """From now on, this process scales its time limits as the operator says."""
+    """Set the time factor of this process from the task's variables."""
     given = action._templar.template(task_vars[TIME_FACTOR]) if TIME_FACTOR in task_vars else 1
     try:
         _factor[0] = factor_of(given)
@@ -26,17 +26,17 @@ def adopt_factor(action: Any, task_vars: Mapping[str, Any]) -> None:
 
 
 def scaled(seconds: int) -> int:
-    """That time limit at this site."""
+    """Multiply a time limit by the site's time factor."""
     return seconds * _factor[0]
 
 
 def for_size(seconds: int, size: int) -> int:
-    """The time limit for a request that shows no progress, and for which etcd reads a database of so many bytes."""
+    """Extend a time limit for a request that shows no progress while etcd reads a database of `size` bytes."""
     return seconds + size // _SLOWEST
 
 
 def wait(seconds: int, attempt: Callable[[], str], has_advanced: Callable[[], bool] = lambda: False) -> str:
-    """Repeats attempt until it returns no problem, or nothing has advanced for that time. Returns the last problem."""
+    """Repeat `attempt` until it returns "", or nothing has advanced for `seconds`. Return the last problem or ""."""
     until = time.monotonic() + scaled(seconds)
     while problem := attempt():
         if has_advanced():
