@@ -1,4 +1,4 @@
-"""Detects CrashLoopBackOff without an API: containers that exited under the running kubelet and were not restarted."""
+"""Detect CrashLoopBackOff without an API: containers that exited under the running kubelet and were not restarted."""
 
 from __future__ import annotations
 
@@ -6,21 +6,23 @@ from ..model import Node
 
 __all__ = ["backing_off", "etcd_overdue"]
 
-_SOON = 20  # seconds in which kubelet starts its static pods if nothing keeps it from that
+_SOON = 20  # seconds within which an unhindered kubelet starts its static pods
 
-# kubelet's first waits are 10 and 20 s; from the third on it pays to reset them. After many it waits for minutes at once.
+# The kubelet's first back-offs last 10 and 20 s, so a reset pays only from the third on. After many restarts each one
+# lasts minutes. _FEW and _MANY count restarts; _SHORT and _SHORTER are seconds of silence.
 _FEW = 2
 _SHORT = 25
 _MANY = 6
 _SHORTER = 12
-# Beyond its longest wait of 300 s something else keeps kubelet from starting it.
+# The longest back-off is 300 s. Beyond that, something else keeps the container from starting.
 _LONGEST = 330
 
 
 def backing_off(now: int, started: int, kubelet_started: int, log_written: int, restarts: int) -> int | None:
-    """Seconds since a container's last log line if it is in back-off, else None (times are epoch seconds of the node).
+    """Return the seconds since a container's last log line if it is in back-off, else None.
 
-    The kubelet keeps the back-off in memory: a container that exited before it started has none.
+    Times are the node's epoch seconds. The kubelet keeps back-offs in memory, so a container that exited before the
+    kubelet started has none.
     """
     if started or not kubelet_started or restarts < _FEW or log_written <= kubelet_started:
         return None
@@ -30,14 +32,15 @@ def backing_off(now: int, started: int, kubelet_started: int, log_written: int, 
 
 
 def etcd_overdue(node: Node) -> bool:
-    """Whether etcd's start is overdue: an API server that outlasted its etcd and the previous kubelet answers none of the
-    kubelet's first requests, so for minutes there are no etcd log lines about the state of its data.
+    """Tell whether the kubelet is late starting etcd because it waits for a hung API server.
+
+    An API server that outlived its etcd and the previous kubelet answers none of the new kubelet's first requests. For
+    minutes, etcd then logs nothing about the state of its data.
     """
     etcd, api, kubelet = node.etcd, node.apiserver, node.kubelet
     if etcd is None or api is None or kubelet is None or etcd.manifest is None or etcd.manifest_held or api.unit:
         return False
     silent = bool(etcd.asked_with) and etcd.listening is False
-    outlived = (
-        0 < api.started < api.kubelet_started and etcd.log_mtime <= api.kubelet_started + 1
-    )  # times vary by a second
+    # Times vary by a second.
+    outlived = 0 < api.started < api.kubelet_started and etcd.log_mtime <= api.kubelet_started + 1
     return silent and outlived and kubelet.healthy and api.now - api.kubelet_started > _SOON

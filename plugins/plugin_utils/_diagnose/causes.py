@@ -1,8 +1,12 @@
-"""Names the cause of each finding, by what the checks declare, and puts root causes first.
+"""Link each finding to its cause, as the checks declare, and put root causes first.
 
-A check declares its causes as "code" (on the same node), "code@any" (on any node), "code@master" (on any master or etcd host),
-"code@mount" (on the same node, if the missing file belongs on the unmounted disk), "code@probes" (on any node, if the role that lets in
-the kubelet's probes is missing) or "code@own" (on the same node, if the component of that finding fails for a reason of its own).
+A check declares each possible cause in one of these forms:
+- "code": on the same node;
+- "code@any": on any node;
+- "code@master": on any master or etcd host;
+- "code@mount": on the same node, if the missing file belongs on the unmounted disk;
+- "code@probes": on any node, if the role that admits the kubelet's probes is missing;
+- "code@own": on the same node, if the component of that finding fails for a reason of its own.
 The first match wins, so the most direct cause comes first.
 """
 
@@ -61,7 +65,8 @@ COMPONENTS_OF = {
     "apiserver.not_ready": ("kube-apiserver",),
     "controllers.down": ("kube-controller-manager", "kube-scheduler"),
 }
-# They can keep a component from working, but they do not make it reject its configuration. Nor does a finding of another node.
+# These findings can keep a component from working, but cannot make it reject its configuration. Nor can a finding on
+# another node.
 _CIRCUMSTANCES = frozenset(
     (
         *COMPONENTS_OF.keys() - {"kubelet.endpoint_unreachable"},
@@ -70,7 +75,8 @@ _CIRCUMSTANCES = frozenset(
     )
 )
 
-_OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")  # first words of codes
+# Code prefixes of the findings that depend on the API.
+_OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")
 
 _OF_PODS = (
     *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
@@ -84,9 +90,9 @@ _SEVERITY = {"critical": 0, "warning": 1, "info": 2}
 def link(
     findings: tuple[Finding, ...], cluster: Cluster, explained_by: Mapping[str, tuple[str, ...]]
 ) -> tuple[Finding, ...]:
-    """The same findings with their causes named, root causes first, then by layer, severity and host.
+    """Return the findings with their causes filled in: root causes first, then by severity, layer, code and host.
 
-    explained_by: code of a finding -> what can be its cause.
+    explained_by maps the code of a finding to its possible causes.
     """
     first = _first(findings, cluster)
 
@@ -99,7 +105,10 @@ def link(
 
 
 def _failing_disk(finding: Finding, cluster: Cluster) -> str:
-    """A file system that keeps meeting errors, for pods that fail without another cause. ext4 keeps old errors until fsck has run."""
+    """Return the id of the file system finding if recent disk errors can explain this pod failure, or "".
+
+    Only recent errors count, because ext4 keeps old ones until fsck has run.
+    """
     if finding.code not in _OF_PODS or (host := cluster.node(finding.host).host) is None:
         return ""
     is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks)
@@ -108,7 +117,10 @@ def _failing_disk(finding: Finding, cluster: Cluster) -> str:
 
 
 def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
-    """The linked findings, each as severe as the worst of its consequences. Repairs are chosen before that, by its own severity."""
+    """Raise each linked finding to the severity of its worst consequence.
+
+    Repairs are chosen before this, by a finding's own severity.
+    """
     worst = _worst(findings)
     return tuple(
         replace(f, severity=min(f.severity, worst.get(f.id, f.severity), key=_SEVERITY.__getitem__)) for f in findings
@@ -116,7 +128,7 @@ def raised(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
 
 
 def _causes_of(finding: Finding, known: Mapping[str, Finding]) -> list[str]:
-    """Its cause, the cause of that, and so on."""
+    """Return the ids in the finding's chain of causes, the nearest first."""
     found: list[str] = []
     while finding.cause in known and finding.cause not in found:
         found.append(finding.cause)
@@ -125,19 +137,23 @@ def _causes_of(finding: Finding, known: Mapping[str, Finding]) -> list[str]:
 
 
 def _worst(findings: tuple[Finding, ...]) -> dict[str, Severity]:
-    """Of each finding with consequences, the highest severity among them."""
+    """Map the id of each finding that has consequences to the highest severity among them."""
     known = {f.id: f for f in findings}
     by_rising_severity = sorted(findings, key=lambda f: -_SEVERITY[f.severity])
     return {cause: each.severity for each in by_rising_severity for cause in _causes_of(each, known)}
 
 
 def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
+    """Return the failures of this finding's components that are not caused by something else."""
     found = (failure_of(cluster, cluster.node(host), name) for name in COMPONENTS_OF.get(code, ()))
     return [each for each in found if each is not None and each.is_own]
 
 
 def _with_places(findings: tuple[Finding, ...], cluster: Cluster) -> list[Finding]:
-    """The lines at which a component fails also go to the causes on its node: they are what the operator reads first."""
+    """Add the lines at which a component fails to the evidence of its finding and of the causes on that node.
+
+    The operator reads the causes first.
+    """
     known = {f.id: f for f in findings}
     lines: dict[str, list[str]] = {}
     for each in findings:
@@ -155,7 +171,7 @@ def without(
     cluster: Cluster,
     explained_by: Mapping[str, tuple[str, ...]],
 ) -> tuple[Finding, ...]:
-    """The other linked findings. Those that lose their cause get the next one, or become root causes."""
+    """Remove the findings in `gone`. A finding that loses its cause gets the next one, or becomes a root cause."""
     left = [f for f in findings if f not in gone]
     lost = {f.id for f in gone} - {f.id for f in left}
     return link(
@@ -164,7 +180,7 @@ def without(
 
 
 def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, str, str], str]:
-    """The first finding of each code: on each node, on any, on any master."""
+    """Map (code, scope, host) to the id of the first such finding, for the scopes "same", "any" and "master"."""
     masters = {node.name for node in cluster.control_plane}
     first: dict[tuple[str, str, str], str] = {}
     for each in findings:
@@ -172,17 +188,21 @@ def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, s
         first.setdefault((each.code, "any", ""), each.id)
         if each.host in masters:
             first.setdefault((each.code, "master", ""), each.id)
-        if each.code == "host.directory_lost":  # it explains all that a reset of its node would
+        if each.code == "host.directory_lost":  # a lost directory explains all that a node reset would
             first.setdefault(("kubelet.node_reset", "same", each.host), each.id)
     return first
 
 
 def possible(causes: tuple[str, ...], *, is_own: bool) -> tuple[str, ...]:
-    """Those of a finding's declared causes that can explain it. is_own: its component fails for a reason of its own."""
+    """Return the declared causes that can explain a finding.
+
+    If the component fails for a reason of its own (is_own), mere circumstances and causes with "@" are ruled out.
+    """
     return tuple(each for each in causes if not is_own or ("@" not in each and each not in _CIRCUMSTANCES))
 
 
 def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster, causes: tuple[str, ...]) -> str:
+    """Return the id of the first finding that matches one of this finding's declared causes, or ""."""
     for each in possible(causes, is_own=bool(_own_failures(finding.code, finding.host, cluster))):
         code, __, where = each.partition("@")
         if where == "own" and not (_own_failures(code, finding.host, cluster) and _is_outage(finding)):
@@ -202,17 +222,18 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
 
 @once
 def _runs_empty(cluster: Cluster) -> bool:
+    """Tell whether etcd has a single member, which runs with its data directory on no host mount."""
     members = [m for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.here]
     return len(members) == 1 and unmounted(members[0]) is not None
 
 
 def _is_outage(finding: Finding) -> bool:
-    """A unit that is only disabled has nothing to do with a component that fails."""
+    """Return False for a unit that is merely disabled, which no failing component explains; otherwise True."""
     return finding.code != "host.service_disabled" or finding.severity == "critical"
 
 
 def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
-    """Whether a file of the finding belongs on a file system that is not mounted on its node."""
+    """Tell whether a file of the finding belongs on a file system that is not mounted on its node."""
     node = next((n for n in cluster.hosts if n.name == finding.host), None)
     if node is None or node.host is None:
         return False

@@ -13,27 +13,33 @@ __all__ = ["Coverage", "coverage"]
 
 @dataclass(frozen=True)
 class Coverage:
-    """Counted against the hosts of the inventory and the Node objects together."""
+    """How many nodes were inspected, out of the inventory's hosts and the Node objects together."""
 
     inspected: int
-    skipped: tuple[str, ...]  # hosts that are unreachable, outside --limit or expected down
-    unlisted: tuple[str, ...]  # Node objects that belong to no host, as far as that is known
-    nameless: int  # so many of the skipped hosts match no Node object, so each may be one of the unlisted
+    # Hosts that are unreachable, outside --limit or expected down.
+    skipped: tuple[str, ...]
+    # The number of skipped hosts that match no Node object; each may be one of the unlisted.
+    unlisted: tuple[str, ...]
+    # So many of the skipped hosts match no Node object, so each may be one of the unlisted.
+    nameless: int
 
     @property
     def more(self) -> int:
-        """How many nodes the cluster has at least beyond those of the inventory."""
+        """Return the least number of nodes that the cluster has beyond those of the inventory."""
         return max(0, len(self.unlisted) - self.nameless)
 
     @property
     def total(self) -> int:
-        """All nodes."""
+        """Return the number of nodes, inspected or not."""
         return self.inspected + len(self.skipped) + self.more
 
 
 @once
 def coverage(cluster: Cluster) -> Coverage:
-    """A Node object belongs to a host by its name, or by an address: the host may have been renamed."""
+    """Work out which nodes were inspected, skipped or missing from the inventory.
+
+    A Node object is matched to a host by name, or else by address, because the host may have been renamed.
+    """
     beats = heartbeats(cluster)
     hosts = (*cluster.hosts, *cluster.unseen)
     by_address = {address: host.name for host in hosts for address in _addresses(host)}
@@ -56,7 +62,10 @@ def _addresses(host: Node) -> list[str]:
 
 
 def _may_be(host: Node, name: str, cluster: Cluster) -> bool:
-    """called() ignores domains: node1.east and node1.west are two nodes."""
+    """Tell whether the Node object of this name can belong to the host.
+
+    called() ignores domains, but node1.east and node1.west are two nodes.
+    """
     beats = heartbeats(cluster)
     own = beats.object(host) if beats is not None else None
     return own is None or own.name == name or same_host(host.name, name)

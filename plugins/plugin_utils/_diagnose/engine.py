@@ -1,4 +1,4 @@
-"""The engine of checks: every check runs for every node it concerns, alone, and no crash hides another check."""
+"""Register the checks and run each on every node that it concerns. A check that crashes does not hide the others."""
 
 from __future__ import annotations
 
@@ -48,7 +48,8 @@ class CouldNotTell:
     """The facts are inconclusive; never treat this as ok."""
 
     why: str
-    vital: str = ""  # as of Check, for one that is only vital in this situation
+    # Overrides Check.vital, for a check that is vital only in this situation.
+    vital: str = ""
 
 
 @dataclass(frozen=True)
@@ -64,8 +65,9 @@ class Found:
     summary: str
     evidence: tuple[str, ...] = ()
     settling: bool = False
-    code: str = ""  # only if one check tells several codes apart
-    # "<code>@<host>", only if the check itself knows better than the table of causes; its own: none of them is its cause.
+    # Set only if one check reports several codes.
+    code: str = ""
+    # "<code>@<host>", set only if the check knows better than explained_by. The finding's own id makes it a root cause.
     cause: str = ""
     about: str = ""
 
@@ -76,25 +78,32 @@ CheckFunction = Callable[[Node, Cluster], "Verdict | Iterable[Verdict]"]
 
 @dataclass(frozen=True)
 class Check:
-    """A check with what it needs."""
+    """A registered check: its function, where it runs and which facts it needs."""
 
     code: str
     function: CheckFunction
-    on: str  # see _concerned
-    needs: tuple[str, ...] = field(default_factory=tuple)  # layers of the node that must have been read
-    of: str = ""  # its layer, if its code does not start with one
-    # Why the cluster cannot be called healthy while this is not answered; empty: the cluster serves whatever the answer is.
+    # Which machines the check runs for; see _concerned.
+    on: str
+    # Layers of the node that must have been read.
+    needs: tuple[str, ...] = field(default_factory=tuple)
+    # The check's layer, if its code does not start with one.
+    of: str = ""
+    # Why the cluster cannot be called healthy while this check has no answer; empty if the check is not vital.
     vital: str = ""
-    covered_by: str = ""  # code of another vital check whose ok of the same node answers this one as well
+    # The code of another vital check whose ok on the same node also answers this one.
+    covered_by: str = ""
     # For cluster-wide checks: the one node that reports. If it returns None, every node does.
     reported_by: Callable[[Cluster], Node | None] | None = None
-    unseen: bool = False  # needs only other nodes' facts, so it also runs for hosts outside --limit
-    explained_by: tuple[str, ...] = ()  # what can be the cause of its finding (see causes.py)
-    also: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # other codes that it reports -> their causes
+    # The check needs only other nodes' facts, so it also runs for hosts outside --limit.
+    unseen: bool = False
+    # The possible causes of the check's finding (see causes.py).
+    explained_by: tuple[str, ...] = ()
+    # Other codes that the check reports -> their possible causes.
+    also: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
 
     @property
     def layer(self) -> str:
-        """The layer it belongs to: the first word of its code."""
+        """Return the check's layer, by default the first word of its code."""
         return self.of or self.code.partition(".")[0]
 
 
@@ -109,7 +118,7 @@ _ORDER = """
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 CHECKS: list[Check] = []
-# The wording of every check and parser; prefixed with the host if that is not the one being checked.
+# How every check and parser words a missing tool. A host comes first if it is not the one being checked.
 _TOOL = re.compile(r"(?:([\w.-]+): )?there is no ([a-z0-9]+) on (?:the|this) node")
 
 
@@ -126,9 +135,9 @@ def check(
     explained_by: tuple[str, ...] = (),
     also: Mapping[str, tuple[str, ...]] | None = None,
 ) -> Callable[[CheckFunction], CheckFunction]:
-    """Register a check. needs: layers that must be known of the node, else the answer is "could not tell".
+    """Return a decorator that registers a check. See Check for the arguments.
 
-    The rest: see Check.
+    If a layer in `needs` was not read on a node, the check's answer there is "could not tell".
     """
 
     def register(function: CheckFunction) -> CheckFunction:
@@ -146,19 +155,19 @@ def load() -> None:
 
 
 def causes() -> dict[str, tuple[str, ...]]:
-    """Code of each finding -> what can be its cause, the nearest first."""
+    """Map the code of each finding to its possible causes, the most direct first."""
     load()
     return {code: by for each in CHECKS for code, by in ((each.code, each.explained_by), *each.also.items())}
 
 
 def layers_of() -> dict[str, str]:
-    """Code of each finding -> the layer of its check."""
+    """Map the code of each finding to the layer of its check."""
     load()
     return {code: each.layer for each in CHECKS for code in (each.code, *each.also)}
 
 
 def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
-    """Every finding, root cause first, and every check's outcome for every node."""
+    """Run the checks of these layers. Return the findings, root causes first, and each check's outcome per node."""
     load()
     wanted = set(layers)
     findings: list[Finding] = []
@@ -186,7 +195,7 @@ def _rank(each: Check) -> tuple[int, int]:
 
 
 def _uncovered(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
-    """The outcomes; one that another check covers is no longer vital."""
+    """Clear `vital` on each outcome whose covering check was ok on the same node."""
     cover = {each.code: each.covered_by for each in CHECKS}
     covering = set(cover.values())
     ok = {(o.code, o.host) for o in outcomes if o.state == "ok" and o.code in covering}
@@ -195,7 +204,7 @@ def _uncovered(outcomes: list[Outcome]) -> tuple[Outcome, ...]:
 
 @once
 def _concerned(cluster: Cluster, on: str, unseen: bool) -> tuple[Node, ...]:
-    """The machines that such a check is for."""
+    """Return the reachable kubeadm machines in the scope that a check names with `on`."""
     members = tuple(n for n in cluster.etcd_only if cluster.is_etcd_host(n))
     nodes = {
         "all": (*cluster.nodes, *(n for n in cluster.unseen if unseen and not n.is_etcd_only)),  # nodes of Kubernetes
@@ -210,6 +219,7 @@ def _concerned(cluster: Cluster, on: str, unseen: bool) -> tuple[Node, ...]:
 
 
 def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """Yield a check's verdicts for one node. Missing facts or an exception yield "could not tell"."""
     for layer in each.needs:
         if getattr(node, layer) is None or node.sections.get(layer, "ok") != "ok":
             yield _NotRun(f"layer {layer} was not inspected: {node.sections.get(layer, 'not requested')}")
@@ -229,6 +239,7 @@ def _run(each: Check, node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _outcome(each: Check, node: Node, verdict: Verdict, names: set[str]) -> Outcome:
+    """Convert a verdict to an Outcome, noting any missing tools that its reason names."""
     if isinstance(verdict, Found):
         return Outcome(verdict.code or each.code, node.name, "found")
     if isinstance(verdict, CouldNotTell):
@@ -257,10 +268,11 @@ def _finding(each: Check, node: Node, found: Found) -> Finding:
 
 
 def _unreachable(node: Node, cluster: Cluster) -> Finding:
-    """The host cannot be reached over SSH, the login has no root rights, it is not a Kubernetes node, or its answer is unusable.
-    The evidence gives the reason.
+    """The host cannot be reached over SSH, the login has no root rights, it is not a Kubernetes node, or its answer is
+    unusable. The evidence gives the reason.
 
-    Repair: the other nodes are repaired as far as the etcd quorum allows. A machine without a kubelet gets `node_rebuild`, with consent.
+    Repair: the other nodes are repaired as far as the etcd quorum allows. A machine without a kubelet gets
+    `node_rebuild`, with consent.
     """
     more = joining(cluster) if is_gone(node, cluster) else (_GONE.format(node=node),)
     return Finding(
@@ -279,8 +291,8 @@ _GONE = "if its machine will never come back, allow host.gone={node.name}: its e
 
 
 def _foreign(node: Node) -> Finding:
-    """The node belongs to another distribution: k3s, RKE2, MicroK8s, Canonical Kubernetes, k0s, kind, Talos, OpenShift, EKS, GKE
-    or AKS.
+    """The node belongs to another distribution: k3s, RKE2, MicroK8s, Canonical Kubernetes, k0s, kind, Talos, OpenShift,
+    EKS, GKE or AKS.
 
     Repair: reported only, with the tools of that distribution; no node is changed.
     """

@@ -1,4 +1,4 @@
-"""Who else names a file of a node: a flag, unit, mount or kubeconfig of another component than the kubelet. Pure.
+"""Find which component besides the kubelet uses a file, through a flag, unit, mount or kubeconfig. Pure.
 
 A file that another component uses must not be moved, emptied or overwritten, in any directory.
 """
@@ -13,13 +13,13 @@ from ..model import Node, facts_of
 __all__ = ["leaked", "logs_in_as_admin", "mount_of", "mounted_by", "named_below", "named_by"]
 
 
-# A mount of one of these says nothing of the single file in it.
+# Mounting one of these large trees does not show that a pod uses any particular file in it.
 _WHOLE = frozenset(("/var/lib", "/var/lib/kubelet", "/var/run"))
 _KUBELETS = ("kubelet-client-", "kubelet-server-")
 
 
 def named_by(node: Node, path: str) -> str:
-    """Who names that file, in a few words; empty: nobody but the kubelet, as far as could be seen."""
+    """Describe the component that uses this file, or return "" if none but the kubelet is known to."""
     path = _plain(path)
     owner = next((who for who, named in _named(node) if _plain(named) == path), "")
     if owner or path in _own(node):
@@ -32,7 +32,7 @@ def named_by(node: Node, path: str) -> str:
 
 
 def mount_of(pod: StaticPod, path: str, exactly: bool = False) -> str:
-    """The mount of that static pod in which the file is, or that is the file; empty: none, or of a whole tree."""
+    """Return the pod's mount that is the file or, unless `exactly`, contains it; else "". Large trees do not count."""
     return next((m for m in pod.mounts if _plain(m) == path or (not exactly and _inside(path, _plain(m)))), "")
 
 
@@ -43,17 +43,20 @@ def mounted_by(node: Node, path: str) -> list[str]:
 
 
 def named_below(node: Node, directory: str) -> tuple[str, ...]:
-    """Every file in that directory that a component other than the kubelet uses."""
+    """Return the files below this directory that a component other than the kubelet uses."""
     return tuple(sorted({n for __, n in _named(node) if n.startswith(directory.rstrip("/") + "/")}))
 
 
 def leaked(node: Node) -> tuple[AdminCredential, ...]:
-    """Administrators' credentials that are among the kubelet's own files: neither named by others nor in a directory they share."""
+    """Return the administrator credentials that lie among the kubelet's own files.
+
+    Unless the kubelet logs in with it, a file does not count if another component names it or may own it.
+    """
     kubelet = node.kubelet
     if kubelet is None:
         return ()
     shared = _plain(kubelet.cert_dir) == _plain(node.pki.directory if node.pki is not None else "")
-    # If a master's flags and certificates were not read, they may be there as well.
+    # If a master's flags and certificates were not read, its control plane may use the same directory.
     unread = node.is_master and any(
         getattr(node, each) is None and node.sections.get(each) for each in ("pki", "apiserver")
     )
@@ -70,14 +73,14 @@ def leaked(node: Node) -> tuple[AdminCredential, ...]:
 
 
 def _own(node: Node) -> frozenset[str]:
-    """What the kubelet itself is configured to read: a pod that mounts it, too, wants it whole."""
+    """Return the paths of the kubelet's configuration files. A pod that also mounts one needs it repaired, too."""
     kubelet = node.kubelet
     files = (kubelet.kubeconfig, kubelet.config, kubelet.flags_env) if kubelet is not None else ()
     return frozenset(_plain(f.path) for f in files if f is not None)
 
 
 def _named(node: Node) -> Iterator[tuple[str, str]]:
-    """(who, file) as flags, units and kubeconfigs say."""
+    """Yield (user, path) for each file that another component's flag, unit or kubeconfig names."""
     for flag in node.apiserver.flags if node.apiserver is not None else ():
         name, __, value = flag.partition("=")
         yield from ((f"kube-apiserver {name}", word) for word in value.split(",") if word.startswith("/"))
@@ -99,10 +102,11 @@ def _plain(path: str) -> str:
 
 
 def _inside(path: str, mount: str) -> bool:
+    """Tell whether the path is below the mount, unless the mount is a top-level directory or a large tree."""
     return mount.count("/") > 1 and mount not in _WHOLE and path.startswith(mount + "/")
 
 
 def logs_in_as_admin(node: Node) -> bool:
-    """Whether the kubelet itself uses a cluster-admin's credential, so that it needs another one first."""
+    """Tell whether the kubelet logs in with a cluster-admin's credential, and so needs another one first."""
     client = facts_of(node, KubeletFacts).client
     return client is not None and client.subject in {a.subject for a in leaked(node)}

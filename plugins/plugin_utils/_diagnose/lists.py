@@ -17,10 +17,10 @@ _WHAT = {
 
 @once
 def why_unlisted(cluster: Cluster, name: str) -> str:
-    """Why that list is unknown although an API server works; empty: one has sent it, or none could be expected to.
+    """Return why a working API server did not send this list, or "" if one sent it or none could be expected to.
 
-    Repairs of a cluster without an API server have to do without its lists. With one, they must not take a failed list for
-    an empty one.
+    Repairs of a cluster without an API server have to do without its lists. With one, they must not take a failed list
+    for an empty one.
     """
     whys = []
     for master in witnesses(cluster):

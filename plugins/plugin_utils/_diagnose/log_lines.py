@@ -1,4 +1,4 @@
-"""Log lines within a message, without what tells an operator nothing: times, process numbers, places in the source, IDs. Pure.
+"""Strip noise from the log lines quoted in a message: times, process numbers, source locations, IDs. Pure.
 
 report.json keeps the lines as the node wrote them.
 """
@@ -37,7 +37,7 @@ _NOISE = re.compile(
 
 
 def tidy(text: str) -> str:
-    """The text, with only the message of each log line in it."""
+    """Reduce each log line in the text to its message."""
     text = _DOCKER.sub(lambda found: _unquoted(found[1]), text)
     return _ZAP.sub(_message, _NOISE.sub("", text))
 
@@ -47,7 +47,7 @@ def _unquoted(text: str) -> str:
 
 
 def _message(entry: re.Match[str]) -> str:
-    """Of a line of etcd in JSON: its message, and its other fields after it."""
+    """Format one of etcd's JSON log lines as its message, followed by name=value fields."""
     fields = {name: value for name, value in _FIELD.findall(entry[1]) if name not in _OF_THE_LOGGER}
     message = _unquoted(fields.pop("msg", '""')[1:-1])
     return " ".join([message, *(f"{name}={value}" for name, value in fields.items())]).lstrip()

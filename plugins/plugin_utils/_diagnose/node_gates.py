@@ -1,4 +1,4 @@
-"""Why nothing may be done on a node, or not yet: its clock, its mounts, its disks. Pure."""
+"""Conditions that block or delay repairs on a node: its clock, its mounts, its disks. Pure."""
 
 from __future__ import annotations
 
@@ -32,61 +32,61 @@ __all__ = [
 
 EXPECTED_DOWN = "kuberevive_expected_down"
 _GONE = "host.gone=HOST"
-MAX_SKEW = 30.0  # seconds; a certificate signed with more than that between nodes is "not yet valid" somewhere
+MAX_SKEW = 30.0  # Seconds. With more skew between nodes, a new certificate is "not yet valid" somewhere
 
 
 def briefly(names: Sequence[str]) -> str:
-    """Up to three of them, and how many more: what is said of each host must not grow with the hosts."""
+    """Join up to three names, or two and a count of the rest, so that messages do not grow with the cluster."""
     return ", ".join(names) if len(names) <= 3 else f"{', '.join(names[:2])} and {len(names) - 2} more"
 
 
 def gone_consent(name: str) -> str:
-    """By which the operator says that this machine will not come back."""
+    """Return the consent by which the operator declares that this machine will not come back."""
     return _GONE.replace("HOST", name)
 
 
 def is_gone(node: Node, cluster: Cluster) -> bool:
-    """Whether it is unreachable and declared gone by the operator."""
+    """Tell whether the node is unreachable and the operator has declared it gone."""
     return not node.reachable and gone_consent(node.name) in cluster.allow
 
 
 def expected_down(settings: Mapping[str, object]) -> frozenset[str]:
-    """The workers that are down on purpose, according to the operator."""
+    """Return the names of the workers that the operator says are down on purpose."""
     names = settings.get(EXPECTED_DOWN)
     return frozenset(map(str, names)) if isinstance(names, list | tuple) else frozenset()
 
 
 def is_critical(disk: Disk) -> bool:
-    """Less than 2 % or 100 MB left: programs fail to write, or will within minutes."""
+    """Tell whether the disk has less than 2 % or 100 MB free: writes fail, or will within minutes."""
     return disk.free < 100_000_000 or disk.free < disk.size * 0.02
 
 
 def is_low(disk: Disk) -> bool:
-    """Less than 10 % left: kubelet evicts pods."""
+    """Tell whether the disk has less than 10 % free, at which the kubelet evicts pods."""
     return disk.free < disk.size * 0.10
 
 
 def is_short_of_room(node: Node, directory: str) -> bool:
-    """Whether the file system of that directory is low, so that nothing large may be written there."""
+    """Tell whether the directory's file system is low on space, so that nothing large may be written there."""
     disks = node.host.disks if node.host is not None else ()
     below = [d for d in disks if f"{directory}/".startswith(f"{d.mount.rstrip('/')}/")]
     return bool(below) and is_low(max(below, key=lambda d: len(d.mount)))
 
 
 def lacks_inodes(disk: Disk) -> bool:
-    """At most 2 % of the inodes left, if the file system has a fixed number."""
+    """Tell whether the file system has a fixed number of inodes and at most 2 % of them are free."""
     return disk.inodes > 0 and disk.inodes_free <= disk.inodes * 0.02
 
 
 @once
 def usual_skew(cluster: Cluster) -> tuple[float, bool]:
-    """The median of all nodes, and whether they agree with each other."""
+    """Return the nodes' median clock skew, and whether their clocks agree with each other."""
     skews = [n.clock_skew for n in cluster.hosts if n.clock_skew is not None]
     return median(skews), len(skews) > 1 and max(skews) - min(skews) <= max_skew(cluster)
 
 
 def clock_problem(node: Node, cluster: Cluster) -> str:
-    """Why nothing may be signed on or for this node now, in words; empty: its clock is right."""
+    """Return why the node's clock forbids signing certificates on or for it, or "" if the clock is right."""
     if node.clock_skew is None:
         return f"the clock of {node.name} is unknown: the probe returned no time"
     limit = max_skew(cluster)
@@ -100,12 +100,15 @@ def clock_problem(node: Node, cluster: Cluster) -> str:
 
 
 def max_skew(cluster: Cluster) -> float:
-    """Seconds by which clocks may differ (kuberevive_max_clock_skew)."""
+    """Return the seconds by which clocks may differ (kuberevive_max_clock_skew)."""
     return float(cluster.settings.get("kuberevive_max_clock_skew") or MAX_SKEW)
 
 
 def exclusion(node: Node, *, holds: bool = False) -> str:
-    """Why nothing may be repaired on this node at all, or empty. holds: the step only keeps something from starting."""
+    """Return the disk or mount problem that forbids every repair on this node, or "".
+
+    Set `holds` for a step that only keeps something from starting: of the mounts, it needs only /etc/kubernetes.
+    """
     if node.host is None:
         why = node.sections.get("host", "")
         return f"its disks, mounts and clock could not be inspected ({why})" if why else ""
@@ -126,13 +129,14 @@ def exclusion(node: Node, *, holds: bool = False) -> str:
 
 
 def _off(seconds: float) -> str:
+    """Format a clock skew, such as "40 s ahead of" or "2.0 h behind"."""
     size = abs(seconds)
     text = f"{size:.0f} s" if size < 600 else f"{size / 3600:.1f} h"
     return f"{text} {'ahead of' if seconds > 0 else 'behind'}"
 
 
 def _vital(host: HostFacts, mount: str) -> bool:
-    """Whether a path that Kubernetes needs is at or below that mount point."""
+    """Tell whether a path that Kubernetes needs is at or below this mount point."""
     places = [path for disk in host.disks for path in disk.holds if path not in TEMPORARY]
     places += ["/etc/kubernetes", "/var/lib/etcd", "/var/lib/kubelet", "/var/lib/containerd", "/var/lib/docker"]
     return any(_below(place, mount) for place in places)
@@ -143,7 +147,7 @@ def _below(place: str, mount: str) -> bool:
 
 
 def was_reset(node: Node) -> bool:
-    """Nothing is left of what makes it a node of a cluster: no kubeconfig, configuration, certificate, CA or manifest."""
+    """Tell whether the node was reset: its kubelet has no kubeconfig, configuration, certificate, CA or manifest."""
     kubelet = node.kubelet
     if kubelet is None or kubelet.healthy or kubelet.load == "not-found" or kubelet.pods or kubelet.spare_clients:
         return False
@@ -152,17 +156,17 @@ def was_reset(node: Node) -> bool:
 
 
 def is_blank(node: Node) -> bool:
-    """Whether it needs all files of a node: it was reset or installed again, or their rebuild was interrupted."""
+    """Tell whether the node needs all its files again: it was reset or reinstalled, or a rebuild was interrupted."""
     return node.is_bare or was_reset(node) or is_half_rebuilt(node) or lost_etcd_setup(node)
 
 
 def is_half_rebuilt(node: Node) -> bool:
-    """Whether a run has begun to write them."""
+    """Tell whether a run began to rebuild the node's files and has not finished."""
     return node.host is not None and any(each.name == "rebuild" for each in node.host.unfinished)
 
 
 def lost_etcd_setup(node: Node) -> bool:
-    """Whether a host of the group etcd has neither the settings of a member, nor its certificates, nor its data."""
+    """Tell whether an etcd-only host has lost its member's settings, certificates and data."""
     if node.groups != ("etcd",) or node.listed_as or node.etcd is None or node.pki is None:
         return False
     has_data = node.etcd.data_there or node.etcd.data_unreadable or node.etcd.listening

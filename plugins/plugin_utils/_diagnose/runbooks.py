@@ -75,7 +75,7 @@ RUNBOOKS = {
 
 
 def refs_of(code: str, layer: str) -> tuple[str, ...]:
-    """Paths in the collection: the runbooks of that finding, else its part of the catalogue. layer: that of its check."""
+    """Return the paths of a finding's runbooks, or else of its section in the catalogue. `layer` is its check's."""
     pages = tuple(f"docs/runbooks/{page}.md" for page, codes in RUNBOOKS.items() if code in codes.split())
     prefix = code.partition(".")[0]
     part = prefix if prefix in LAYERS else layer

@@ -8,7 +8,7 @@ __all__ = ["counted", "human"]
 
 
 def human(size: float) -> str:
-    """Bytes with their unit, up to GiB."""
+    """Format a number of bytes as B, KiB, MiB or GiB."""
     for unit in ("B", "KiB", "MiB"):
         if abs(size) < 1024:
             return f"{size:.0f} {unit}"
@@ -17,5 +17,5 @@ def human(size: float) -> str:
 
 
 def counted(things: Sized, one: str, several: str = "") -> str:
-    """Their number, and the words that follow it. several: if an s at the end does not make the plural."""
+    """Return a count with its noun, such as "2 nodes". Pass `several` if adding "s" does not make the plural."""
     return f"{len(things)} {one if len(things) == 1 else several or f'{one}s'}"

@@ -1,4 +1,4 @@
-"""What a component reads only at its start, and no longer has: it works until somebody restarts it. Pure."""
+"""Find what a running component would lack at its next start: it works only until it is restarted. Pure."""
 
 from __future__ import annotations
 
@@ -82,11 +82,13 @@ def lacks(node: Node, cluster: Cluster, component: str) -> list[Lack]:
 
 
 def _file(path: str, state: str, *repairs: str) -> Iterator[Lack]:
+    """Yield a Lack if the file is missing or damaged."""
     if state in FILE_PROBLEMS:
         yield Lack(f"{path} {FILE_PROBLEMS[state]}", repairs, path)
 
 
 def _of_kubelet(node: Node, cluster: Cluster) -> Iterator[Lack]:
+    """Yield the reasons why the kubelet would not start again."""
     if (kubelet := node.kubelet) is None:
         return
     if kubelet.ca is not None and any(each.component == "the kubelet" for each in kubelet.needs.files):
@@ -105,17 +107,20 @@ def _of_kubelet(node: Node, cluster: Cluster) -> Iterator[Lack]:
 
 
 def _of_runtime(node: Node) -> Iterator[Lack]:
+    """Yield a Lack if the container runtime's configuration is damaged."""
     if node.runtime is not None and node.runtime.config_problem:
         yield Lack("its configuration is damaged", ("runtime_config", _EDIT))
 
 
 def _of_unit(node: Node, cluster: Cluster, *, is_kubelet: bool) -> Iterator[Lack]:
+    """Yield a Lack for each damaged unit file of the kubelet or, without is_kubelet, of the other services."""
     for file in damaged_units(node, cluster):
         if ("kubelet" in file.path) == is_kubelet:
             yield from _file(file.path, file.state, "unit_restore")
 
 
 def _of_pki(node: Node, component: str) -> Iterator[Lack]:
+    """Yield a Lack for each broken certificate, kubeconfig or key that the component loads."""
     if node.pki is None:
         return
     for cert in managed(node):
@@ -128,6 +133,7 @@ def _of_pki(node: Node, component: str) -> Iterator[Lack]:
 
 
 def _of_settings(node: Node, cluster: Cluster, component: str) -> Iterator[Lack]:
+    """Yield a Lack for each damaged manifest or configuration of the component, and each lost file that they name."""
     for each in missing_files(node, cluster):
         if each.component == component:
             yield from _file(each.file.path, each.file.state, "named_file")

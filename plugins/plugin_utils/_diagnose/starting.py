@@ -1,4 +1,4 @@
-"""Tells a component that is still starting from one that exits whenever it is started. Pure."""
+"""Distinguish a component that is still starting from one that exits whenever it is started. Pure."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ _BETWEEN = 60  # seconds for which a component that has stopped may be between t
 
 
 def exits(cluster: Cluster, node: Node, component: str) -> Failure | None:
-    """Its failure, if it would fail in the same way at its next start."""
+    """Return the component's failure if it would recur at the next start, else None."""
     failure = failure_of(cluster, node, component)
     return failure if failure is not None and failure.is_own else None
 
 
 def is_restarted_in_vain(node: Node, component: str) -> bool:
-    """Whether systemd keeps starting the runtime or the kubelet again, and has done so more than once."""
+    """Tell whether the runtime or the kubelet keeps failing although systemd has restarted it more than once."""
     unit = _unit(node, component)
     if unit is None or unit.restarts <= 1:
         return False
@@ -30,7 +30,7 @@ def is_restarted_in_vain(node: Node, component: str) -> bool:
 
 
 def is_starting(cluster: Cluster, node: Node) -> bool:
-    """Whether something has started within the last minutes, on that node or on the control plane, which it depends on."""
+    """Tell whether a component started within the last minutes, on this node or on the control plane."""
     return _has_started(cluster, node) or _control_plane_has_started(cluster)
 
 
@@ -40,10 +40,11 @@ def _control_plane_has_started(cluster: Cluster) -> bool:
 
 
 def _has_started(cluster: Cluster, node: Node) -> bool:
+    """Tell whether a component on the node is starting, has just started, or may be between two containers."""
     if not node.reachable:
         return False
     if node.kubelet is not None and node.kubelet.running and node.kubelet.active_for is None:
-        return True  # unknown
+        return True  # the kubelet's age is unknown, so it may have just started
     units = (_unit(node, name) for name in (RUNTIME, "kubelet"))
     if any(unit is not None and (unit.active, unit.result) == ("activating", "success") for unit in units):
         return True
@@ -60,7 +61,7 @@ def _unit(node: Node, component: str) -> Unit | None:
 
 
 def _age(node: Node, component: str) -> int | None:
-    """Seconds for which its process has run; None: none runs, or that is unknown."""
+    """Return the seconds for which the component has run, or None if it is stopped or its start is unknown."""
     if component == "kubelet":
         return node.kubelet.active_for if node.kubelet is not None and node.kubelet.running else None
     if component == "etcd":
@@ -71,7 +72,7 @@ def _age(node: Node, component: str) -> int | None:
 
 
 def _silent_for(node: Node, component: str) -> int | None:
-    """Seconds since the last line in the log of a control plane component."""
+    """Return the seconds since a control plane component's last log line, or None if unknown."""
     if component == "etcd":
         return _ago(node, node.etcd.log_mtime if node.etcd is not None else 0)
     facts = node.apiserver if component == _API else node.controllers and node.controllers.controller(component)
@@ -79,5 +80,5 @@ def _silent_for(node: Node, component: str) -> int | None:
 
 
 def _ago(node: Node, moment: int) -> int | None:
-    """By the node's own clock."""
+    """Return the seconds since an epoch time by the node's own clock, or None if either is unknown."""
     return node.apiserver.now - moment if moment and node.apiserver is not None else None

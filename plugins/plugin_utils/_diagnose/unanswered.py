@@ -1,4 +1,4 @@
-"""Which finding explains why a check had no result: what it would have asked is reported as down."""
+"""Link a check that could not tell to the finding that says that the component it needs is down."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ __all__ = ["explained"]
 
 _API_DOWN = ("apiserver.down", "apiserver.not_ready")
 _ETCD_DOWN = ("etcd.member_unreachable", "etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed")
-# The layer of a check, or its code -> the findings on its node with which it gets no answer.
+# A check's layer or code -> the findings on the same node that leave the check without an answer.
 _SILENCED_BY = {
     "runtime": ("runtime.down",),
     "pki.served_cert_stale": (*_API_DOWN, *_ETCD_DOWN),
@@ -27,9 +27,9 @@ _THROUGH_ANY_API = ("rbac", "controllers")  # these layers ask whichever API ser
 def explained(
     outcomes: Iterable[Outcome], findings: Iterable[Finding], cluster: Cluster, layers: Mapping[str, str]
 ) -> tuple[Outcome, ...]:
-    """The outcomes, those without a result with their cause if one is reported.
+    """Return the outcomes, with `cause` set on each "could not tell" that a critical finding explains.
 
-    layers: code -> layer, of the checks that ran. A missing tool is a problem of its own, whatever else is down.
+    `layers` maps each check's code to its layer. A missing tool is a problem of its own, whatever else is down.
     """
     found = {(each.code, each.host): each.id for each in findings if each.severity == "critical"}
 

@@ -1,4 +1,4 @@
-"""Repairs that were interrupted when their finding had already disappeared (kr_mark_unfinished in _sh/lib.sh). Pure."""
+"""Find repairs that were interrupted after their finding had disappeared (kr_mark_unfinished in _sh/lib.sh). Pure."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ __all__ = [
     "with_mark",
 ]
 
-# Changes of the control plane that other nodes, objects and pods have to follow. MOVED is followed by OLD-NEW, two IPv4 addresses.
+# Marks for control plane changes that other nodes, objects and pods have to follow. MOVED is followed by OLD-NEW, two
+# IPv4 addresses.
 CA_RENEWED, OLD_KEYS, NEW_KEYS, MOVED = "ca-renewed", "keys-old", "keys-new", "moved-"
 # Only pods still have to follow: those of that scope (pod_choice.py) that started before these epoch seconds.
 _PODS = re.compile(r"pods-(proxy|ca|keys)-([0-9]{1,12})")
@@ -36,7 +37,7 @@ OF_ADDONS = {
 
 
 def unfinished(node: Node, cluster: Cluster, names: Collection[str]) -> list[Unfinished]:
-    """Those with these names, the newest first. A run that has the lock is still at work."""
+    """Return the node's unfinished repairs with these names, newest first, except those of a run still at work."""
     marks = node.host.unfinished if node.host is not None else ()
     running = cluster.locked_by.run if cluster.locked_by is not None else ""
     found = (each for each in marks if each.name in names and each.run != running)
@@ -44,7 +45,7 @@ def unfinished(node: Node, cluster: Cluster, names: Collection[str]) -> list[Unf
 
 
 def marks(node: Node) -> list[Unfinished]:
-    """Of the changes that others have to follow."""
+    """Return the node's marks for control plane changes that other nodes, objects or pods still have to follow."""
     found = node.host.unfinished if node.host is not None else ()
     of_keys = (CA_RENEWED, OLD_KEYS, NEW_KEYS)
     return [each for each in found if each.name in of_keys or each.name.startswith(MOVED) or _PODS.fullmatch(each.name)]
@@ -59,12 +60,12 @@ def outdated_pods(mark: str) -> tuple[str, int]:
 
 @once
 def is_rekeyed(cluster: Cluster) -> bool:
-    """Whether a run has had the consent to move all nodes to the keys that the control plane has now, and has not finished that."""
+    """Tell whether a run began, with consent, to move all nodes to the control plane's new keys and did not finish."""
     return any(each.name == NEW_KEYS for master in cluster.masters for each in marks(master))
 
 
 def with_mark(node: Node, name: str) -> Node:
-    """The effect of mark.sh. name: empty for none."""
+    """Return the node as mark.sh would leave it, with this mark added. An empty name adds nothing."""
     if node.host is None or not name:
         return node
     return replace(node, host=replace(node.host, unfinished=(*node.host.unfinished, Unfinished("", "", name))))

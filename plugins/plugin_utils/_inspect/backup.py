@@ -1,4 +1,7 @@
-"""What a backup says of itself: the index inside an archive, and the receipt beside it. Both are stored formats (docs/backup.md)."""
+"""A backup's metadata: the index inside an archive, and the receipt beside it.
+
+Both are stored formats; see docs/backup.md.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +25,11 @@ __all__ = [
     "parts_of",
 ]
 
-FORMAT = 1  # raise it with a change that the code before would misread; a new field is none
-BACKUP = "the backup"  # in the place of a host, as the source of a file
+FORMAT = 1  # Raise this for a change that older code would misread. Adding a field is not such a change
+BACKUP = "the backup"  # stands in for a host name when a file comes from the backup
 SNAPSHOT = "etcd/snapshot.db"
 _NAME = re.compile(r"kuberevive-([0-9a-f]{12})-([0-9]{8}T[0-9]{6}Z)\.tar\.age")
-_HOPS = 8  # links on the way to a file
+_HOPS = 8  # the most symbolic links to follow for one path
 
 
 @dataclass(frozen=True)
@@ -34,49 +37,62 @@ class Entry:
     """A file, a link or a directory of a machine."""
 
     path: str
-    kind: str = "file"  # or link, directory
+    # file, link or directory.
+    kind: str = "file"
     mode: str = "600"
     owner: str = "root:root"
     size: int = 0
     sha256: str = ""
-    target: str = ""  # of a link
-    part: str = ""  # the component or unit that it belongs to; empty: it only lies beside such files
-    form: str = ""  # as of ConfigFile
-    text: str = field(default="", repr=False)  # without secrets: of a configuration file, and of a CA's certificate
-    key: str = ""  # public_sha256 of the key or the first certificate in it
-    # It was only saved because settings name it, so a restore never replaces the machine's own file.
+    # Where a link points.
+    target: str = ""
+    # The component or unit that the entry belongs to; empty if it only lies beside such files.
+    part: str = ""
+    # See ConfigFile.form.
+    form: str = ""
+    # The content of a configuration file or a CA certificate, without secrets.
+    text: str = field(default="", repr=False)
+    # public_sha256 of the key or the first certificate in the file.
+    key: str = ""
+    # The file was saved only because settings name it, so a restore never replaces the machine's own copy.
     is_named: bool = False
 
 
 @dataclass(frozen=True)
 class Pair:
-    """A CA or the service accounts, by the paths of both halves."""
+    """The paths of the public and private half of a CA or of the service account key."""
 
     name: str
     public: str
     private: str
-    signs: bool = False  # a component of this machine needs the private key
+    # A component of this machine needs the private key.
+    signs: bool = False
 
 
 @dataclass(frozen=True)
 class Machine:
-    """What makes a machine a part of the cluster."""
+    """The saved identity, settings and files of one machine."""
 
-    name: str  # in the inventory
+    # The inventory name.
+    name: str
     roles: tuple[str, ...] = ()
     hostname: str = ""
     node_name: str = ""
-    addresses: tuple[tuple[str, ...], ...] = ()  # interface and address; no virtual IP
-    programs: dict[str, str] = field(default_factory=dict)  # path or name -> version; empty: it only has to be there
-    units: tuple[str, ...] = ()  # those that are enabled
+    # Pairs of interface and address, without virtual IPs.
+    addresses: tuple[tuple[str, ...], ...] = ()
+    # Path or name -> version; an empty version means that any will do.
+    programs: dict[str, str] = field(default_factory=dict)
+    # The enabled systemd units.
+    units: tuple[str, ...] = ()
     runtime: str = ""
     runtime_unit: str = ""
     socket: str = ""
     manifests_dir: str = ""
     held_dir: str = ""
-    stateful: tuple[str, ...] = ()  # the manifests or units of its etcd member and of the API server beside it
+    # The manifests or units of its etcd member and of the API server beside it.
+    stateful: tuple[str, ...] = ()
     pairs: tuple[Pair, ...] = ()
-    encryption: str = ""  # path of the encryption configuration
+    # Path of the encryption configuration.
+    encryption: str = ""
     entries: tuple[Entry, ...] = ()
     # The resources that its API server keeps in another etcd, each with the hosts and ports of that etcd.
     overrides: dict[str, tuple[str, ...]] = field(default_factory=dict)
@@ -84,7 +100,7 @@ class Machine:
     lacks: tuple[str, ...] | None = None
 
     def resolved(self, path: str) -> str:
-        """Where its links lead from that path."""
+        """Return the path with the machine's saved symbolic links resolved."""
         links = [each for each in self.entries if each.kind == "link"]
         for __ in range(_HOPS):
             link = next((each for each in links if f"{path}/".startswith(f"{each.path}/")), None)
@@ -95,7 +111,7 @@ class Machine:
         return path
 
     def file(self, path: str) -> Entry | None:
-        """The file that is read under that path."""
+        """Return the saved regular file at this path, following links, or None."""
         real = self.resolved(path)
         return next((each for each in self.entries if each.path == real and each.kind == "file"), None)
 
@@ -107,21 +123,29 @@ class Blob:
     name: str
     size: int
     sha256: str
-    image: str = ""  # the name of the image in it
+    # The name of the container image, if the blob holds one.
+    image: str = ""
 
 
 @dataclass(frozen=True)
 class Proof:
     """What a trial of the backup has shown."""
 
-    problems: tuple[str, ...] = ()  # none: it is proven
-    limits: tuple[str, ...] = ()  # what a restore needs besides it
+    # Empty if the trial proved the backup.
+    problems: tuple[str, ...] = ()
+    # What a restore needs besides the backup.
+    limits: tuple[str, ...] = ()
     revision: int = 0
-    uid: str = ""  # of the namespace kube-system: another one means that the cluster was created anew
-    keys: int = 0  # of etcd
-    objects: dict[str, int] = field(default_factory=dict)  # by resource
-    own: int = 0  # of these, the ones that do not belong to Kubernetes itself
-    decrypted: int = 0  # records
+    # The UID of the namespace kube-system. A different one means that the cluster was recreated.
+    uid: str = ""
+    # The number of keys in etcd.
+    keys: int = 0
+    # Resource -> number of objects.
+    objects: dict[str, int] = field(default_factory=dict)
+    # How many of those objects do not belong to Kubernetes itself.
+    own: int = 0
+    # The number of records that the trial decrypted.
+    decrypted: int = 0
 
 
 @dataclass(frozen=True)
@@ -129,27 +153,30 @@ class Index:
     """index.json, the first member of an archive."""
 
     made: datetime
-    cluster: str  # public_sha256 of its CA
+    # public_sha256 of the cluster's CA.
+    cluster: str
     snapshot: Blob
     proof: Proof
     machines: tuple[Machine, ...] = ()
     images: tuple[Blob, ...] = ()
-    versions: dict[str, str] = field(default_factory=dict)  # of kuberevive, kubernetes and etcd
-    prefix: str = "/registry"  # of the keys in etcd
+    # The versions of kuberevive, kubernetes and etcd.
+    versions: dict[str, str] = field(default_factory=dict)
+    # The prefix of Kubernetes' keys in etcd.
+    prefix: str = "/registry"
     format: int = FORMAT
 
     @property
     def stamp(self) -> str:
-        """Its time, as in its name and in the consent."""
+        """Return the backup's timestamp as written in its file name and in the consent."""
         return f"{self.made:%Y%m%dT%H%M%SZ}"
 
     @property
     def name(self) -> str:
-        """Of the archive."""
+        """Return the archive's file name."""
         return f"kuberevive-{self.cluster[:12]}-{self.stamp}.tar.age"
 
     def machine(self, name: str) -> Machine | None:
-        """That host of the inventory."""
+        """Return the saved machine with this inventory name, or None."""
         return next((each for each in self.machines if each.name == name), None)
 
 
@@ -160,7 +187,8 @@ class Receipt:
     name: str
     made: datetime
     size: int
-    proof: Proof | None = None  # None: the receipt is missing, or does not fit the archive
+    # None if the receipt is missing or does not match the archive.
+    proof: Proof | None = None
     hosts: tuple[str, ...] = ()
     format: int = FORMAT
     # One for each machine of the control plane, to tell a cluster from its copies. Receipts of 1.1.0 have none.
@@ -168,12 +196,12 @@ class Receipt:
 
     @property
     def cluster(self) -> str:
-        """The beginning of the fingerprint of its CA."""
+        """Return the start of the cluster CA's fingerprint, taken from the archive's name."""
         return parts_of(self.name)[0]
 
     @property
     def is_proven(self) -> bool:
-        """Whether its trial has succeeded."""
+        """Tell whether the backup's trial restore succeeded."""
         return self.proof is not None and not self.proof.problems
 
 
@@ -181,16 +209,18 @@ class Receipt:
 class Backup:
     """An archive that this run has read to its end, and found whole."""
 
-    location: str  # its directory, or s3://BUCKET/PREFIX
+    # Its directory, or s3://BUCKET/PREFIX.
+    location: str
     name: str
     index: Index
-    key: str = ""  # path of the file that opens it
+    # The path of the key file that decrypts the archive.
+    key: str = ""
     endpoint: str = ""
     # Other archives of the location that the operator may prefer: the name, and the reason.
     alternatives: dict[str, str] = field(default_factory=dict)
 
 
 def parts_of(name: str) -> tuple[str, str]:
-    """The cluster and the time in the name of an archive; both are empty for any other name."""
+    """Return the cluster and the timestamp in an archive's name, or two empty strings for any other name."""
     found = _NAME.fullmatch(name)
     return (found[1], found[2]) if found else ("", "")

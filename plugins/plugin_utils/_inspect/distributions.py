@@ -1,10 +1,10 @@
-"""Kubernetes distributions whose nodes have their own layout and their own tools: nothing here is right for them."""
+"""Unsupported Kubernetes distributions, which have their own layout and their own recovery tools."""
 
 from __future__ import annotations
 
 __all__ = ["DISTRIBUTIONS", "foreign"]
 
-# As the probe names it (platform.sh) -> what it is, and what repairs it.
+# The name that the probe reports (platform.sh) -> the display name, and the tools to use instead.
 DISTRIBUTIONS: dict[str, tuple[str, str]] = {
     "k3s": ("k3s", "its own `k3s server --cluster-reset` and `k3s certificate rotate`"),
     "rke2": ("RKE2", "its own `rke2 server --cluster-reset` and `rke2 certificate rotate`"),
@@ -21,6 +21,6 @@ DISTRIBUTIONS: dict[str, tuple[str, str]] = {
 
 
 def foreign(distribution: str) -> str:
-    """One sentence for the operator."""
+    """Return the sentence that refers the operator to the distribution's own tools."""
     name, tools = DISTRIBUTIONS.get(distribution, (distribution, "its own tools"))
     return f"this is {name}, not a kubeadm cluster: use {tools}; nothing was changed"

@@ -1,4 +1,4 @@
-"""Bounds the text of a node that becomes part of a message."""
+"""Limit the length of text from a node that becomes part of a message."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ _MOST = 1000  # characters: more than any real error message has
 
 
 def excerpt(text: str, most: int = _MOST) -> str:
-    """The text; of a longer one its first words, and how much is left out."""
+    """Cut a text that exceeds `most` characters at a word boundary, and append how much was left out."""
     if len(text) <= most:
         return text
     kept = text[: most + 1].rpartition(" ")[0] or text[:most]

@@ -21,37 +21,38 @@ _PAIRS = {
 
 @dataclass(frozen=True)
 class Layout:
-    """Of one node."""
+    """The locations of one node's kubeconfigs, manifests and certificates."""
 
     conf_dir: str = "/etc/kubernetes"
-    other_admin_conf: str = ""  # the administrator's kubeconfig, if there is no admin.conf
+    # The administrator's kubeconfig, if there is no admin.conf.
+    other_admin_conf: str = ""
     pki_dir: str = "/etc/kubernetes/pki"
-    # Each with its purpose, file, key and CA. Who can sign for a CA depends on other nodes: see signers.py.
+    # Each certificate has its purpose, file, key and CA. Who can sign for a CA depends on other nodes: see signers.py.
     certificates: tuple[Cert, ...] = ()
 
     @property
     def manifests_dir(self) -> str:
-        """For a node whose kubelet does not name one."""
+        """Return the static pod directory to assume if the kubelet names none."""
         return f"{self.conf_dir}/manifests"
 
     @property
     def kubelet_conf(self) -> str:
-        """The same for its kubeconfig."""
+        """Return the kubeconfig path to assume if the kubelet names none."""
         return f"{self.conf_dir}/kubelet.conf"
 
     @property
     def admin_conf(self) -> str:
-        """The administrator's kubeconfig."""
+        """Return the path of the administrator's kubeconfig."""
         return self.other_admin_conf or f"{self.conf_dir}/admin.conf"
 
     @property
     def admin_confs(self) -> list[str]:
-        """All that are tried, in this order."""
+        """Return the paths of the administrator's kubeconfigs, in the order in which to try them."""
         return [self.admin_conf, f"{self.conf_dir}/super-admin.conf"]
 
     @property
     def has_default_paths(self) -> bool:
-        """Whether all certificates and kubeconfigs are where kubeadm looks for them without a configuration."""
+        """Tell whether all certificates and kubeconfigs are at kubeadm's default paths."""
         usual = Layout()
         paths = {("pair", name): f"{usual.pki_dir}/{file}" for name, file in _PAIRS.items()}
         paths |= {("kubeconfig", cert.name): f"{usual.conf_dir}/{cert.name}" for cert in self.certificates}

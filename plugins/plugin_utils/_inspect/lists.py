@@ -1,4 +1,4 @@
-"""Reads what kr_list of _sh/list.sh prints: the lines of each list, and whether they are all."""
+"""Parse the output of kr_list (_sh/list.sh): the lines of each API list, and whether the list is complete."""
 
 from __future__ import annotations
 
@@ -10,15 +10,18 @@ __all__ = ["Listed", "read_lists", "why_unread"]
 
 @dataclass(frozen=True)
 class Listed:
-    """One list, or one object."""
+    """The API server's answer to a request for one list or one object."""
 
-    code: int  # 200 only if all its pages came whole; 0: no HTTP code explains why they did not
-    lines: tuple[str, ...] = ()  # empty unless that is so: a part must never be taken for all
-    said: str = ""  # by curl or the API server
+    # The HTTP status: 200 only if every page arrived whole, 0 for a failure that no status explains.
+    code: int
+    # Empty unless the status is 200: a partial list must never pass for a complete one.
+    lines: tuple[str, ...] = ()
+    # The error message of curl or the API server.
+    said: str = ""
 
     @property
     def why(self) -> str:
-        """Why it is unread; empty: it was read."""
+        """Return why the list could not be read, or "" if it was read."""
         if self.code == 200:
             return ""
         if self.code:
@@ -27,7 +30,7 @@ class Listed:
 
 
 def read_lists(text: str, count: int = 1) -> list[Listed]:
-    """In the order in which they were asked for; at least that many, because the text itself may be cut off."""
+    """Parse the lists in request order. Pad with failed lists up to `count`, because the text may be cut off."""
     found: list[Listed] = []
     lines: list[str] = []
     said = ""
@@ -44,5 +47,5 @@ def read_lists(text: str, count: int = 1) -> list[Listed]:
 
 
 def why_unread(lists: Iterable[Listed]) -> str:
-    """The reason of the first that is unread; empty: all were read."""
+    """Return the error of the first list that could not be read, or "" if all were read."""
     return next((each.why for each in lists if each.why), "")

@@ -16,7 +16,7 @@ _FIRST = (
     "ending",
 )
 
-# Seconds a section may take before it becomes "could not tell" as a whole; of full disks host looks through every file.
+# Seconds that a section may take before all of it is "could not tell". `host` scans every file of a full disk.
 LIMITS: dict[str, int] = {
     "host": 25,
     "runtime": 15,
@@ -27,20 +27,22 @@ LIMITS: dict[str, int] = {
     "rbac": 15,
     "controllers": 18,
 }
-# The same for the second look, which only a node with a problem and its peers get (second_look.py).
+# Time limits for the second look, which only a node with a problem and its peers get (second_look.py).
 SECOND: dict[str, int] = {"changes": 25, "stored": 30}
-# And what comes before them: where this node keeps its things. Without an answer to that there is none at all.
+# Time limit for finding the node's paths, which comes first. If that times out, the probe reports no section.
 DISCOVERY = 15
 
-# Sections that are longer than one file.
+# The extra sh files of sections that span several files.
 _MORE = {"pki": ("identity",), "etcd": ("etcd_files", "etcd_content")}
 
 
 def assemble(sections: Iterable[str], overrides: Mapping[str, str] | None = None, factor: int = 1) -> str:
-    """The sh text for these sections.
+    """Return the probe's sh script for these sections.
 
-    overrides: discovery names (PKI, MANIFESTS, …) the operator set by hand; VERSION: of the kubelet, where this run knows it;
-    FSYNCS, HASH, HASHES: what this run knows of etcd (etcd_earlier.py); COMPARE: set to compare its members at any size;
+    overrides: discovery names (PKI, MANIFESTS, …) that the operator set by hand, and these:
+    VERSION: the kubelet's version, if this run knows it;
+    FSYNCS, HASH, HASHES: what this run knows of etcd (etcd_earlier.py);
+    COMPARE: set to compare etcd's members whatever their size;
     PEERS: set if there are other control plane nodes;
     CLUSTER: set where another node reads what concerns the whole cluster: roles, nodes, their leases, signing requests.
     NODE: the name of the node whose mirror pods are wanted.

@@ -1,8 +1,9 @@
-"""Reads what the probe printed: sections of raw records, no judgement.
+"""Parse the probe's output into sections of raw records, without judging them.
 
 Its first line is "@kuberevive 2 EDGE". A line that begins with EDGE, a word made for this one inspection, is a mark:
-section NAME | done (of a section) | late SECONDS | out NAME, packed NAME, body BYTES PATH (a text follows, up to the next
-mark; of an out that is rc N) | uid, kubelet, distribution, lacks, stuck | end.
+section NAME | done (of a section) | late SECONDS |
+out NAME, packed NAME, body BYTES PATH (a text follows, up to the next mark; an out ends with the mark rc N) |
+uid, kubelet, distribution, lacks, stuck | end.
 All other lines are records, tabs between their fields (see probe_lib.sh):
 val KEY VALUE | file PATH STATE LINK | meta PATH SIZE MODE OWNER MTIME | key PATH STATE PUBLIC-KEY | content PATH
 """
@@ -22,7 +23,7 @@ __all__ = ["FileFact", "Output", "ProbeAnswer", "ProbeError", "Section", "printa
 
 
 class ProbeError(ValueError):
-    """The answer is not one of our probe's; the message says what is wrong with it."""
+    """The node's output did not come from our probe; the message says what is wrong with it."""
 
 
 @dataclass(frozen=True)
@@ -31,19 +32,28 @@ class FileFact:
 
     path: str
     # ok | empty | nul | missing | dangling | unreadable | not_a_file
-    # in_image: no hostPath of its pod holds it | torn: its last line has no end (only asked of the kubelet's flags)
-    # withheld: it is there, in a form in which its keys cannot be separated from the rest | not reported: not inspected
+    # in_image: no hostPath of its pod holds the file
+    # torn: the last line has no newline (checked only for the kubelet's flags)
+    # withheld: the file exists, but its keys cannot be separated from the rest
+    # not reported: the file was not inspected
     state: str
     size: int = 0
-    mode: str = ""  # octal, e.g. "600"
-    owner: str = ""  # user:group
-    mtime: int = 0  # epoch seconds
-    link: str = ""  # where it points, for a symbolic link
+    # octal, e.g. "600".
+    mode: str = ""
+    # User:group.
+    owner: str = ""
+    # Epoch seconds.
+    mtime: int = 0
+    # The target, if the file is a symbolic link.
+    link: str = ""
     content: str = ""
 
     @property
     def usable(self) -> bool:
-        """Whether there is something in it to read. Raises ValueError if it was not inspected: unknown is not empty."""
+        """Tell whether the file has readable content. Raise ValueError if it was not inspected.
+
+        An unknown file must not pass for an empty one.
+        """
         if self.state == "not reported":
             raise ValueError(f"the probe did not report {self.path}")
         return self.state == "ok"
@@ -51,7 +61,7 @@ class FileFact:
 
 @dataclass(frozen=True)
 class Output:
-    """What a command on the node printed, both streams together. rc -1: it did not finish."""
+    """A command's exit code (-1 if it did not finish), with its stdout and stderr combined."""
 
     rc: int
     text: str
@@ -62,37 +72,42 @@ class Section:
     """The raw records of one section."""
 
     name: str
-    state: str = "missing"  # ok | timeout | missing
+    # ok | timeout | missing.
+    state: str = "missing"
     values: dict[str, str] = field(default_factory=dict)
-    lists: dict[str, list[str]] = field(default_factory=dict)  # every value of a key that came more than once
+    # Key -> all of its values, for keys that may repeat.
+    lists: dict[str, list[str]] = field(default_factory=dict)
     files: dict[str, FileFact] = field(default_factory=dict)
-    keys: dict[str, tuple[str, str]] = field(default_factory=dict)  # path -> (state, sha256 of the public half)
+    # Path -> (state, sha256 of the public half).
+    keys: dict[str, tuple[str, str]] = field(default_factory=dict)
     outputs: dict[str, Output] = field(default_factory=dict)
-    bodies: dict[str, tuple[str, int]] = field(default_factory=dict)  # path -> (content, bytes that were read or -1)
-    promised: set[str] = field(default_factory=set)  # paths whose content is reported, if it can be
+    # Path -> (content, bytes that were read or -1).
+    bodies: dict[str, tuple[str, int]] = field(default_factory=dict)
+    # Paths whose content the probe announced; a file whose content does not follow counts as withheld.
+    promised: set[str] = field(default_factory=set)
 
     def value(self, key: str, default: str = "") -> str:
-        """The last value of a key."""
+        """Return the last value reported for a key, or the default."""
         return self.values.get(key, default)
 
     def all(self, key: str) -> tuple[str, ...]:
-        """Every value of a key, in order."""
+        """Return every value reported for a key, in order."""
         return tuple(self.lists.get(key, ()))
 
     def number(self, key: str, default: int = 0) -> int:
-        """A whole number; the default if it is missing or no number."""
+        """Return a key's value as an integer, or the default if it is missing or not a number."""
         try:
             return int(self.values.get(key, ""))
         except ValueError:
             return default
 
     def file(self, path: str) -> FileFact:
-        """The file at that path; state "not reported" if the probe did not mention it."""
+        """Return the facts about a file, with state "not reported" if the probe did not mention it."""
         return self.files.get(path, FileFact(path=path, state="not reported"))
 
     @property
     def withheld(self) -> str:
-        """Path of a file whose content was not sent, or empty."""
+        """Return the path of the first file whose content was withheld, or ""."""
         return next((path for path, fact in self.files.items() if fact.state == "withheld"), "")
 
 
@@ -102,17 +117,24 @@ class ProbeAnswer:
 
     sections: dict[str, Section]
     complete: bool
-    uid: str = ""  # who the probe ran as; "0" is root
-    kubelet: bool = True  # whether anything of a kubelet is on the machine
-    distribution: str = ""  # set if it is not a kubeadm node
-    stuck: str = ""  # seconds after which discovery of the node's files timed out, or empty
-    lacks: tuple[str, ...] = ()  # tools that the probe cannot do without and that are missing
-    runs: tuple[str, ...] = ()  # see Node.runs
+    # Who the probe ran as; "0" is root.
+    uid: str = ""
+    # Whether the machine has any trace of a kubelet.
+    kubelet: bool = True
+    # The distribution's name, if this is not a kubeadm node.
+    distribution: str = ""
+    # Seconds after which discovery of the node's files timed out, or empty.
+    stuck: str = ""
+    # Tools that the probe cannot do without and that are missing.
+    lacks: tuple[str, ...] = ()
+    # See Node.runs.
+    runs: tuple[str, ...] = ()
 
 
 def read_probe(text: str) -> ProbeAnswer:
     """Turn the probe's answer into sections. Raises ProbeError if it is not an answer of this probe at all."""
-    lines = printable(text).split("\n")  # and at nothing else: a name on the node may hold any other kind of line break
+    # Split only at newlines: a name on the node may contain any other kind of line break.
+    lines = printable(text).split("\n")
     for number, line in enumerate(lines):
         if line.startswith("@kuberevive 2 "):
             return _Reader(line.split()[2]).read(lines[number + 1 :])
@@ -121,12 +143,12 @@ def read_probe(text: str) -> ProbeAnswer:
 
 
 def printable(text: str) -> str:
-    """With "?" for each byte that was not UTF-8: after a power loss, a file may have the blocks of any other."""
+    """Replace each byte that was not UTF-8 with "?": after a power loss, a file may hold another file's blocks."""
     return text.encode(errors="replace").decode()
 
 
 def _unpacked(text: str) -> str:
-    """Empty if it cannot be unpacked: what has to be in it is missed then, and its parser says so."""
+    """Decode base64 and gunzip the text. Return "" on failure; the section's parser then reports what is missing."""
     try:
         return gzip.decompress(_bytes(text)).decode("utf-8", errors="replace")
     except (ValueError, OSError, EOFError, zlib.error):
@@ -141,6 +163,7 @@ def _int(text: str, default: int = 0) -> int:
 
 
 def _bytes(text: str) -> bytes:
+    """Decode base64, or return no bytes if the text is invalid."""
     try:
         return base64.b64decode(text, validate=False)
     except (binascii.Error, ValueError):
@@ -148,7 +171,7 @@ def _bytes(text: str) -> bytes:
 
 
 class _Reader:
-    """Reads an answer mark by mark. What stands between them is a text as it is, or records."""
+    """Parser of the probe's output. The lines between two marks are either verbatim text or records."""
 
     def __init__(self, edge: str) -> None:
         self._edge = edge
@@ -156,7 +179,7 @@ class _Reader:
         self._sections: dict[str, Section] = {}
         self._section = Section("")
         self._text: list[str] = []
-        self._of = ""  # what the lines that follow are: empty for records, else the mark that began the text
+        self._of = ""  # the mark that began the current text; empty while reading records
 
     def read(self, lines: list[str]) -> ProbeAnswer:
         for line in lines:
@@ -183,6 +206,7 @@ class _Reader:
         )
 
     def _mark(self, mark: str) -> None:
+        """Handle a mark line: close the current text, then begin or end what the mark names."""
         kind, __, value = mark.partition(" ")
         if self._of:
             self._take_text(kind, value)
@@ -198,6 +222,7 @@ class _Reader:
             self._marks[kind] = value
 
     def _take_text(self, ended_by: str, value: str) -> None:
+        """Store the collected lines as a command's output or a file's body."""
         kind, __, name = self._of.partition(" ")
         text = "\n".join(self._text)
         self._of, self._text = "", []
@@ -210,6 +235,7 @@ class _Reader:
             self._section.bodies[path] = (text, _int(size, -1))
 
     def _record(self, fields: list[str]) -> None:
+        """Add a record to the current section, ignoring malformed ones."""
         kind, section = fields[0], self._section
         if kind == "val" and len(fields) >= 3:
             value = "\t".join(fields[2:])
@@ -228,14 +254,15 @@ class _Reader:
 
 
 def _finish(section: Section) -> None:
-    """Puts together what was asked of all files at once."""
+    """Merge into each file's facts what the probe read in bulk: NUL checks, contents and certificates."""
     for path in section.outputs.pop("nul", Output(0, "")).text.splitlines():
         if path in section.files:
             section.files[path] = replace(section.files[path], state="nul")
     for path, (text, seen) in section.bodies.items():
         file = section.files.get(path)
         if file is not None and file.state == "ok":
-            # If awk saw fewer bytes than there are, it has left out NULs; one more is the end of a last line that has none.
+            # If awk saw fewer bytes than the file has, it dropped NULs. One byte more means that it added a final
+            # newline.
             content = text + "\0" if 0 <= seen < file.size else text.removesuffix("\n" * (seen == file.size + 1))
             section.files[path] = replace(file, content=content)
     for path in section.promised - set(section.bodies):
@@ -245,7 +272,7 @@ def _finish(section: Section) -> None:
 
 
 def _certificates(section: Section) -> None:
-    """The certificates of all files come together, each in one line."""
+    """Rebuild each certificate file's PEM content from the probe's records, one per certificate."""
     texts: dict[str, str] = {}
     for entry in section.lists.pop("pem", ()):
         path, __, body = entry.rpartition("|")
