@@ -1,4 +1,4 @@
-"""Makes a backup: reads the files of all hosts, takes a snapshot, proves both, and streams them into an archive."""
+"""Make a backup: read the files of all hosts, take a snapshot, prove both, and stream them into an archive."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Made:
 
 
 def source_of(cluster: Cluster) -> Node:
-    """The host whose etcd member gives the snapshot: not the leader, which has enough to do. Raises BackupError."""
+    """Choose the etcd host to take the snapshot from, avoiding the busy leader. Raise BackupError if none will do."""
     if cluster.locked_by is not None:
         raise BackupError(f"no backup was made, because {cluster.locked_by.sentence}")
     if started_empty(cluster):
@@ -61,7 +61,10 @@ def source_of(cluster: Cluster) -> Node:
 
 
 def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], with_images: bool) -> Made:
-    """Raises BackupError, AnsibleError, StepRefused or Refuse, and leaves no archive then. One whose trial fails is stored."""
+    """Make a backup, try it out and store it, even if the trial fails.
+
+    Raises BackupError, AnsibleError, StepRefused or Refuse, and then leaves no archive.
+    """
     source = source_of(cluster)
     files, left_out = _files(work, cluster)
     machines, contents = tuple(m for m, __ in files), {m.name: own for m, own in files}
@@ -106,7 +109,7 @@ def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], 
 
 
 def _files(work: StepBase, cluster: Cluster) -> tuple[list[Files], list[str]]:
-    """And a sentence for each host that is left out."""
+    """Read the files of all hosts. Return them, and a sentence for each host that is left out."""
     reasons = {node.name: unfit(node) for node in cluster.hosts}
     read = read_machines(work, [node for node in cluster.hosts if not reasons[node.name]], cluster)
     reasons |= {name: each for name, each in read.items() if isinstance(each, str)}
@@ -120,7 +123,7 @@ def _files(work: StepBase, cluster: Cluster) -> tuple[list[Files], list[str]]:
 
 
 def _images(work: StepBase, node: Node, stack: ExitStack) -> Iterator[tuple[str, Source]]:
-    """Those of kube-system, each exported to a file on that node until the stack is closed."""
+    """Export each kube-system image to a file on the node, and yield both. Closing `stack` removes the files."""
     if node.runtime is None or not abilities(node.runtime.kind).handles_images:
         raise BackupError(f"the images of {node.name} cannot be exported: set kuberevive_backup_images to false")
 
@@ -131,7 +134,7 @@ def _images(work: StepBase, node: Node, stack: ExitStack) -> Iterator[tuple[str,
         return answer.values
 
     def drop(file: str) -> None:
-        with suppress(AnsibleError, BackupError):  # the next export takes it away
+        with suppress(AnsibleError, BackupError):  # the next export removes the file
             ask("drop", file=file)
 
     store = {"runtime": node.runtime.kind, "socket": node.runtime.socket}
@@ -143,8 +146,8 @@ def _images(work: StepBase, node: Node, stack: ExitStack) -> Iterator[tuple[str,
 
 
 def note_on_nodes(work: StepBase, cluster: Cluster, receipt: Receipt, location: str) -> None:
-    """So that a diagnosis from any machine knows of it."""
+    """Record the backup's time and location on some nodes, so that a diagnosis from any machine knows of it."""
     last = f"{int(receipt.made.timestamp())} {' '.join(location.splitlines())}"
     for node in (each for each in (*cluster.control_plane, *cluster.workers[:2]) if each.name in receipt.hosts):
-        with suppress(AnsibleError):  # the others remember it
+        with suppress(AnsibleError):  # the other nodes keep the record
             work.pipe(WORK, {"do": "note", "last": last}, 30, at=node.name)

@@ -1,4 +1,4 @@
-"""Proves a backup: an etcd starts from its snapshot, and its keys decrypt what is in there."""
+"""Prove a backup: start an etcd from its snapshot, and decrypt the records with its keys."""
 
 from __future__ import annotations
 
@@ -46,7 +46,10 @@ _UID = re.compile(rb"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
 def proof_of(
     work: StepBase, peer: dict[str, Any], file: str, machines: Sequence[Machine], contents: Contents, prefix: str
 ) -> Proof:
-    """peer: as of peer_args. file: the snapshot, in a workplace on that host. prefix: of the keys in etcd."""
+    """Try out a backup: check its key pairs, start etcd from the snapshot, count the objects and decrypt them.
+
+    `peer` comes from peer_args, `file` is the snapshot in a workplace on that host, and `prefix` is etcd's key prefix.
+    """
     problems, limits = pair_problems(machines, contents)
     proof = Proof(tuple(problems), (*limits, *lacks_of(machines)))
     try:
@@ -58,7 +61,7 @@ def proof_of(
 
 
 def _started(work: StepBase, peer: dict[str, Any], file: str) -> dict[str, Any]:
-    """How the trial is asked."""
+    """Start a trial etcd from the snapshot, and return the arguments that address it."""
     host = urlsplit(peer["peer_endpoint"]).netloc.rpartition(":")[0]
     args = {**peer, "do": "try", "place": file.rpartition("/")[0], "file": file, "address": host}
     answer = work.pipe(WORK, args, 1800, at=peer["peer"])
@@ -68,10 +71,12 @@ def _started(work: StepBase, peer: dict[str, Any], file: str) -> dict[str, Any]:
 
 
 def _below(start: str) -> dict[str, Any]:
+    """Return an etcd range request that counts the keys with this prefix."""
     return {"key": coded(start), "range_end": coded(start[:-1] + chr(ord(start[-1]) + 1)), "count_only": True}
 
 
 def _counted(proof: Proof, etcd: EtcdClient, root: str) -> Proof:
+    """Add the trial etcd's revision, cluster UID and object counts to the proof."""
     asked = {
         "system": {"key": coded(f"{root}namespaces/kube-system")},
         "all": _below(root),
@@ -106,7 +111,10 @@ def _decrypted(
     contents: Contents,
     prefix: str,
 ) -> Proof:
-    """With the configurations as they are in the backup. Secrets are read even without one: it may be what is missing."""
+    """Decrypt the trial's records with the backup's encryption configurations, and add the result to the proof.
+
+    Secrets are read even without a configuration, because the backup may wrongly lack one.
+    """
     problems = []
     for machine in (each for each in machines if each.encryption):
         entry = machine.file(machine.encryption)

@@ -1,4 +1,4 @@
-"""Runs a canary pod on a node: it is scheduled, gets an address, starts, reaches a Service and DNS, and is deleted."""
+"""Run a canary pod on a node: it is scheduled, gets an address, starts, reaches a Service and DNS, and is deleted."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ __all__ = ["run_canary"]
 _API = "api.sh x509.sh admin.sh list.sh canary_pod.sh"
 _START = 150  # seconds; after an outage, a kubelet waits for up to a minute before it watches pods again
 _REACH = 45  # seconds, for the Service and for DNS
-# Of these the node or its container runtime is the cause. Any other status is a decision, for example that the node is full.
+# Pod statuses caused by the node or its runtime. Any other status is a decision, for example that the node is full.
 _FAILURES = re.compile("Pending|ContainerCreating|(Create|Run)ContainerError|StartError|ContainerCannotRun")
 _OWN_POLICIES = re.compile("calico|canal|cilium|antrea|ovn|multus")  # network plugins that have more than NetworkPolicy
 
 
 def run_canary(work: StepBase, node: Node, master: Node) -> PodCanary:
-    """On the node of the task, through the API server of that control plane node. Never raises: an error is the reason in untried."""
+    """Run a canary pod on the task's node through the master's API server. Errors go into PodCanary.untried."""
     if node.runtime is None:
         return PodCanary("the container runtime could not be inspected")
     name = f"kuberevive-canary-{secrets.token_hex(4)}"
@@ -56,13 +56,17 @@ def _delete(work: StepBase, api: dict[str, Any], master: Node) -> None:
 
 
 def _values(work: StepBase, answer: Answer) -> dict[str, str]:
+    """Return the values that a script reported, or raise if it failed."""
     if failed := work.outcome(answer, "the canary").failed:
         raise AnsibleError(failed)
     return answer.values
 
 
 def _pod(name: str, node: str, image: str) -> dict[str, Any]:
-    """It meets the Pod Security Standard "restricted", pulls nothing, and ends by itself if the run is killed."""
+    """Return the canary pod's manifest.
+
+    The pod meets the Pod Security Standard "restricted", pulls nothing, and ends by itself if the run is killed.
+    """
     here = {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}
     container = {
         "name": "canary",
@@ -90,7 +94,10 @@ def _pod(name: str, node: str, image: str) -> dict[str, Any]:
 
 
 def _not_running(seen: dict[str, str]) -> PodCanary | None:
-    """By the columns of `kubectl get pods -o wide` and `kubectl get events -o wide`."""
+    """Return the result for a canary pod that did not start, or None if it runs.
+
+    The rows have the columns of `kubectl get pods -o wide` and `kubectl get events -o wide`.
+    """
     pod, event = _cells(seen.get("pod", "")), _cells(seen.get("warning", ""))
     status, node, reason, message = pod.get(2, ""), pod.get(6), event.get(2, ""), event.get(6, "")
     if status == "Running":
@@ -109,6 +116,7 @@ def _cells(row: str) -> dict[int, str]:
 
 
 def _network(work: StepBase, node: Node, name: str, seen: dict[str, str]) -> PodCanary:
+    """Test whether the running canary pod reaches a Service and DNS."""
     if "proxy" not in seen and "dns" not in seen:  # nothing tells that this cluster has Services
         return PodCanary()
     said = _values(work, work.pipe("canary_network.sh", {"name": name, "dns": "dns" in seen, "seconds": _REACH}))

@@ -1,4 +1,4 @@
-"""Inspects a host of the inventory: runs the probe over its connection, parses the answer, saves the facts in the run store."""
+"""Inspect hosts: run the probe over their connections, parse the answers, and save the facts in the run store."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ __all__ = ["in_parallel", "look", "overrides_of", "run_probe"]
 
 T = TypeVar("T")
 _PATIENCE = 300  # seconds; the probe stops itself after half of that, if the node responds
-# It puts words of its own before the prompt that Ansible waits for.
+# sudo-rs puts its own words before the prompt that Ansible waits for.
 _SUDO_RS = "If sudo is sudo-rs there, as from Ubuntu 25.10 on, set ansible_become_exe: sudo.ws for this host"
-# Kubespray's roles set that variable; its inventories do not.
+# Kubespray's roles set ansible_ssh_common_args; its inventories do not.
 _BASTION = (
     " If it is behind the host bastion, set ansible_ssh_common_args: -o ProxyJump=USER@ADDRESS for the cluster's hosts"
 )
@@ -53,10 +53,10 @@ def look(
     sections: tuple[str, ...] = LAYERS,
     max_age: float = 0,
 ) -> tuple[Node, int]:
-    """Inspects the hosts in parallel. Returns the facts of the first, and the size of its answer in bytes. An unreachable node is a
-    fact, not an error.
+    """Inspect the hosts in parallel. Return the first host's facts and the size of its answer in bytes.
 
-    max_age: seconds for which the facts of this run are reused (0 bytes then), except for the layers that a step may have changed.
+    An unreachable node is a fact, not an error. Facts up to max_age seconds old are reused (the size is then 0), except
+    for layers that a step may have changed.
     """
     first = in_parallel(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)
@@ -67,7 +67,10 @@ def look(
 
 
 def in_parallel(hosts: Sequence[str], inspect: Callable[[str], T]) -> T:
-    """Processes, not threads: the time limit of a connection is a signal. Their results are in the run store."""
+    """Call `inspect` for all hosts at once, and return the first host's result; the rest are in the run store.
+
+    Uses processes, not threads, because a connection's time limit is a signal.
+    """
     others = {name: multiprocessing.get_context("fork").Process(target=inspect, args=(name,)) for name in hosts[1:]}
     for process in others.values():
         process.start()
@@ -87,7 +90,7 @@ def _masters(task_vars: Mapping[str, Any]) -> list[str]:
 
 
 def _speaks_for(first: Node, other: Node | None) -> bool:
-    """Whether the first control plane node has read what concerns the whole cluster, and nothing says that it is in another one."""
+    """Tell whether the first master read the cluster-wide objects, and seems to be in one cluster with `other`."""
     if first.rbac is None or first.rbac.source != "api":
         return False
     if first.controllers is None or not first.controllers.nodes_listed:
@@ -99,7 +102,10 @@ def _speaks_for(first: Node, other: Node | None) -> bool:
 
 
 def _has_relied_in_vain(first: str, host: str) -> bool:
-    """Asked after the inspection of either, so that the later one of both decides. Waits for one of host that is under way."""
+    """Tell whether the host left the cluster-wide objects to the first master, which did not provide them.
+
+    Called after either is inspected, so that the later one decides. Waits for a running inspection of the host.
+    """
     store = RunStore.of_this_run()
     with store.locked(f"look-{host}"):
         node, reader = store.node(host), store.node(first)
@@ -107,7 +113,10 @@ def _has_relied_in_vain(first: str, host: str) -> bool:
 
 
 def _leaves_cluster_to_first(host: str, known: Node | None, task_vars: Mapping[str, Any]) -> bool:
-    """Roles, nodes and leases are the same through every API server. The others read them only if the first one could not."""
+    """Tell whether this master may skip roles, nodes and leases, because the first master reads them.
+
+    They are the same through every API server.
+    """
     masters = _masters(task_vars)
     if host not in masters[1:]:
         return False
@@ -118,6 +127,7 @@ def _leaves_cluster_to_first(host: str, known: Node | None, task_vars: Mapping[s
 def _inspect(
     action: Any, task_vars: Mapping[str, Any], sections: tuple[str, ...], max_age: float, host: str
 ) -> tuple[Node, int]:
+    """Inspect one host's outdated layers and store the facts. Return them and the size of the answer."""
     store = RunStore.of_this_run()
     with store.locked(f"look-{host}"):  # two workers may need the same host at once
         known = store.node(host)
@@ -145,7 +155,7 @@ def _is_gone(action: Any, host: str, task_vars: Mapping[str, Any]) -> bool:
 def _due(
     known: Node | None, asked: tuple[str, ...], max_age: float, masters: list[str], check_mode: bool
 ) -> tuple[str, ...]:
-    """The layers that cannot be reused. What --check has recorded has changed no node."""
+    """Return the requested layers that must be read again. Steps recorded by --check have changed no node."""
     if known is None or not max_age or not is_recent(known, asked, datetime.now(timezone.utc), max_age):
         return asked
     if check_mode:
@@ -158,6 +168,7 @@ def _due(
 def _ask(
     action: Any, host: str, asked: tuple[str, ...], task_vars: Mapping[str, Any], known: Node | None
 ) -> tuple[Node, int]:
+    """Probe these layers on the host. Return its facts and the size of its answer."""
     groups = roles_of(host, groups_of(task_vars))
     own = task_vars.get("hostvars", {}).get(host, task_vars)
     given = overrides_of(action, host, task_vars)
@@ -182,7 +193,7 @@ def _ask(
 
 
 def overrides_of(action: Any, host: str, task_vars: Mapping[str, Any]) -> dict[str, str]:
-    """The paths that the operator has set for that host, by their names in the probe."""
+    """Return the paths that the operator set for this host, keyed by their names in the probe."""
     own = task_vars.get("hostvars", {}).get(host, task_vars)
     return {key: _variable(action, own, name) for key, name in _OVERRIDES.items()}
 
@@ -190,7 +201,10 @@ def overrides_of(action: Any, host: str, task_vars: Mapping[str, Any]) -> dict[s
 def run_probe(
     action: Any, host: str, task_vars: Mapping[str, Any], script: str, known: Node | None, *, is_connected: bool
 ) -> dict[str, Any] | str:
-    """The answer of that host, or why it could not be asked. is_connected: the action's own connection leads there."""
+    """Run the script on the host and return its answer, or a string that says why it could not be run.
+
+    Set is_connected if the action's own connection leads to that host.
+    """
     there = action
     try:
         there = action if is_connected else reach(action, host, task_vars)
@@ -203,7 +217,7 @@ def run_probe(
 
 
 def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> dict[str, str]:
-    """What the probe need not ask etcd again, and whether it is to compare the members at any size."""
+    """Return the probe's etcd settings: what need not be asked again, and whether to compare members at any size."""
     groups = groups_of(task_vars)
     masters = map(RunStore.of_this_run().node, control_plane(groups))
     given = known_already(known.etcd if known else None, (node.etcd for node in masters if node and node.etcd))
@@ -214,7 +228,10 @@ def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> d
 
 
 def _reason(there: Any, error: AnsibleError, known: Node | None) -> str:
-    """Why the node could not be asked. If SSH had ended before it took the script, it tells the reason only with a short one."""
+    """Explain why the node could not be probed.
+
+    If SSH ended before it took the script, retry with a short one: only then does SSH give its reason.
+    """
     if "waiting for privilege escalation" in str(error):
         return f"{_first_line(error).rstrip(': ')}. {_SUDO_RS}"
     if "could not be sent" in str(error):
@@ -232,7 +249,7 @@ def _variable(action: Any, own: Mapping[str, Any], name: str) -> str:
 
 
 def _address(text: str) -> str:
-    """The IP address that the inventory has for a host; empty if it has a name."""
+    """Return the text as a normalised IP address, or "" if it is a host name."""
     try:
         return str(ipaddress.ip_address(text))
     except ValueError:
@@ -240,5 +257,6 @@ def _address(text: str) -> str:
 
 
 def _first_line(error: object) -> str:
+    """Join the first three lines of an error into one, leaving out warnings."""
     lines = [line.strip() for line in str(error).splitlines() if line.strip() and not line.startswith("Warning:")]
     return " ".join(lines[:3]) or "unknown reason"

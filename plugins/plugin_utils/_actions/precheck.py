@@ -1,4 +1,4 @@
-"""Before the operator is asked for a consent, checks that the repair could run, and lists its pods. Only reads."""
+"""Check that a repair could run, and list its pods, before the operator is asked for consent. Only reads."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .step_base import StepBase
 
 __all__ = ["Obstacles", "obstacles", "with_obstacles"]
 
-_MOST = 10  # nodes are asked one after the other; for any others, the consent is asked for as planned
+_MOST = 10  # Nodes are asked one by one, so only this many repairs are checked; the rest ask for consent unchecked
 _LIMIT = 30  # seconds
 
 
@@ -79,7 +79,10 @@ def _pods(work: StepBase, step: Step, listed: dict[str, list[ListedPod] | str]) 
 
 
 def _refused(work: StepBase, step: Step) -> str:
-    """Empty also if the node does not answer: that is no reason to keep a repair from the operator."""
+    """Run the step's precheck and return why it refuses, or "".
+
+    A node that does not answer also gives "": that is no reason to withhold a repair from the operator.
+    """
     try:
         answer = work.pipe(KINDS[step.kind].precheck, _reading(step), _LIMIT, at=_host(step))
     except AnsibleError:
@@ -88,6 +91,7 @@ def _refused(work: StepBase, step: Step) -> str:
 
 
 def _host(step: Step) -> str:
+    """Return the host on which the step's precheck runs."""
     argument = KINDS[step.kind].precheck_at
     return str(step.args[argument]) if argument else step.host
 

@@ -1,4 +1,4 @@
-"""The second look: on nodes with a problem it reads the configuration and its past, and that of a healthy peer."""
+"""The second look: read the configuration and its history on nodes with a problem, and on a healthy peer."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .look import in_parallel, overrides_of, run_probe
 
 __all__ = ["history_of", "second_look"]
 
-_MOST = 50  # nodes of one evaluation; those behind them get their turn when these are repaired
+_MOST = 50  # nodes per judgement; the rest get their turn once these are repaired
 _AT_ONCE = 10
 _TRIES = 2  # peers that are read for one component
 
@@ -30,7 +30,7 @@ _Ask = Callable[[str, str], "Section | str"]  # host and section -> its answer, 
 
 
 def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, findings: Collection[Finding]) -> bool:
-    """Adds the history to the facts in the run store. Returns whether there is anything new to judge."""
+    """Add the history of nodes with a problem to the run store. Return whether there is anything new to judge."""
     store = RunStore.of_this_run()
     problems = troubled(cluster, findings)
     due = [name for name in problems[:_MOST] if _is_outdated(store, name, cluster.node(name).history)]
@@ -44,7 +44,7 @@ def second_look(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, fin
 
 
 def history_of(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str) -> History:
-    """Of any host, without what other nodes know."""
+    """Read any host's own configuration history, without what other nodes know."""
     return _read(RunStore.of_this_run(), partial(_ask, action, task_vars, cluster), host)
 
 
@@ -54,11 +54,12 @@ def _for_each(hosts: Sequence[str], do: Callable[[str], object]) -> None:
 
 
 def _is_outdated(store: RunStore, host: str, history: History | None) -> bool:
-    """A step that overwrites a file makes a backup."""
+    """Tell whether the history is unread, or a step has since overwritten (and so backed up) a file on the host."""
     return history is None or any(step.host == host and step.backup for step in store.steps(since=history.read_at))
 
 
 def _ask(action: Any, task_vars: Mapping[str, Any], cluster: Cluster, host: str, section: str) -> Section | str:
+    """Run one probe section on the host. Return the section, or why there is none."""
     given = {**overrides_of(action, host, task_vars), "NODE": _node_name(cluster, host)}
     # Never over the task's own connection: judge may be delegated to the controller.
     answer = run_probe(action, host, task_vars, assemble([section], given, scaled(1)), None, is_connected=False)
@@ -80,7 +81,7 @@ def _node_name(cluster: Cluster, host: str) -> str:
 
 
 def _read(store: RunStore, ask: _Ask, host: str) -> History:
-    """Once for a run, however many nodes have this one as their peer, unless a step has changed its files."""
+    """Return the host's history. It is read once per run, and again only after a step has changed its files."""
     with store.locked(f"history-{host}"):
         known: History | None = store.note(f"history-{host}")
         if known is not None and not _is_outdated(store, host, known):
@@ -95,7 +96,7 @@ def _read(store: RunStore, ask: _Ask, host: str) -> History:
 
 
 def _stored(store: RunStore, ask: _Ask, cluster: Cluster, host: str) -> mirror_pods.Stored:
-    """Once for a run: it goes through the files of etcd."""
+    """Return what the host's etcd files hold, such as mirror pods. Read once per run, as it scans those files."""
     with store.locked(f"stored-{host}"):
         known: mirror_pods.Stored | None = store.note(f"stored-{host}")
         if known is None:
@@ -110,7 +111,7 @@ def _stored(store: RunStore, ask: _Ask, cluster: Cluster, host: str) -> mirror_p
 
 
 def _complete(store: RunStore, ask: _Ask, cluster: Cluster, problems: frozenset[str], host: str) -> None:
-    """Adds what other nodes and etcd know, and saves it."""
+    """Add what peers and etcd know to the host's history, and store it with the host's facts."""
     node, own = cluster.node(host), _read(store, ask, host)
     peers = {}
     for component, others in candidates(cluster, node, own, problems).items():
@@ -123,5 +124,5 @@ def _complete(store: RunStore, ask: _Ask, cluster: Cluster, problems: frozenset[
         stored = _stored(store, ask, cluster, master.name)
         own = replace(own, stored=stored if master is node else replace(stored, pods={}))
     with store.locked(f"look-{host}"):
-        if seen := store.node(host):  # that of the cluster may be a prediction
+        if seen := store.node(host):  # the node in `cluster` may be a prediction
             store.put_node(replace(seen, history=own))

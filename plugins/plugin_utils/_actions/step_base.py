@@ -1,4 +1,4 @@
-"""The base of all repair actions: check mode, refusals, lost connections, report. The repair itself is a sh script."""
+"""The base of all repair actions: check mode, refusals, lost connections, report. A sh script does the repair."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _MARGIN = 60  # additional seconds for the connection before the controller stop
 
 
 class _OtherLost(AnsibleConnectionFailure):
-    """The connection to another node than that of the task."""
+    """The connection to a node other than the task's own was lost."""
 
     def __init__(self, host: str, why: str) -> None:
         super().__init__(f"{host}: {why}")
@@ -59,17 +59,20 @@ class StepBase(ActionBase):
     """A repair. A subclass sets its KIND and implements apply."""
 
     KIND: str = ""
-    LIMIT: int = 600  # seconds that one script may take on the node, since its last progress
-    _busy: tuple[str, ...] = ()  # hosts on which a script is running
+    # Seconds that one script may take on the node, since its last progress.
+    LIMIT: int = 600
+    # Hosts on which a script is running.
+    _busy: tuple[str, ...] = ()
     _meter: Meter | None = None
-    _has_lock = False  # of the cluster, for a step that has begun or cannot wait
-    _times: tuple[datetime, ...] = ()  # of the step: its node was inspected, and it began
+    _has_lock = False  # Whether the cluster lock only needs renewing: the step has begun, or cannot wait
+    # When the step's node was inspected, and when the step began.
+    _times: tuple[datetime, ...] = ()
     _is_first = False  # no script of the step has run on its node yet
     _supports_check_mode = True
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Apply the step (or, in check mode, record its effect). Never raises unreachable, which a rescue would not catch."""
+        """Apply the step, or record its effect in check mode. Never report unreachable, which no rescue catches."""
         result: dict[str, Any] = super().run(tmp, task_vars)
         try:
             step = Step.from_plain(self._task.args["step"])
@@ -128,20 +131,23 @@ class StepBase(ActionBase):
         }
 
     def _cannot_wait(self) -> bool:
-        """Whether this step needs no majority for the lock."""
+        """Tell whether this step is so urgent that it needs no majority for the lock."""
         urgent = KINDS[self.KIND].urgent if self.KIND in KINDS else ""
         if urgent == "after_change":
             return any(step.host == self.host and step.state != "refused" for step in self.store.steps())
         return urgent == "always"
 
     def _look_around(self, args: dict[str, Any]) -> None:
-        """Refuses because of steps on other nodes. unheld: lost etcd members that should be held by now; working: this step restarts
+        """Raise StepRefused if a step that failed or was skipped on another node makes this one unsafe.
+
+        args["unheld"] names lost etcd members that should be held by now. args["working"] says that this step restarts
         working components.
         """
         if lost := args.get("unheld"):  # --tags or --limit excluded the holds, or one failed
             raise StepRefused(
                 "etcd_not_held",
-                f"etcd would then start, but the lost etcd member of {lost} must be kept from starting first (etcd_hold)",
+                f"etcd would then start, but the lost etcd member of {lost} "
+                "must be kept from starting first (etcd_hold)",
             )
         failed = (s.host for s in self.store.steps() if s.kind == self.KIND and s.state == "failed")
         if args.get("working") and (where := next(failed, "")):
@@ -150,12 +156,12 @@ class StepBase(ActionBase):
             )
 
     def apply(self, step: Step) -> Iterator[Part]:
-        """Apply the step, and return the result of each part (see outcome)."""
+        """Apply the step, and yield the result of each part (see outcome)."""
         raise NotImplementedError
 
     @property
     def batch(self) -> list[str]:
-        """The hosts on which the play runs at once."""
+        """Return the hosts on which the play runs at once."""
         return [str(host) for host in self._vars.get("ansible_play_batch") or ()]
 
     @property
@@ -164,7 +170,7 @@ class StepBase(ActionBase):
         return groups_of(self._vars).get("masters", [])
 
     def begin(self, host: str, task_vars: dict[str, Any]) -> None:
-        """host: the host of the task."""
+        """Set up the run store, variables and connections for a task on this host."""
         self.store = RunStore.of_this_run()
         self.host = host
         self._has_lock = False
@@ -174,7 +180,7 @@ class StepBase(ActionBase):
 
     @property
     def variables(self) -> dict[str, Any]:
-        """Of the task."""
+        """Return the task's variables."""
         return self._vars
 
     def history(self, cluster: Cluster, host: str) -> History:
@@ -193,11 +199,11 @@ class StepBase(ActionBase):
         self.forget_own_connection()
 
     def forget_own_connection(self) -> None:
-        """For a task that is delegated, or a process of its own: the task's host, too, gets a new connection if it is named."""
+        """Open a new connection whenever the task's host is named, as a delegated task or forked process must."""
         self._there.clear()
 
     def variable(self, name: str) -> str:
-        """What the operator has set it to, as text; empty: nothing."""
+        """Return a task variable as templated text, or "" if it is not set."""
         return str(self._templar.template(value)) if (value := self._vars.get(name)) else ""
 
     def say(self, layer: str, text: str) -> None:
@@ -206,7 +212,7 @@ class StepBase(ActionBase):
             Display().display(line.text)
 
     def progress(self, host: str, work: str, done: int, total: int) -> None:
-        """Tell the operator now and then how many bytes of that work are done. host: empty for that of the task."""
+        """Print now and then how many bytes of the work are done. An empty host means the task's own."""
         self._meter = self._meter or Meter()
         if text := self._meter.line(work, done, total, time.monotonic()):
             for line in event(layer_of(self.KIND), host or self.host, text):
@@ -219,8 +225,8 @@ class StepBase(ActionBase):
                 action._connection.close()
 
     def lock(self, seconds: int) -> None:
-        """Locks the cluster for this run for at least that time. Raises StepRefused if it cannot."""
-        is_renewal, self._has_lock = self._has_lock, False  # while it is asked for
+        """Lock the cluster for this run for at least `seconds`, or raise StepRefused."""
+        is_renewal, self._has_lock = self._has_lock, False  # or asking for the lock would renew it
         if not (masters := self._reachable_masters()):
             return
         broken = self.variable("kuberevive_break_lock")
@@ -230,17 +236,16 @@ class StepBase(ActionBase):
         self._has_lock = True
 
     def unlock(self) -> None:
-        """Let other runs repair the cluster."""
+        """Release the cluster lock, so that other runs can repair."""
         self._has_lock = False  # else asking the nodes would renew it
         run_lock.unlock(self.store, self._reachable_masters(), self._ask_lock)
 
     def _reachable_masters(self) -> list[str]:
-        """Those that can be reached."""
         nodes = {name: self.store.node(name) for name in self.masters}
         return [name for name, node in nodes.items() if node is not None and node.reachable]
 
     def _ask_lock(self, host: str, args: dict[str, str]) -> str:
-        """See run_lock.Ask."""
+        """Run run_lock.sh on the host and return the lock's other holder, or "". Raise NotStored on failure."""
         try:
             answer = self.pipe(_LOCK, args, _LOCK_LIMIT, "" if self._there.get(host) is self else host)
         except AnsibleError as error:
@@ -252,10 +257,10 @@ class StepBase(ActionBase):
     def pipe(
         self, script: str, args: dict[str, Any], limit: int = 0, at: str = "", feed: Iterable[bytes] | None = None
     ) -> Answer:
-        """Run the script (several, separated by blanks) on that host, args as KR_ARG_<NAME>, lists with one entry per line.
+        """Run a script (or several, separated by spaces) on the task's host, or on `at`, and return its answer.
 
-        at: empty, or another host of the inventory than the task's own. feed: what the script reads from descriptor 5.
-        Returns within that many seconds (default: LIMIT) after its last progress, even if the node hangs.
+        The script gets `args` as KR_ARG_<NAME>, lists with one entry per line, and reads `feed` from descriptor 5. It
+        is stopped `limit` seconds (default: LIMIT) after its last progress; the call returns even if the node hangs.
         """
         seconds = limit or self.LIMIT
         self._keep_lock(seconds)
@@ -269,17 +274,17 @@ class StepBase(ActionBase):
             hear = partial(self._heard, at, seconds)
             answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
         said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
-        if said.refused and said.refused[0] == "rebooted":  # also where only its values would be read
+        if said.refused and said.refused[0] == "rebooted":  # even if the caller never calls outcome()
             raise StepStopped(*said.refused)
         return said
 
     def streams(self, at: str) -> bool:
-        """Whether pull works with that host, and feed needs no memory."""
+        """Tell whether the connection to this host can stream, so that pull works and feed is not buffered."""
         with self._action(at) as action:
             return is_streaming(action)
 
     def pull(self, script: str, args: dict[str, Any], at: str, take: Callable[[Iterator[bytes]], None]) -> None:
-        """Run a script that only reads, and hand its output to take while it comes."""
+        """Run a read-only script, and stream its output to `take`."""
 
         def named(output: Iterator[bytes]) -> Iterator[bytes]:
             try:
@@ -293,7 +298,10 @@ class StepBase(ActionBase):
 
     @contextmanager
     def _action(self, at: str) -> Iterator[Any]:
-        """With a connection to that host. One that is in use gets a second: the lock is renewed while a script runs."""
+        """Yield an action that is connected to the host.
+
+        A busy host gets a second connection, because the lock is renewed while a script runs.
+        """
         host, before = at or self.host, self._busy
         key = f"{host} {before.count(host)}" if host in before else at
         if key and key not in self._there:
@@ -312,13 +320,13 @@ class StepBase(ActionBase):
                 self.lock(seconds)
 
     def _heard(self, at: str, seconds: int, said: str) -> None:
-        """What follows @progress: nothing, or bytes that are done, bytes in all, and the work."""
+        """Handle a script's @progress line, empty or "DONE TOTAL WORK": renew the lock and show the progress."""
         self._keep_lock(seconds)
         if found := re.fullmatch(r"([0-9]{1,18}) ([0-9]{1,18}) (.+)", printable(said)):
             self.progress(at, found[3], int(found[1]), int(found[2]))
 
     def outcome(self, answer: Answer, title: str) -> Part:
-        """The result of a script; title: of the step or of this part."""
+        """Convert a script's answer to a Part, or raise StepRefused. `title` begins the message of a failure."""
         if answer.refused and not answer.late:
             raise StepRefused(*answer.refused, answer.values.get("consent", ""))
         why = answer.late or answer.failure
@@ -328,6 +336,7 @@ class StepBase(ActionBase):
         return Part(answer.changed, tuple(answer.lines), answer.backup, failed, tuple(answer.diff))
 
     def _assignments(self, script: str, args: dict[str, Any]) -> list[str]:
+        """Return the sh assignments that precede the script. Raise AnsibleError if an argument is missing."""
         if why := lacking(script, args):
             raise AnsibleError(f"the script was not run, because {why}: report this bug")
         lines = [f"KR_RUN={shlex.quote(self.store.run_id)}", f"KR_STEP={shlex.quote(f'{self.KIND}@{self.host}')}"]

@@ -1,4 +1,4 @@
-"""A repair that is called by the name of its module, without a plan: it inspects the cluster and applies its own steps on the host."""
+"""Run a repair that is called as a module, without a plan: inspect the cluster, then apply its step on the host."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ _AGE = 10  # seconds for which the facts of a host are reused
 
 
 def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
-    """The result of the task: findings and changes. If there is nothing to do, it is unchanged; a refusal is a failure."""
+    """Inspect, plan and apply this module's repair on the task's host, and return the task result.
+
+    The result is unchanged if there is nothing to do, and failed if the repair is refused.
+    """
     kind = KINDS[work.KIND]
     settings = settings_of_task(work, task_vars)
     host = str(task_vars["inventory_hostname"])
@@ -53,14 +56,14 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
 
 
 def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
-    """The operator's variables, overridden by the options of the module."""
+    """Return the operator's variables, overridden by the module's options."""
     called = str(work._task.action).rpartition(".")[2]  # work.KIND changes for the start that follows a step
     options = {} if "step" in work._task.args else _options(KINDS[called], work._task.args)
     return {**settings_of(work._templar, task_vars), **options}
 
 
 def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
-    """The step, and the start of what it has stopped, also after a failure. What was down before is not started."""
+    """Apply the step, then start what it stopped, even after a failure. What was down before is not started."""
     result, then = work.do(step, task_vars), KINDS[step.kind].then
     here = [each for each in judgement.steps if each.host == step.host and each is not step]
     start = next((each for each in here if each.kind == then), None)
@@ -77,6 +80,7 @@ def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_va
 
 
 def _options(kind: StepKind, args: dict[str, Any]) -> dict[str, Any]:
+    """Translate the module's options into kuberevive_* variables."""
     known = {**{name: option.variable for name, option in kind.options.items()}, "allow": "kuberevive_allow"}
     return {known[name]: typed(known[name], value) for name, value in args.items()}
 
@@ -86,7 +90,7 @@ def _shown(finding: Finding) -> dict[str, str]:
 
 
 def _nothing(judgement: Judgement, kind: StepKind, host: str) -> dict[str, Any]:
-    """The result if no step is needed. If a check has no result, that is unknown, and a failure."""
+    """Return the task result when no step is planned: a failure if it is unknown whether one is needed."""
     layer = kind.phase.partition("_")[0]
     unknown = [o for o in judgement.unproven if o.host == host and o.code.partition(".")[0] == layer]
     gone = next((f.summary for f in judgement.findings if (f.host, f.code) == (host, "host.unreachable")), "")

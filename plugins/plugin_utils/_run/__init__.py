@@ -1,1 +1,1 @@
-"""What one run is told, remembers and decides."""
+"""The state of one run: its variables and inventory, its stored facts, its lock and its judgement."""

@@ -9,29 +9,32 @@ from typing import Any
 
 __all__ = ["VARIABLE", "Call", "current", "subcommand"]
 
-VARIABLE = "KUBEREVIVE_CALL"  # of the environment
+VARIABLE = "KUBEREVIVE_CALL"  # the environment variable that carries the Call
 
 
 @dataclass(frozen=True)
 class Call:
-    """How the operator called the command. The options that Ansible gets are not theirs: they name temporary files."""
+    """How the operator called the command. Ansible's own options cannot show that: they name temporary files."""
 
     program: str
-    addresses: list[str]  # as they were typed; empty: there is an inventory
-    options: dict[str, Any]  # with the names that ansible-playbook gives them
-    results: str  # the file for the callback `results`
+    # The addresses as typed; empty if an inventory was given.
+    addresses: list[str]
+    # The options, under the names that ansible-playbook gives them.
+    options: dict[str, Any]
+    # The file for the callback `results`.
+    results: str
 
     def encoded(self) -> str:
-        """The value of the environment variable."""
+        """Return the call as JSON, for the environment variable."""
         return json.dumps(asdict(self), default=str)
 
 
 def current() -> Call | None:
-    """None if the operator started ansible-playbook."""
+    """Return the call of `kuberevive` that started this run, or None if the operator ran ansible-playbook."""
     given = os.environ.get(VARIABLE)
     return Call(**json.loads(given)) if given else None
 
 
 def subcommand(playbook: str) -> str:
-    """Of a playbook's name with hyphens, such as restore-etcd."""
+    """Return the subcommand for a hyphenated playbook name, such as restore-etcd."""
     return "recover" if playbook == "recover-power-loss" else playbook

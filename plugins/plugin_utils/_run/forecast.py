@@ -1,4 +1,4 @@
-"""What the operator is told to expect of a run, by predicting its steps. Only for reports: no step is run from it."""
+"""Forecast a run by predicting its steps. Used only for reports: no step is run from a forecast."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ _PLAYBOOK = Path(__file__).parents[3] / "playbooks" / "recover_power_loss.yml"
 
 
 def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -> Judgement:
-    """The judgement, with each refusal as it will stand at its turn: earlier steps may make it a step, or needless.
+    """Return the judgement with each refusal as it will stand when its turn comes.
 
-    inside: the hosts of --limit. A consent that is asked for now is always kept.
+    Earlier steps may turn a refusal into a step, or make it needless. A refusal that asks for consent now is always
+    kept. `inside` holds the hosts of --limit.
     """
     has_steps = any(not inside or step.host in inside for step in now.steps)
     if not has_steps or all(each.consent for each in now.refusals):
@@ -52,13 +53,13 @@ def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -
 
 @cache
 def turns() -> tuple[str, ...]:
-    """The phases in the order of the plays of recover-power-loss.yml, which visits some of them twice."""
+    """Return the phases in the order of the plays of recover-power-loss.yml, which visits some twice."""
     groups = re.findall(r"groups\['kr_(\w+)'\]", _PLAYBOOK.read_text(encoding="utf-8"))
     return tuple(name.removesuffix("_again") for name in groups)
 
 
 def _in_order(planned: Collection[Step], order: Mapping[tuple[str, str], Step]) -> tuple[Step, ...]:
-    """The predicted steps, and at the end of their phases those of the plan that the prediction did without."""
+    """Return the predicted steps, inserting each planned step that they lack at the end of its phase."""
     steps = list(order.values())
     for step in planned:
         if _key(step) not in order:
@@ -68,10 +69,10 @@ def _in_order(planned: Collection[Step], order: Mapping[tuple[str, str], Step]) 
 
 
 def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
-    """What would be left after the steps of --check. observed: the same facts, judged without these steps.
+    """Return the judgement of what would be left after the steps of --check, with a Forecast of the rest.
 
-    A prediction starts nothing, so it still finds etcd silent after its certificates were renewed. That is not left over:
-    only the run can show it.
+    `observed` judges the same facts without those steps. A prediction starts nothing, so it still finds etcd silent
+    after its certificates were renewed. Such a finding is awaited, not left: only a real run can show it gone.
     """
     before = {finding.id: finding for finding in observed.findings}
     after = {finding.id: finding for finding in predicted.findings}
@@ -82,6 +83,7 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
     planned = {f"{code}@{step.host}" for step in predicted.steps for code in step.codes}
 
     def is_awaited(finding: Finding) -> bool:
+        """Tell whether the finding should clear after the steps, although the prediction cannot show that."""
         chain = [finding, *_causes(finding, after)]
         root = chain[-1]
         if root.id in planned or any(each.id in asking for each in chain):
@@ -110,7 +112,7 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
 
 
 def _causes(finding: Finding, known: Mapping[str, Finding]) -> Iterator[Finding]:
-    """Its cause, the cause of that, and so on."""
+    """Yield the finding's chain of causes, the nearest first."""
     seen = {finding.id}
     while finding.cause in known and finding.cause not in seen:
         seen.add(finding.cause)

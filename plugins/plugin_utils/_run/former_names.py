@@ -14,13 +14,14 @@ __all__ = ["CODES", "PART_OPTIONS", "FormerCode"]
 class FormerCode:
     """A finding code that no check reports any more, but that still selects findings."""
 
-    severity: str  # that it had
+    # The severity that the finding had.
+    severity: str
     successors: tuple[str, ...]
 
 
 CODES = {
     "kubelet.serving_csr_strange": FormerCode("warning", ("kubelet.serving_csr_unexpected",)),
-    # It came with each finding whose repair stops the kubelet.
+    # This code accompanied each finding whose repair stops the kubelet.
     "kubelet.restart_needed": FormerCode(
         "info",
         (
@@ -36,8 +37,8 @@ CODES = {
     ),
 }
 
-# By module, the options that chose one part of its repair, or passed values from part to part. They cannot be ignored: a task that
-# asks for a harmless part would run the whole repair.
+# By module, the options that chose one part of its repair, or passed values from part to part. They cannot be ignored:
+# a task that asks for a harmless part would run the whole repair.
 PART_OPTIONS = {
     "encryption_config_sync": ("do",),
     "encryption_rewrite": ("do", "at"),

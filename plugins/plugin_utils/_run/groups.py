@@ -23,7 +23,7 @@ _SUFFIX = "(?:_?(?:nodes?|hosts?|servers?|members?|cluster))?"
 
 
 def groups_of(variables: Mapping[str, Any]) -> dict[str, list[str]]:
-    """The hosts of each role for which the inventory has a group. A control plane node is never among the workers."""
+    """Map each role that has an inventory group to its hosts. A control plane node is never among the workers."""
     groups = variables.get("groups") or {}
     names = {role: _named(variables, variable) or _found(role, groups) for role, (variable, __) in ROLES.items()}
     found = {
@@ -38,7 +38,7 @@ def groups_of(variables: Mapping[str, Any]) -> dict[str, list[str]]:
 
 
 def unknown_groups(variables: Mapping[str, Any]) -> list[str]:
-    """One sentence for each group that a variable names, and that the inventory lacks."""
+    """Return an error for each group that a variable names but the inventory lacks."""
     groups = variables.get("groups") or {}
     return [
         f"{variable} names the group {name!r}, but the inventory only has: {', '.join(sorted(groups))}"
@@ -49,22 +49,25 @@ def unknown_groups(variables: Mapping[str, Any]) -> list[str]:
 
 
 def hosts_of(groups: Groups) -> list[str]:
-    """All hosts of the cluster, the control plane first. groups: of groups_of."""
+    """Return all hosts in a result of groups_of, the masters first."""
     return list(dict.fromkeys(host for role in ROLES for host in groups.get(role, ())))
 
 
 def control_plane(groups: Groups) -> list[str]:
-    """The hosts of the API servers and of etcd."""
+    """Return the names of the masters and the etcd hosts."""
     return list(dict.fromkeys((*groups.get("masters", ()), *groups.get("etcd", ()))))
 
 
 def roles_of(host: str, groups: Groups) -> tuple[str, ...]:
-    """As Node.groups has them."""
+    """Return the host's roles, in the form of Node.groups."""
     return tuple(role for role in ROLES if host in groups.get(role, ()))
 
 
 def _found(role: str, groups: Groups) -> list[str]:
-    """Only the most specific names count: beside kube_master, a group master may be that of a database."""
+    """Find a role's inventory groups by their names.
+
+    Only the most specific names count: beside kube_master, a group named master may belong to a database.
+    """
     plain = {name: re.sub("[-.]", "_", name.lower()) for name in groups}
     words = f"(?:{ROLES[role][1]}){_SUFFIX}"
     ranks = ([name for name in groups if re.fullmatch(each, plain[name])] for each in (_OF_KUBERNETES + words, words))
@@ -72,7 +75,10 @@ def _found(role: str, groups: Groups) -> list[str]:
 
 
 def _named(variables: Mapping[str, Any], variable: str) -> list[str]:
-    """The hosts of a play are chosen before it has the variables of any host: then those of the first one count."""
+    """Return the group names that the operator set in this variable.
+
+    A play selects its hosts before it has any host's variables; the first host's value is used then.
+    """
     value, hostvars = variables.get(variable), variables.get("hostvars")
     is_unknown = "inventory_hostname" not in variables if value is None else "{{" in str(value)
     first = next(iter((variables.get("groups") or {}).get("all", ())), None)

@@ -1,4 +1,4 @@
-"""Which machines a cluster consists of, by what its own nodes say, and the inventory that lists them. Pure."""
+"""Discover a cluster's machines from what its nodes report, and write the inventory that lists them. Pure."""
 
 from __future__ import annotations
 
@@ -26,22 +26,25 @@ class Machine:
     """A node of the cluster."""
 
     name: str
-    address: str  # by which it was or can be reached
+    # The address at which the machine was or can be reached.
+    address: str
     is_master: bool
     is_inspected: bool = False
-    why: str = ""  # why it did not answer, or empty
+    # Why the machine did not answer, or empty.
+    why: str = ""
     has_etcd: bool = False
-    is_node: bool = True  # of Kubernetes
+    # Whether the machine is a Kubernetes node.
+    is_node: bool = True
 
 
 def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Machine, ...]:
-    """Those that were inspected (their inventory names are addresses), and all that they know of.
+    """Return the inspected machines, whose inventory names are addresses, and all others that they know of.
 
-    stored: what a database of etcd has, for when no API server responds: members as name=url, other nodes by address.
+    `stored` comes from an etcd database, for when no API server responds: members as name=url, other nodes by address.
     """
     external = _external(inspected)
     found: dict[str, Machine] = {}
-    others: dict[str, str] = {}  # another address of the same machine
+    others: dict[str, str] = {}  # any address of a machine -> the address at which it was inspected
     for node in inspected:
         for __, address in ((node.name, node.name), *(node.kubelet.addresses if node.kubelet else ())):
             if node.reachable:
@@ -79,13 +82,13 @@ def machines(inspected: Collection[Node], stored: Collection[str]) -> tuple[Mach
 
 
 def _external(inspected: Collection[Node]) -> set[str]:
-    """The hosts in --etcd-servers of API servers that have no member of their own."""
+    """Return the hosts in --etcd-servers of the API servers that have no local etcd member."""
     apis = (node.apiserver for node in inspected if uses_others(node))
     return {host for api in apis if api is not None for host in map(_host, api.etcd_servers) if host}
 
 
 def _named(inspected: Collection[Node], stored: Collection[str]) -> list[tuple[str, str, bool]]:
-    """Name, address and whether it is a control plane node, the best source first."""
+    """Return (name, address, is control plane) for each machine that a source mentions, the best source first."""
     named: list[tuple[str, str, bool]] = []
     for node in inspected:
         for each in node.controllers.nodes if node.controllers else ():
@@ -112,7 +115,7 @@ def _host(url: str) -> str:
 
 
 def inventory(found: Collection[Machine], variables: Mapping[str, Any], notes: Collection[str]) -> str:
-    """The inventory as YAML. variables: how all of them are logged in to; notes: what has to be checked."""
+    """Render the inventory as YAML, with login `variables` for all hosts and `notes` as comments on top."""
     lines = ["---", *(f"# {note}" for note in notes), "all:"]
     if variables:
         lines += ["  vars:", *(f"    {line}" for line in _yaml(variables))]
@@ -140,4 +143,5 @@ def _yaml(data: Mapping[str, Any], *, flow: bool = False) -> list[str]:
 
 
 def _natural(name: str) -> list[tuple[int, str]]:
+    """Return a sort key that puts node2 before node10."""
     return [(int(part), "") if part.isdigit() else (0, part) for part in _NUMBER.split(name)]

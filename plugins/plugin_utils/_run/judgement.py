@@ -1,4 +1,4 @@
-"""Puts the parts of judging together: facts from the run store, effects of --check, judge, plan."""
+"""Judge the cluster: load facts from the run store, apply the effects of --check, run the checks, and plan."""
 
 from __future__ import annotations
 
@@ -33,16 +33,16 @@ def judge_and_plan(
     check_mode: bool,
     inside: Collection[str] = (),
 ) -> tuple[Judgement, Cluster]:
-    """Judgement over the latest inspection of every node; in check mode as if the recorded steps had been taken.
+    """Judge the latest inspection of every node, and return the judgement and the cluster.
 
-    inside: hosts of the play, which were to be inspected.
+    In check mode the recorded steps count as done. `inside` holds the play's hosts, which should have been inspected.
     """
     cluster = cluster_of(store, groups, settings, check_mode, inside)
     return judged(cluster), cluster
 
 
 def judged(cluster: Cluster) -> Judgement:
-    """Its findings, and the plan for them."""
+    """Run all checks on the cluster and plan the repairs for the findings."""
     findings, outcomes = findings_of(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
@@ -50,7 +50,7 @@ def judged(cluster: Cluster) -> Judgement:
 
 
 def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
-    """Every finding with its repair, except those that predicted steps would repair, and the result of every check."""
+    """Return the findings with their repairs, except those that predicted steps repair, and all outcomes."""
     findings, outcomes = judge(cluster, layers)
     findings = registry.answered(cluster, findings)
     gone = {f for f in findings if would_be_repaired(f, cluster)}
@@ -58,7 +58,7 @@ def findings_of(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple
 
 
 def foreseen(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]]:
-    """The findings that the step is planned for, and what --check predicts to be left of them."""
+    """Return the findings that the step is planned for, and those that --check predicts to remain after it."""
 
     def own(subject: Cluster) -> list[Finding]:
         return [f for f in findings_of(subject)[0] if f.host == step.host and f.code in step.codes]
@@ -67,7 +67,7 @@ def foreseen(cluster: Cluster, step: Step) -> tuple[list[Finding], list[Finding]
 
 
 def settings_of(templar: Any, variables: Mapping[str, Any]) -> dict[str, Any]:
-    """The operator's kuberevive_* variables, as plain values."""
+    """Return the operator's kuberevive_* variables as plain values."""
     names = [n for n in variables if n.startswith("kuberevive_")]
     return {name: to_plain(setting(templar, variables, name)) for name in names}
 
@@ -79,7 +79,7 @@ def cluster_of(
     check_mode: bool,
     inside: Collection[str] = (),
 ) -> Cluster:
-    """The latest inspection of every inspected node. A node that should have one but does not is unreachable."""
+    """Build the Cluster from the run store. A node that should have been inspected but was not is unreachable."""
     names = hosts_of(groups)
     due = set(inside) - (expected_down(settings) - set(groups.get("masters", ())))
     nodes = {name: store.node(name) or (_failed(name, groups) if name in due else None) for name in names}
@@ -112,12 +112,12 @@ def cluster_of(
 
 
 def _failed(name: str, groups: Mapping[str, list[str]]) -> Node:
-    """Its variables could not be evaluated, so that Ansible never connected to it."""
+    """Return an unreachable Node for a host that Ansible never contacted, because its variables did not evaluate."""
     why = "its inspection failed before a connection was made: see the error of its task"
     return Node(name, roles_of(name, groups), reachable=False, why=why)
 
 
 def _renewed(store: RunStore) -> frozenset[str]:
-    """Hosts whose certificates this run has renewed (in --check: would have)."""
+    """Return the hosts whose certificates this run has renewed, or would have under --check."""
     renewals = [step for step in store.steps() if step.kind == "certs_renew"]
     return frozenset(s.host for s in renewals) - {s.host for s in renewals if s.undone}

@@ -1,4 +1,4 @@
-"""From a probe's answer to one node's facts. No I/O."""
+"""Turn a probe's answer into one node's facts. No I/O."""
 
 from __future__ import annotations
 
@@ -36,14 +36,14 @@ _PARSERS: dict[str, Callable[[Section], object]] = {
 
 
 def unreachable(name: str, groups: tuple[str, ...], why: str, now: datetime) -> Node:
-    """A node nothing is known of."""
+    """Return a Node without facts, marked unreachable for the given reason."""
     return Node(name, groups, now, reachable=False, why=why, complete=False)
 
 
 def observe(
     name: str, groups: tuple[str, ...], text: str, asked: tuple[str, ...], sent: datetime, received: datetime
 ) -> Node:
-    """Facts from the answer; what cannot be understood becomes an unknown with its reason, never a guess."""
+    """Parse a probe's answer into a Node. What cannot be parsed becomes unknown, with a reason, never a guess."""
     try:
         probe = read_probe(text)
     except ProbeError as error:
@@ -69,7 +69,7 @@ def observe(
             continue
         states[layer] = _state(section)
         if states[layer] != "ok":
-            continue  # of half an answer nobody can say what is missing on the node and what only in the answer
+            continue  # in half an answer, what was cut off would look as if the node lacked it
         try:
             facts[layer] = _PARSERS[layer](section)
         except Exception as error:  # a parser's mistake costs its own layer, not the run
@@ -81,7 +81,7 @@ def observe(
 
 
 def _roles(listed: tuple[str, ...], runs: tuple[str, ...]) -> tuple[str, ...]:
-    """Those of the inventory, unless the machine is certainly something else."""
+    """Return the node's roles: those of the inventory, unless what runs on the machine proves otherwise."""
     # A node that has lost all of /etc/kubernetes may still have its etcd, as a unit.
     is_node = {"masters", "workers"} & set(listed) and "kubelet" in runs and "standalone" not in runs
     if "etcd" in runs and "kubernetes" not in runs and not is_node:
@@ -90,20 +90,23 @@ def _roles(listed: tuple[str, ...], runs: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def _has(layer: str, runs: tuple[str, ...]) -> bool:
-    """Of a host that only runs etcd."""
+    """Tell whether this layer exists on a host that runs only etcd."""
     return layer in ("host", "pki", "etcd") or (layer in ("runtime", "kubelet") and "kubelet" in runs)
 
 
 def _lacking(
     name: str, groups: tuple[str, ...], lacks: tuple[str, ...], asked: tuple[str, ...], received: datetime
 ) -> Node:
-    """Half of what the probe says without them would look like files that are empty or missing."""
+    """Return a Node with every layer unread, because tools that the probe needs are missing.
+
+    Without those tools, many files would wrongly look empty or missing.
+    """
     why = " and ".join(f"there is no {tool} on the node to inspect it with" for tool in lacks)
     return Node(name, groups, received, True, why, True, dict.fromkeys(asked, why))
 
 
 def merge(old: Node | None, new: Node) -> Node:
-    """The newer look, with the layers it did not ask taken from the older one."""
+    """Return the newer inspection, with the layers that it did not request taken from the older one."""
     if old is None or not old.reachable or not new.reachable or new.distribution or old.distribution:
         return new
     kept: dict[str, Any] = {
@@ -118,15 +121,17 @@ def merge(old: Node | None, new: Node) -> Node:
 
 
 def _state(section: Section) -> str:
+    """Return "ok", or why the section cannot be used."""
     if section.state == "missing":
         return "the answer was cut off in the middle of it"
-    # Layer pki tells of each kubeconfig by itself.
+    # The pki layer reports each withheld kubeconfig separately.
     if section.state == "ok" and section.withheld and section.name != "pki":
         return f"{section.withheld} has a form in which secrets cannot be separated from the rest, so it was not read"
     return section.state
 
 
 def _not_usable(probe: ProbeAnswer) -> str:
+    """Return why the whole answer is unusable (not root, a hung file system, no kubelet), or ""."""
     if probe.uid not in ("", "0"):
         return f"the login is user id {probe.uid}, not root: log in as root or set ansible_become: true for this host"
     if probe.stuck:
@@ -140,6 +145,7 @@ def _not_usable(probe: ProbeAnswer) -> str:
 
 
 def _skew(node: Node, sent: datetime, received: datetime) -> float | None:
+    """Return by how many seconds the node's time lies outside the probe's round trip, or None if unreported."""
     if node.host is None or not node.host.node_time:
         return None
     before, after = sent.timestamp(), received.timestamp()

@@ -13,13 +13,13 @@ __all__ = ["changed_by", "is_recent"]
 
 
 def is_recent(node: Node, layers: Iterable[str], now: datetime, max_age: float) -> bool:
-    """Whether all these layers were read in full, at most max_age seconds ago."""
+    """Tell whether all these layers were read in full at most max_age seconds ago."""
     times = (node.seen(layer) if node.sections.get(layer) == "ok" else None for layer in layers)
     return node.reachable and all(at is not None and 0 <= (now - at).total_seconds() <= max_age for at in times)
 
 
 def changed_by(steps: Iterable[StepReport], host: str, masters: Collection[str]) -> set[str]:
-    """The layers of that host that these steps may have changed."""
+    """Return the host's layers that these steps may have changed."""
     changed: set[str] = set()
     for step in steps:
         touches = KINDS[step.kind].touches if step.state == "done" and step.kind in KINDS else ()

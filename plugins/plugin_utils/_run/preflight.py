@@ -1,4 +1,4 @@
-"""What must be right before anything is inspected: inventory, names of consent, the controller's packages. Pure."""
+"""Validate a run before anything is inspected: inventory, variables, consents, the controller's packages. Pure."""
 
 from __future__ import annotations
 
@@ -21,8 +21,9 @@ __all__ = ["OF_THE_RUN", "OLDEST_CORE", "outside", "problems", "unordered", "unr
 
 OLDEST_CORE = (2, 16)
 _OLDEST_CRYPTOGRAPHY = (42,)  # ansible-core accepts any version
-_VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}  # of consents
-# Nothing reads these. Ignoring them would do the opposite of what the operator wants, or nothing.
+# The pattern for each form of a consent's value; group 1 is the host.
+_VALUES = {"HOST": r"(.+)", "HOST:PATH": r"(.+?):/.*", "HOST:ADDRESS": r"(.+):(?:\d{1,3}\.){3}\d{1,3}"}
+# Unsupported variables -> what to do instead. Ignoring one would do nothing, or the opposite of what was meant.
 _INSTEAD = {
     "kuberevive_gone": "add host.gone=HOST to kuberevive_allow for each of these hosts",
     "kuberevive_restore_undo": "run {rollback} -e kuberevive_run=RUN, with a run that {runs} lists",
@@ -46,7 +47,7 @@ def problems(
     core: str,
     own: Mapping[str, Mapping[str, object]] | None = None,
 ) -> list[str]:
-    """One sentence for each problem: what, where, what to do. Empty: go on. own: the variables of each host."""
+    """Return an error for each problem that stops the run: what, where, what to do. `own`: each host's variables."""
     if found := unreadable([{"kuberevive_allow": allow}, *(own or {}).values()]):
         return found
     names = typed("kuberevive_allow", allow) or []
@@ -63,28 +64,33 @@ def problems(
 
 
 def unreadable(own: Iterable[Mapping[str, object]]) -> list[str]:
-    """Values that are not of their variable's kind, on any host."""
+    """Return an error for each variable that has a value of the wrong type on any host."""
     return list(dict.fromkeys(why for given in own for name, value in given.items() if (why := wrong(name, value))))
 
 
 def outside(groups: Mapping[str, Collection[str]], inside: Collection[str], limit: str) -> list[str]:
-    """Whether --limit leaves no host that would be inspected. inside: hosts of the play."""
+    """Return an error if --limit leaves no host to inspect. `inside` holds the play's hosts."""
     if not limit or set(hosts_of(groups)) & set(inside):
         return []
     return [f"--limit {limit} leaves no host of the groups 'masters' and 'workers': name at least one of them"]
 
 
 def unordered(strategy: str) -> list[str]:
-    """Nodes are judged together, so that every task has to end on all of them before the next one."""
+    """Return an error if Ansible's strategy lets hosts run ahead of each other.
+
+    Nodes are judged together, so every task has to end on all of them before the next begins.
+    """
     if strategy.rpartition(".")[2] not in ("free", "host_pinned"):
         return []
     return [f"Ansible's strategy '{strategy}' lets nodes run ahead of each other: set ANSIBLE_STRATEGY=linear"]
 
 
 def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
+    """Return an error if the inventory has no control plane node."""
     if "masters" not in groups:
         return [
-            "the inventory has no group 'masters', nor one such as kube_control_plane: name the group of the control plane "
+            "the inventory has no group 'masters', nor one such as kube_control_plane: "
+            "name the group of the control plane "
             f"with -e {ROLES['masters'][0]}=GROUP, or let {mention('make-inventory')} write an inventory"
         ]
     empty = "the group 'masters' of the inventory is empty: add at least one control plane node to it"
@@ -92,6 +98,7 @@ def _inventory(groups: Mapping[str, Collection[str]]) -> list[str]:
 
 
 def _down(names: Collection[str], groups: Mapping[str, Collection[str]], allow: Collection[str]) -> list[str]:
+    """Return an error if a host that is expected down is also declared gone, or is more than a worker."""
     if gone := [name for name in names if gone_consent(name) in allow]:
         return [f"{briefly(gone)} is in {EXPECTED_DOWN}, so host.gone would be ignored: remove it from one of the two"]
     others = [name for name in names if name not in groups.get("workers", ()) or name in groups.get("etcd", ())]
@@ -99,6 +106,7 @@ def _down(names: Collection[str], groups: Mapping[str, Collection[str]], allow: 
 
 
 def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> list[str]:
+    """Return an error for each consent that is unknown or has an invalid value."""
     known = ", ".join(sorted(CONSENTS))
     forms = {name.partition("=")[0]: name for name in CONSENTS if "=" in name}
     found: list[str] = []
@@ -134,6 +142,7 @@ def _consents(allow: Collection[str], groups: Mapping[str, Collection[str]]) -> 
 
 
 def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
+    """Return an error for each run-wide variable that is unsupported or differs between hosts."""
     found: list[str] = []
     for name in OF_THE_RUN:
         hosts: dict[str, list[str]] = {}
@@ -145,7 +154,8 @@ def _variables(own: Mapping[str, Mapping[str, object]]) -> list[str]:
         elif len(hosts) > 1:
             given = "; ".join(f"{briefly(those)}: {value}" for value, those in hosts.items())
             found.append(
-                f"{name} applies to the whole run, but the hosts have different values ({given}): set it with -e or in the group all"
+                f"{name} applies to the whole run, but the hosts have different values ({given}): "
+                "set it with -e or in the group all"
             )
     return found
 

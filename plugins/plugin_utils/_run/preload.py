@@ -1,4 +1,4 @@
-"""What Ansible's main process does once, instead of each worker that it forks for a task and a host.
+"""Load code once in Ansible's main process, instead of in each worker that it forks for a task and a host.
 
 Ansible keeps no bytecode of a collection: whatever a worker imports, it compiles, and forgets when its task ends.
 """
@@ -17,9 +17,9 @@ __all__ = ["preload"]
 
 
 def preload() -> None:
-    """Call it where an action plugin is imported, which happens in the main process."""
+    """Load the checks, repairs and probe scripts. Call this when the main process imports an action plugin."""
     engine.load()
     registry.load()
     assemble(LAYERS)
     known("")
-    gc.freeze()  # or the garbage collector of each worker goes through all of it, and so copies it
+    gc.freeze()  # otherwise each worker's garbage collector touches all these objects, and so copies them

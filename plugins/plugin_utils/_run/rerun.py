@@ -1,4 +1,7 @@
-"""The commands that a run prints, in the form that the operator called: kuberevive, a playbook's path, or its name in the collection."""
+"""Build the commands that a run suggests.
+
+They take the form that the operator used: `kuberevive`, a playbook's path, or its name in the collection.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ __all__ = [
 _COLLECTION = "kuberevive.cluster."
 _REPAIR = "recover-power-loss.yml"
 DEFAULT = ("ansible-playbook", "-i inventory/my.yml", f"playbooks/{_REPAIR}")
-# The playbook that runs little more than the repairs of a phase; the others are part of recover-power-loss alone.
+# Phase -> the playbook that runs little else. The other phases run only in recover-power-loss.
 _SINGLE = {
     "host": "free-disk-space.yml",
     "pki": "renew-certificates.yml",
@@ -42,7 +45,8 @@ _SINGLE = {
     "apiserver_encryption": "sync-encryption-config.yml",
     "rbac": "recreate-rbac.yml",
 }
-# Options of ansible-playbook that decide which nodes are reached, and how. Other variables of -e than ours can be secrets.
+# Options of ansible-playbook that decide which nodes are reached, and how. Of -e, only our own variables are repeated:
+# the others may be secrets.
 _WITH_VALUE = {
     "subset": "-l",
     "remote_user": "-u",
@@ -63,7 +67,7 @@ _ANSIBLE = DEFAULT[0]
 
 
 def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
-    """The run that repairs everything, on the same nodes. options: those of ansible-playbook, as it has parsed them."""
+    """Build the command that repairs everything on the same nodes, from ansible-playbook's parsed options."""
     called = call.current()
     options = called.options if called else options
     words = [f"-i {shlex.quote(_near(str(source)))}" for source in options.get("inventory") or ()]
@@ -86,7 +90,7 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
 
 
 def another(again: Collection[str], playbook: str, **values: str | Collection[str]) -> tuple[str, ...]:
-    """Another of our playbooks on the same nodes, without the consents of this run.
+    """Return the command for another of our playbooks on the same nodes, without this run's consents.
 
     again: from of_options. For example: another(again, "rollback", kuberevive_run=run).
     """
@@ -97,7 +101,7 @@ def another(again: Collection[str], playbook: str, **values: str | Collection[st
 
 
 def mention(playbook: str, again: Collection[str] = ()) -> str:
-    """How the operator calls one of our playbooks, such as "runs", without options: for a sentence."""
+    """Return how the operator would call a playbook such as "runs", without options, for use in a sentence."""
     first, *words = again or of_options(context.CLIARGS)
     if first != _ANSIBLE:
         return f"{first.rpartition(' ')[0]} {call.subcommand(playbook)}"
@@ -110,19 +114,22 @@ def mention(playbook: str, again: Collection[str] = ()) -> str:
 
 
 def playbook_for(kind: str) -> str:
-    """The playbook that runs this kind of repair and as few others as possible; empty if there is no such kind."""
+    """Return the playbook that runs this kind of repair and the fewest others, or "" for an unknown kind."""
     if kind not in KINDS:
         return ""
     return f"playbooks/{'fix-apiserver-probes.yml' if kind == 'apiserver_probes' else _SINGLE.get(KINDS[kind].phase, _REPAIR)}"
 
 
 def allowing(command: Collection[str], names: Collection[str]) -> tuple[str, ...]:
-    """The same, with consent to these repairs."""
+    """Return the command with its consents set to these names."""
     return with_values(command, {"kuberevive_allow": sorted(names)})
 
 
 def assignment(name: str, value: str | Collection[str]) -> str:
-    """The argument of -e, as short as the value allows. Ansible would evaluate {{ }} in it, which may come from a node."""
+    """Return the shortest -e argument that sets the variable.
+
+    A value with braces is marked !unsafe: it may come from a node, and Ansible would evaluate {{ }} in it.
+    """
     items = [value] if isinstance(value, str) else list(value)
     if all(re.fullmatch(r"[\w.:/=@+~-]+", each) for each in items):
         return f"{name}={','.join(items)}"
@@ -131,7 +138,7 @@ def assignment(name: str, value: str | Collection[str]) -> str:
 
 
 def own_variables(given: str) -> dict[str, Any]:
-    """Only our own variables from one -e: the others may be passwords, even in the same argument."""
+    """Extract the kuberevive_* variables from one -e argument. The others may be passwords."""
     try:
         pairs = (word.partition("=")[::2] for word in shlex.split("" if given.startswith("{") else given))
         found = yaml.safe_load(given).items() if given.startswith("{") else pairs
@@ -141,7 +148,7 @@ def own_variables(given: str) -> dict[str, Any]:
 
 
 def with_values(command: Collection[str], values: Mapping[str, str | Collection[str]]) -> tuple[str, ...]:
-    """The command with these variables in place of their earlier values."""
+    """Return the command with these variables set, replacing their earlier values."""
     words = [word for word in command if not any(_sets(word, name) for name in values)]
     for name, value in values.items():
         given = assignment(name, value)
@@ -153,16 +160,17 @@ def with_values(command: Collection[str], values: Mapping[str, str | Collection[
 
 
 def _option(option: str, value: str) -> str:
-    """A single word that begins with - would be taken for the next option."""
+    """Format an option with its value, using "=" if the value would be mistaken for the next option."""
     return f"{option}{'=' if value.startswith('-') and ' ' not in value else ' '}{shlex.quote(value)}"
 
 
 def _sets(word: str, name: str) -> bool:
+    """Tell whether this word of a command sets the variable."""
     return word.startswith((f"-e {name}=", f"-e '{name}=", f'-e \'{{"{name}"', f"{_OWN_OPTIONS.get(name, name)} "))
 
 
 def _ours(given: str) -> list[str]:
-    """One argument of -e for each of our variables in it."""
+    """Split one -e argument into one for each kuberevive_* variable in it. An @file is kept as it is."""
     if given.startswith("@"):
         return [given]
     found = own_variables(given).items()
@@ -172,19 +180,18 @@ def _ours(given: str) -> list[str]:
 
 
 def _restores(book: str) -> bool:
+    """Tell whether the playbook is restore-etcd."""
     return book.removesuffix(".yml").replace("-", "_").endswith("restore_etcd")
 
 
 def _near(source: str) -> str:
-    """ansible-playbook makes the paths of inventories absolute."""
+    """Make a path below the working directory relative again; ansible-playbook makes inventory paths absolute."""
     relative = os.path.relpath(source) if source.startswith("/") else source
     return source if relative.startswith("..") else relative
 
 
 def _repairing(book: str) -> str:
-    """For one of our playbooks, the one that runs every repair; an operator's own playbook as it is, and the one that restores
-    a running etcd.
-    """
+    """Map one of our playbooks to the one that runs every repair. Keep restore-etcd and the operator's own."""
     if _restores(book):
         return book
     if book.startswith(_COLLECTION):

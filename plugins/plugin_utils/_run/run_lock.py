@@ -1,4 +1,4 @@
-"""One run repairs a cluster at a time: whose lock counts, and how long this run's own one is valid."""
+"""The cluster lock, which lets only one run repair a cluster at a time."""
 
 from __future__ import annotations
 
@@ -16,9 +16,10 @@ from .store import RunStore, is_running, this_machine
 __all__ = ["NotStored", "lock", "locked_by", "unlock"]
 
 _SPARE = 120  # seconds for which a lock is valid after the step that it was taken or renewed for
-_TRUSTED = 30  # seconds after which a new step asks the nodes again: one may have rebooted, or somebody broken the lock
+# Seconds after which a new step asks the nodes again: one may have rebooted, or the lock may have been broken.
+_TRUSTED = 30
 
-# Runs run_lock.sh on a control plane node, with these arguments. Returns who has the lock instead, or nothing. Raises NotStored.
+# Runs run_lock.sh on a control plane node. Returns the lock's other holder, or "". Raises NotStored.
 Ask = Callable[[str, dict[str, str]], str]
 
 
@@ -27,7 +28,7 @@ class NotStored(Exception):
 
 
 def locked_by(nodes: Iterable[Node], store: RunStore, broken: str = "") -> Holder | None:
-    """Another run that is repairing the cluster, as its nodes report. broken: id of a run whose lock does not count."""
+    """Return another run that holds the lock on these nodes, or None. The run with the id `broken` is ignored."""
     holders = (node.host.locked_by for node in nodes if node.host is not None)
     return next((h for h in holders if h is not None and h.run != store.run_id and not _is_over(h, broken)), None)
 
@@ -35,10 +36,10 @@ def locked_by(nodes: Iterable[Node], store: RunStore, broken: str = "") -> Holde
 def lock(
     store: RunStore, masters: Collection[str], seconds: int, ask: Ask, broken: str = "", *, is_renewal: bool = False
 ) -> str:
-    """Take or renew the lock for at least that many seconds. Returns why this run cannot have it; empty: it has.
+    """Take or renew the lock for at least `seconds`. Return why that failed, or "" on success.
 
-    masters: those that can be reached; a majority of them must store it, and none may have that of another run.
-    is_renewal: within a step, which is finished in any case.
+    A majority of `masters`, the reachable ones, must store the lock, and none may hold another run's. A renewal needs
+    no majority, because a step that has begun is always finished.
     """
     with store.locked("lock"):
         taken, until = store.lock()
@@ -59,17 +60,21 @@ def lock(
                 _unlock(store, [name for name in masters if name not in without], ask)
                 return other.sentence
         has_majority = len(without) * 2 < len(masters)
-        if has_majority or any(store.unfinished()):  # without one, it is only kept for the steps that have begun
+        # Without a majority, the lock is kept only for the steps that have begun.
+        if has_majority or any(store.unfinished()):
             store.put_lock(time.time() if has_majority else 0, time.time() + seconds + _SPARE)
         else:
             _unlock(store, [name for name in masters if name not in without], ask)
     if has_majority or is_renewal:
         return ""
-    return f"the lock of the cluster could not be stored on a majority of the control plane nodes ({'; '.join(without.values())})"
+    return (
+        "the lock of the cluster could not be stored on a majority of the control plane nodes "
+        f"({'; '.join(without.values())})"
+    )
 
 
 def unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
-    """Let other runs repair the cluster."""
+    """Release the cluster lock, unless a step of this run is still in progress."""
     with store.locked("lock"):
         if any(store.lock()) and not any(store.unfinished()):  # other nodes are repaired at the same time
             _unlock(store, masters, ask)
@@ -77,12 +82,13 @@ def unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
 
 def _unlock(store: RunStore, masters: Iterable[str], ask: Ask) -> None:
     for host in masters:
-        with suppress(NotStored):  # it expires
+        with suppress(NotStored):  # the lock expires by itself
             ask(host, {"unlock": "yes"})
     store.put_lock(0, 0)
 
 
 def _owner(store: RunStore) -> str:
+    """Describe this run for the lock: user, machine, and process id with its start time."""
     try:
         user = re.sub(r"\s", "_", getpass.getuser())
     except (KeyError, OSError):  # a container's user may have no name
@@ -92,7 +98,7 @@ def _owner(store: RunStore) -> str:
 
 
 def _is_over(holder: Holder, broken: str) -> bool:
-    """Its lock does not count: the operator says so, or it ran on this machine and was killed."""
+    """Tell whether a lock is void: the operator broke it, or its run was on this machine and has ended."""
     if holder.run == broken:
         return True
     process, __, started = holder.process.partition(":")
@@ -102,7 +108,7 @@ def _is_over(holder: Holder, broken: str) -> bool:
 
 
 def _started(process: int) -> str:
-    """When it began, as the kernel counts: a later process may have the same id. Empty: unknown."""
+    """Return a process's start time in kernel ticks, or "" if unknown. A later process may reuse the id."""
     try:
         return Path(f"/proc/{process}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()[19]
     except (OSError, IndexError):

@@ -29,14 +29,16 @@ __all__ = [
     "wait_args",
 ]
 
-# Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a repair.
+# Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a
+# repair.
 NO_OBSTACLE = ("host.unreachable", "addon.not_ready")
 
 
 def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ...]:
-    """The findings, settling only if there is a reason to expect that they pass. A check cannot tell that from its own symptom.
+    """Clear `settling` on each finding that has no reason to resolve by itself.
 
-    There is none if its repair has failed, or if nothing was repaired and nothing has started lately.
+    That is so if its repair failed, or if nothing was repaired and nothing has started lately. A check cannot tell this
+    from its own symptom.
     """
     has_changed = has_repaired(cluster)
 
@@ -53,12 +55,12 @@ def expected(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ..
 
 
 def has_repaired(cluster: Cluster) -> bool:
-    """Whether this run may have changed something. A step that has failed may have done a part of its work."""
+    """Tell whether this run may have changed something. A failed step may have done part of its work."""
     return any(state != "refused" for state in cluster.attempts.values())
 
 
 def awaits_api(judgement: Judgement, cluster: Cluster) -> bool:
-    """Whether a repair of this run may still bring API servers or kubelets back, which the repair of controllers needs."""
+    """Tell whether this run's repairs may yet bring back API servers or kubelets, which controller repairs need."""
     if "done" not in cluster.attempts.values() or awaits_restore(judgement):
         return False
     masters = (node for node in cluster.masters if node.reachable)
@@ -70,9 +72,10 @@ def awaits_api(judgement: Judgement, cluster: Cluster) -> bool:
 
 
 def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (), phases: Collection[str] = ()) -> str:
-    """The first root of something critical that does not resolve by itself, or empty. Unreachable nodes are not waited for.
+    """Return the id of the first root cause of a critical finding that waiting will not resolve, or "".
 
-    done: see repaired. phases: those whose repairs are due next, after the wait.
+    Unreachable nodes do not count, nor do findings in `done` (see repaired) or those whose repair is in `phases`, which
+    run right after the wait.
     """
     known = {f.id: f for f in findings}
     for finding in findings:
@@ -86,14 +89,14 @@ def stuck(findings: tuple[Finding, ...], done: Collection[tuple[str, str]] = (),
 
 
 def awaits_restore(judgement: Judgement) -> bool:
-    """Whether no API server can become ready before the operator allows a restore of etcd."""
+    """Tell whether no API server can become ready until the operator allows a restore of etcd."""
     return any(
         r.kind == "etcd_quorum_restore" and r.consent and "etcd.quorum_lost" in r.codes for r in judgement.refusals
     )
 
 
 def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, str]]:
-    """Host and code of findings that a step has repaired since their node was inspected: not every phase looks at all nodes."""
+    """Return (host, code) of the findings repaired since their node was inspected: not every phase inspects all."""
     seen = {n.name: n.seen_at for n in cluster.hosts}
     return {
         (step.host, code)
@@ -112,7 +115,7 @@ def _root(finding: Finding, known: dict[str, Finding]) -> Finding:
 
 
 def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
-    """The arguments of settle.sh on that node. nodes: those that it waits for."""
+    """Return the arguments with which settle.sh on `node` waits for `nodes`."""
     api = node.apiserver if node.is_master and node.apiserver is not None and node.apiserver.present else None
     encryption = api.encryption if api is not None else None
     rules = encryption.rules if encryption is not None else ()
@@ -120,7 +123,7 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
     urls = {n.name: peer_url(n, cluster) for n in nodes if encryption and n.name != node.name and _serves(n)}
     return {
         "image": _image(api),
-        # A configuration that does not leave its node is assumed to cover Secrets, as nearly all do.
+        # An encryption configuration that was not sent is assumed to cover Secrets, as nearly all do.
         "covered": list(dict.fromkeys(_plain(name) for rule in rules for name in rule.resources))
         or (["secrets"] if encryption is not None else []),
         "peers": [url for url in urls.values() if url],
@@ -135,7 +138,10 @@ def wait_args(node: Node, nodes: list[Node], now: datetime) -> dict[str, Any]:
 
 
 def _image(api: ApiserverFacts | None) -> str:
-    """The image of the API server, which admission policies of this cluster allow. It is never pulled, because there are no replicas."""
+    """Return an image for the test write: the API server's, which admission policies allow, or else pause.
+
+    The image is never pulled, because the test object has no replicas.
+    """
     content = api.manifest.content if api is not None and api.manifest is not None else ""
     try:
         return str(component_of(pod_of(content), "kube-apiserver")["image"])
@@ -144,7 +150,7 @@ def _image(api: ApiserverFacts | None) -> str:
 
 
 def _plain(resource: str) -> str:
-    """For a wildcard, the most important resource."""
+    """Replace a wildcard resource with "secrets", the most important one that it covers."""
     return "secrets" if "*" in resource else resource
 
 
@@ -153,7 +159,7 @@ def _serves(node: Node) -> bool:
 
 
 def _object_names(nodes: list[Node]) -> list[str]:
-    """The Node name of each reachable node, or the most likely one."""
+    """Return the Node object name of each reachable node, or the most likely name."""
     known = {x.name for n in nodes if n.controllers is not None for x in n.controllers.nodes}
     called = [names_of(n) for n in nodes if n.reachable]
     return [next((name for name in names if name in known), names[0]) for names in called]

@@ -1,10 +1,10 @@
 """One run's private notes on the controller: facts of every node, effects of --check, what each step did.
 
-A directory 0700 below Ansible's local temporary directory: one for each ansible-playbook process, shared by its workers,
-removed by Ansible at its end. Facts never travel through task results (size, and what -v would print).
+A directory 0700 below Ansible's local temporary directory: one for each ansible-playbook process, shared by its
+workers, removed by Ansible at its end. Facts never travel through task results (size, and what -v would print).
 
-Facts are pickled, because each evaluation reads those of all nodes, and JSON takes several times as long. Nobody else can
-write there. What a step did is JSON, since its values came through Ansible and have types of its own.
+Facts are pickled, because each evaluation reads those of all nodes, and JSON takes several times as long. Nobody else
+can write there. What a step did is JSON, since its values came through Ansible and have types of its own.
 """
 
 from __future__ import annotations
@@ -42,14 +42,14 @@ _PROCESS = re.compile(r"ansible-local-(\d+).{8}")  # the random part is always a
 
 
 def this_machine() -> str:
-    """Its name, a slash, and its last start. Home directories can be shared by several machines."""
+    """Return "<hostname>/<boot id>", which tells apart machines that share a home directory."""
     if not _BOOT.exists():  # macOS
         return f"{platform.node()}/{uuid.getnode():x}"
     return f"{platform.node()}/{_BOOT.read_text(encoding='utf-8').strip()}{os.readlink(_PROCESSES)}"
 
 
 def is_running(process: int) -> bool:
-    """Whether there is such a process on this machine, under any user."""
+    """Tell whether a process with this id exists on this machine, under any user."""
     try:
         os.kill(process, 0)
     except ProcessLookupError:
@@ -60,7 +60,7 @@ def is_running(process: int) -> bool:
 
 
 class RunStore:
-    """The notes below one directory."""
+    """One run's notes, kept as files below one directory."""
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory
@@ -69,12 +69,12 @@ class RunStore:
 
     @classmethod
     def of_this_run(cls) -> RunStore:
-        """The store of this ansible-playbook process."""
+        """Return the store of this ansible-playbook process."""
         return cls(Path(constants.DEFAULT_LOCAL_TMP) / "kuberevive")
 
     @property
     def run_id(self) -> str:
-        """Names the run's backups on the nodes: start time and four random bytes."""
+        """Return the run's id, which names its backups on the nodes: start time and four random bytes."""
         path = self.directory / "run_id"
         if not path.exists():
             stamp = datetime.now(timezone.utc).strftime("%Y%m%dT%H%M%SZ")
@@ -84,13 +84,13 @@ class RunStore:
 
     @property
     def process(self) -> int:
-        """Of the run's ansible-playbook; 0: unknown."""
+        """Return the process id of the run's ansible-playbook, or 0 if unknown."""
         found = _PROCESS.fullmatch(self.directory.parent.name)
         return int(found[1]) if found else 0
 
     @contextmanager
     def locked(self, name: str) -> Iterator[None]:
-        """No other worker of this run does the same meanwhile."""
+        """Hold a named lock that excludes the other workers of this run."""
         with (self.directory / f"{quote(name, safe='')}.lock").open("w", encoding="utf-8") as file:
             flock(file, LOCK_EX)  # released when the file or process closes
             yield
@@ -100,7 +100,7 @@ class RunStore:
         self._write(self.directory / "nodes" / quote(node.name, safe=""), pickle.dumps(node))
 
     def node(self, name: str) -> Node | None:
-        """The latest inspection of a node, or None."""
+        """Return the latest inspection of a node, or None."""
         path = self.directory / "nodes" / quote(name, safe="")
         if not path.exists():
             return None
@@ -108,11 +108,11 @@ class RunStore:
         return node
 
     def add_effect(self, step: Step) -> None:
-        """In --check: this step would have been taken."""
+        """Record that --check would have run this step."""
         self._add("effects", step)
 
     def effects(self) -> Iterator[Step]:
-        """Every step whose effect is recorded, in order."""
+        """Yield the steps that --check would have run, in order."""
         return (from_plain(Step, data) for data in self._all("effects"))
 
     @contextmanager
@@ -126,58 +126,58 @@ class RunStore:
             path.unlink(missing_ok=True)
 
     def unfinished(self) -> Iterator[Step]:
-        """Every step that has begun and not ended."""
+        """Yield the steps that have begun and not ended."""
         return (from_plain(Step, data) for data in self._all("running"))
 
     def add_step(self, report: StepReport) -> None:
-        """What a step did."""
+        """Record what a step did."""
         self._add("steps", report)
 
     def steps(self, since: datetime | None = None) -> Iterator[StepReport]:
-        """What every step did, in order; since: only those that ended after it."""
+        """Yield the step reports in order; with `since`, only for steps that ended after that time."""
         return (from_plain(StepReport, data) for data in self._all("steps", since.strftime(_STAMP) if since else ""))
 
     def add_wait(self, wait: Wait) -> None:
-        """What was waited for."""
+        """Record what the run waited for."""
         self._add("waits", wait)
 
     def waits(self) -> Iterator[Wait]:
-        """Every wait, in order."""
+        """Yield the recorded waits in order."""
         return (from_plain(Wait, data) for data in self._all("waits"))
 
     def put_note(self, name: str, value: object) -> None:
-        """Remember something for a later task that prints."""
+        """Store a value under a name, for a later task."""
         self._write(self.directory / "notes" / quote(name, safe=""), pickle.dumps(value))
 
     def note(self, name: str) -> Any:
-        """The same, or None."""
+        """Return the value stored under this name, or None."""
         path = self.directory / "notes" / quote(name, safe="")
         return pickle.loads(path.read_bytes()) if path.exists() else None
 
     def put_lock(self, taken: float, until: float) -> None:
-        """When the run has last taken the lock of the cluster, and how long it is valid: seconds since the epoch; 0: it has none."""
+        """Record when the run last took the cluster lock and when it expires, in epoch seconds; 0 for no lock."""
         self._write(self.directory / "lock", f"{taken} {until}")
 
     def lock(self) -> tuple[float, float]:
-        """The same."""
+        """Return when the run last took the cluster lock and when it expires, or zeros."""
         path = self.directory / "lock"
         taken, until = (path.read_text(encoding="utf-8") if path.exists() else "0 0").split()
         return float(taken), float(until)
 
     def put_proof(self, host: str, canary: str) -> None:
-        """How the newest canary write through that master's own apiserver went: ok, why not, or empty (not tried)."""
+        """Record the result of a canary write through a master's API server: "ok", the error, or "" if not tried."""
         self._write(self.directory / "proofs" / quote(host, safe=""), json.dumps({"host": host, "canary": canary}))
 
     def proofs(self) -> dict[str, str]:
-        """The newest canary of every host that tried one."""
+        """Map each host that tried a canary write to its newest result."""
         return {entry["host"]: entry["canary"] for entry in self._all("proofs") if entry["canary"]}
 
     def put_pod(self, host: str, canary: PodCanary) -> None:
-        """How far the newest canary pod got on that node."""
+        """Record how far the newest canary pod got on this node."""
         self._write(self.directory / "pods" / quote(host, safe=""), json.dumps({"host": host, "pod": to_plain(canary)}))
 
     def pods(self) -> dict[str, PodCanary]:
-        """The same of every node on which one was due."""
+        """Map each host on which a canary pod was due to its newest result."""
         return {entry["host"]: from_plain(PodCanary, entry["pod"]) for entry in self._all("pods")}
 
     def put_encryption(self, proof: EncryptionProof) -> None:
@@ -185,7 +185,7 @@ class RunStore:
         self._write(self.directory / "encryption", json.dumps(to_plain(proof)))
 
     def encryption(self) -> EncryptionProof | None:
-        """The newest such proof, or None."""
+        """Return the newest proof of which key decrypts which record, or None."""
         path = self.directory / "encryption"
         return from_plain(EncryptionProof, json.loads(path.read_text(encoding="utf-8"))) if path.exists() else None
 
@@ -194,16 +194,18 @@ class RunStore:
         self.put_note("backup", backup)
 
     def backup(self) -> Backup | None:
-        """The same; None: the run has none."""
+        """Return the backup that this run may use, or None."""
         found: Backup | None = self.note("backup")
         return found
 
     def _add(self, folder: str, data: Step | StepReport | Wait) -> None:
+        """Write a JSON record into the folder, under a name that sorts by time."""
         stamp = datetime.now(timezone.utc).strftime(_STAMP)
         name = f"{stamp}-{os.getpid()}-{secrets.token_hex(2)}"
         self._write(self.directory / folder / name, json.dumps(to_plain(data)))
 
     def _all(self, folder: str, after: str = "") -> Iterator[dict[str, Any]]:
+        """Yield the folder's JSON records whose file names sort after `after`, in that order."""
         for path in sorted((self.directory / folder).iterdir()):
             if not path.name.startswith(".") and path.name > after:
                 try:
@@ -213,6 +215,7 @@ class RunStore:
                 yield json.loads(text)
 
     def _write(self, path: Path, content: str | bytes, exclusive: bool = False) -> None:
+        """Write a private file atomically. With `exclusive`, keep the file if it already exists."""
         temporary = path.with_name(f".{path.name}.{os.getpid()}.{secrets.token_hex(2)}")
         temporary.write_bytes(content if isinstance(content, bytes) else content.encode())
         temporary.chmod(0o600)

@@ -8,7 +8,7 @@ __all__ = ["parts"]
 
 
 def parts(result: Any) -> tuple[str, Any, dict[str, Any]]:
-    """Host, task and data. Up to ansible-core 2.18 the attributes are private."""
+    """Return the host, task and data of a task result. Up to ansible-core 2.18 these attributes are private."""
     if hasattr(result, "task"):
         return str(result.host), result.task, result.result
     return str(result._host), result._task, result._result

@@ -16,7 +16,7 @@ from .._transport.time_factor import TIME_FACTOR, factor_of
 __all__ = ["READERS", "VARIABLES", "listed", "misspelt", "nearest", "setting", "typed", "wrong"]
 
 _PREFIX = "kuberevive_"
-# The names, and what they hold.
+# The name of each variable -> its type, a key of READERS.
 VARIABLES = {
     _PREFIX + name: kind
     for kind, names in {
@@ -26,8 +26,8 @@ VARIABLES = {
         "seconds": "max_clock_skew settle_seconds",
         "count": "backup_keep_days backup_keep_weeks keep_runs",
         "factor": "time_factor",
-        "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts kubeconfig "
-        "kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
+        "text": "backup backup_endpoint backup_key break_lock etcd_snapshot fresh_snapshot inventory known_hosts "
+        "kubeconfig kubelet_config kubelet_kubeconfig manifests_dir pki_dir report_dir run runtime_socket",
     }.items()
     for name in names.split()
 }
@@ -37,7 +37,7 @@ _DAYS = {"": 1, "d": 1, "day": 1, "w": 7, "week": 7}
 
 
 def listed(value: object) -> list[str]:
-    """From a list, or from text such as a,b or "a b" or [a, b]. A path ends at a comma only, or at the quotes around it."""
+    """Parse names from a list, or from text such as a,b or "a b" or [a, b]. A path may contain spaces."""
     if isinstance(value, list | tuple):
         return [str(each) for each in value]
     if isinstance(value, Mapping | bool):
@@ -50,6 +50,7 @@ def listed(value: object) -> list[str]:
 
 
 def _switch(value: object) -> bool:
+    """Parse a boolean."""
     word = str(value).strip().lower()
     if word not in (*_YES, *_NO):
         raise ValueError("true or false")
@@ -57,6 +58,7 @@ def _switch(value: object) -> bool:
 
 
 def _amount(value: object, units: Mapping[str, int], what: str) -> object:
+    """Convert a number with an optional unit, such as "2 weeks", to the base unit, or raise ValueError(what)."""
     found = re.fullmatch(r"([0-9]{1,8}(?:\.[0-9]+)?) *([a-z]*)", str(value).strip().lower())
     unit = found and (units.get(found[2]) or units.get(found[2][:-1] if re.fullmatch("...+s", found[2]) else "?"))
     if not found or not unit:
@@ -90,7 +92,7 @@ READERS: dict[str, Callable[[object], Any]] = {
 
 
 def typed(name: str, value: object) -> Any:
-    """The value as the code expects it. One that is wrong stays as it is: the preflight reports it."""
+    """Convert a value to its variable's type. An invalid value is returned unchanged: the preflight reports it."""
     with suppress(ValueError):
         if name in VARIABLES and value is not None:
             return READERS[VARIABLES[name]](value)
@@ -98,12 +100,12 @@ def typed(name: str, value: object) -> Any:
 
 
 def setting(templar: Any, variables: Mapping[str, Any], name: str) -> Any:
-    """One variable of a task; None if it is not set."""
+    """Return a task variable, templated and converted to its type, or None if it is not set."""
     return typed(name, templar.template(variables[name])) if name in variables else None
 
 
 def wrong(name: str, value: object) -> str:
-    """Why the variable cannot have this value; empty: it can."""
+    """Return why the value is invalid for this variable, or ""."""
     try:
         if name in VARIABLES and (value is not None or name == TIME_FACTOR):
             READERS[VARIABLES[name]](value)
@@ -113,13 +115,13 @@ def wrong(name: str, value: object) -> str:
 
 
 def nearest(word: str, known: Collection[str], cutoff: float = 0.75) -> str:
-    """The known word that was probably meant, or empty."""
+    """Return the known word that was probably meant, or ""."""
     close = difflib.get_close_matches(word.lower(), known, 1, cutoff)
     return next(iter(close or [each for each in known if word.lower() in re.split("[._]", each)]), "")
 
 
 def misspelt(names: Iterable[str]) -> list[str]:
-    """A warning for each name that resembles one of ours. It is no error, because it may be the operator's own."""
+    """Return a warning for each variable name that resembles one of ours. It may be the operator's own."""
     endings = [name.removeprefix(_PREFIX) for name in VARIABLES]
     found = []
     for name in sorted(set(names) - set(VARIABLES)):
