@@ -70,7 +70,7 @@ def _started(work: StepBase, peer: dict[str, Any], file: str) -> dict[str, Any]:
     return {**peer, "peer_endpoint": answer.values["endpoint"]}
 
 
-def _below(start: str) -> dict[str, Any]:
+def _count_request(start: str) -> dict[str, Any]:
     """Return an etcd range request that counts the keys with this prefix."""
     return {"key": coded(start), "range_end": coded(start[:-1] + chr(ord(start[-1]) + 1)), "count_only": True}
 
@@ -79,9 +79,9 @@ def _counted(proof: Proof, etcd: EtcdClient, root: str) -> Proof:
     """Add the trial etcd's revision, cluster UID and object counts to the proof."""
     asked = {
         "system": {"key": coded(f"{root}namespaces/kube-system")},
-        "all": _below(root),
-        **{name: _below(f"{root}{place}/") for name, place in _COUNTED.items()},
-        **{f"system {name}": _below(f"{root}{place}/kube-") for name, place in _OWN.items()},
+        "all": _count_request(root),
+        **{name: _count_request(f"{root}{place}/") for name, place in _COUNTED.items()},
+        **{f"system {name}": _count_request(f"{root}{place}/kube-") for name, place in _OWN.items()},
     }
     reply = etcd.ask_peer(
         "/v3/kv/txn", json.dumps({"success": [{"request_range": each} for each in asked.values()]}), 120

@@ -174,7 +174,7 @@ def _ask(
     given = overrides_of(action, host, task_vars)
     given["VERSION"] = known.kubelet.version if known and known.kubelet else ""
     if "etcd" in asked and {"masters", "etcd"} & set(groups):
-        given |= _of_etcd(action, known, task_vars)
+        given |= _etcd_settings(action, known, task_vars)
     given["CLUSTER"] = "known" if "rbac" in asked and _leaves_cluster_to_first(host, known, task_vars) else ""
     adopt_factor(action, task_vars)
     script = assemble(asked, given, scaled(1))
@@ -186,7 +186,7 @@ def _ask(
     received = datetime.now(timezone.utc)
     text = str(answer.get("stdout", ""))
     if answer.get("rc") and "@kuberevive" not in text:
-        why = _first_line(answer.get("stderr") or text or f"the probe failed with exit code {answer.get('rc')}")
+        why = _one_line(answer.get("stderr") or text or f"the probe failed with exit code {answer.get('rc')}")
         return unreachable(host, groups, why, received), len(text)
     node = observe(host, groups, text, asked, sent, received)
     return replace(node, login=_address(_variable(action, own, "ansible_host"))), len(text)
@@ -216,7 +216,7 @@ def run_probe(
             there._connection.close()
 
 
-def _of_etcd(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> dict[str, str]:
+def _etcd_settings(action: Any, known: Node | None, task_vars: Mapping[str, Any]) -> dict[str, str]:
     """Return the probe's etcd settings: what need not be asked again, and whether to compare members at any size."""
     groups = groups_of(task_vars)
     masters = map(RunStore.of_this_run().node, control_plane(groups))
@@ -233,15 +233,15 @@ def _reason(there: Any, error: AnsibleError, known: Node | None) -> str:
     If SSH ended before it took the script, retry with a short one: only then does SSH give its reason.
     """
     if "waiting for privilege escalation" in str(error):
-        return f"{_first_line(error).rstrip(': ')}. {_SUDO_RS}"
+        return f"{_one_line(error).rstrip(': ')}. {_SUDO_RS}"
     if "could not be sent" in str(error):
         if known is not None and not known.reachable:
             return known.why
         try:
             ask(there, "exit 0", _PATIENCE)
         except AnsibleError as second:
-            return _first_line(second)
-    return _first_line(error)
+            return _one_line(second)
+    return _one_line(error)
 
 
 def _variable(action: Any, own: Mapping[str, Any], name: str) -> str:
@@ -256,7 +256,7 @@ def _address(text: str) -> str:
         return ""
 
 
-def _first_line(error: object) -> str:
+def _one_line(error: object) -> str:
     """Join the first three lines of an error into one, leaving out warnings."""
     lines = [line.strip() for line in str(error).splitlines() if line.strip() and not line.startswith("Warning:")]
     return " ".join(lines[:3]) or "unknown reason"

@@ -90,7 +90,7 @@ class StepBase(ActionBase):
                 self.store.add_effect(step)
                 done = Part(changed=True)
             else:
-                self._look_around(step.args)
+                self._refuse_if_unsafe(step.args)
                 self._has_lock = self._cannot_wait()
                 self.lock(self.LIMIT)
                 self._times = (datetime.fromisoformat(step.seen_at), datetime.now(timezone.utc)) if step.seen_at else ()
@@ -137,7 +137,7 @@ class StepBase(ActionBase):
             return any(step.host == self.host and step.state != "refused" for step in self.store.steps())
         return urgent == "always"
 
-    def _look_around(self, args: dict[str, Any]) -> None:
+    def _refuse_if_unsafe(self, args: dict[str, Any]) -> None:
         """Raise StepRefused if a step that failed or was skipped on another node makes this one unsafe.
 
         args["unheld"] names lost etcd members that should be held by now. args["working"] says that this step restarts
@@ -271,7 +271,7 @@ class StepBase(ActionBase):
         limits = [f"KR_LIMIT={scaled(seconds)}", f"KR_GRACE={scaled(_GRACE)}", f"KR_HUNG={scaled(_HUNG)}"]
         text = joined(script, [*self._assignments(script, args), *limits], str(args.get("runtime") or ""))
         with self._action(at) as action:
-            hear = partial(self._heard, at, seconds)
+            hear = partial(self._on_progress, at, seconds)
             answer = ask(action, text, scaled(seconds + _GRACE + _MARGIN), feed=feed, hear=hear)
         said = Answer(int(answer.get("rc", -1)), *(printable(str(answer.get(k, ""))) for k in ("stdout", "stderr")))
         if said.refused and said.refused[0] == "rebooted":  # even if the caller never calls outcome()
@@ -319,7 +319,7 @@ class StepBase(ActionBase):
             with suppress(StepRefused):  # a step that has begun is finished in any case
                 self.lock(seconds)
 
-    def _heard(self, at: str, seconds: int, said: str) -> None:
+    def _on_progress(self, at: str, seconds: int, said: str) -> None:
         """Handle a script's @progress line, empty or "DONE TOTAL WORK": renew the lock and show the progress."""
         self._keep_lock(seconds)
         if found := re.fullmatch(r"([0-9]{1,18}) ([0-9]{1,18}) (.+)", printable(said)):

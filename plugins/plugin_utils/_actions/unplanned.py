@@ -52,7 +52,7 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
                 return {**_apply(work, step, cluster.node(host), judgement, task_vars), **found}
             finally:
                 work.unlock()
-        return {"changed": False, "lines": [], **_nothing(judgement, kind, host), **found}
+        return {"changed": False, "lines": [], **_result_without_step(judgement, kind, host), **found}
 
 
 def settings_of_task(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -89,7 +89,7 @@ def _shown(finding: Finding) -> dict[str, str]:
     return {"code": finding.code, "severity": finding.severity, "summary": finding.summary}
 
 
-def _nothing(judgement: Judgement, kind: StepKind, host: str) -> dict[str, Any]:
+def _result_without_step(judgement: Judgement, kind: StepKind, host: str) -> dict[str, Any]:
     """Return the task result when no step is planned: a failure if it is unknown whether one is needed."""
     layer = kind.phase.partition("_")[0]
     unknown = [o for o in judgement.unproven if o.host == host and o.code.partition(".")[0] == layer]

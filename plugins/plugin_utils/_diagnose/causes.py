@@ -76,9 +76,9 @@ _CIRCUMSTANCES = frozenset(
 )
 
 # Code prefixes of the findings that depend on the API.
-_OF_THE_API = ("apiserver", "rbac", "controllers", "node", "addon")
+_API_PREFIXES = ("apiserver", "rbac", "controllers", "node", "addon")
 
-_OF_PODS = (
+_POD_FAILURES = (
     *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
     *("etcd.member_unreachable", "apiserver.down", "controllers.down"),
 )
@@ -101,7 +101,7 @@ def link(
 
     linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
     worst = _worst(linked)
-    return tuple(sorted(_with_places(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+    return tuple(sorted(_with_failure_lines(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
 
 
 def _failing_disk(finding: Finding, cluster: Cluster) -> str:
@@ -109,7 +109,7 @@ def _failing_disk(finding: Finding, cluster: Cluster) -> str:
 
     Only recent errors count, because ext4 keeps old ones until fsck has run.
     """
-    if finding.code not in _OF_PODS or (host := cluster.node(finding.host).host) is None:
+    if finding.code not in _POD_FAILURES or (host := cluster.node(finding.host).host) is None:
         return ""
     is_failing = any(disk.errors and cluster.now.timestamp() - disk.last_error < _LATELY for disk in host.disks)
     is_cause = is_failing and not _own_failures(finding.code, finding.host, cluster)
@@ -149,7 +149,7 @@ def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
     return [each for each in found if each is not None and each.is_own]
 
 
-def _with_places(findings: tuple[Finding, ...], cluster: Cluster) -> list[Finding]:
+def _with_failure_lines(findings: tuple[Finding, ...], cluster: Cluster) -> list[Finding]:
     """Add the lines at which a component fails to the evidence of its finding and of the causes on that node.
 
     The operator reads the causes first.
@@ -213,10 +213,10 @@ def _cause(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cl
             where = "any"
         near = (where, "") if where in ("any", "master") else ("same", finding.host)
         cause = first.get((code, *near), "")
-        if cause and (where != "mount" or _below_what_is_missing(finding, cluster)):
+        if cause and (where != "mount" or _is_on_missing_mount(finding, cluster)):
             return cause
     # The only member has started empty, so every object of the API is missing.
-    is_of_api = finding.code.partition(".")[0] in _OF_THE_API
+    is_of_api = finding.code.partition(".")[0] in _API_PREFIXES
     return first.get(("etcd.data_not_kept", "master", ""), "") if is_of_api and _runs_empty(cluster) else ""
 
 
@@ -232,7 +232,7 @@ def _is_outage(finding: Finding) -> bool:
     return finding.code != "host.service_disabled" or finding.severity == "critical"
 
 
-def _below_what_is_missing(finding: Finding, cluster: Cluster) -> bool:
+def _is_on_missing_mount(finding: Finding, cluster: Cluster) -> bool:
     """Tell whether a file of the finding belongs on a file system that is not mounted on its node."""
     node = next((n for n in cluster.hosts if n.name == finding.host), None)
     if node is None or node.host is None:

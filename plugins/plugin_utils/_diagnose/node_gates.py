@@ -93,9 +93,9 @@ def clock_problem(node: Node, cluster: Cluster) -> str:
     usual, together = usual_skew(cluster)
     if abs(node.clock_skew) > limit:
         whose = " (all nodes agree, so the controller's clock may be wrong)" if together else ""
-        return f"the clock of {node.name} is {_off(node.clock_skew)} the controller's{whose}"
+        return f"the clock of {node.name} is {_format_skew(node.clock_skew)} the controller's{whose}"
     if abs(node.clock_skew - usual) > limit:
-        return f"the clock of {node.name} is {_off(node.clock_skew - usual)} the other nodes'"
+        return f"the clock of {node.name} is {_format_skew(node.clock_skew - usual)} the other nodes'"
     return ""
 
 
@@ -128,7 +128,7 @@ def exclusion(node: Node, *, holds: bool = False) -> str:
     return ""
 
 
-def _off(seconds: float) -> str:
+def _format_skew(seconds: float) -> str:
     """Format a clock skew, such as "40 s ahead of" or "2.0 h behind"."""
     size = abs(seconds)
     text = f"{size:.0f} s" if size < 600 else f"{size / 3600:.1f} h"

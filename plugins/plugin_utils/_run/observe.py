@@ -64,7 +64,7 @@ def observe(
         if section is None:
             states[layer] = "the answer was cut off before it" if not probe.complete else "not in the answer"
             continue
-        if roles == ("etcd",) and not _has(layer, probe.runs):
+        if roles == ("etcd",) and not _etcd_host_has(layer, probe.runs):
             states[layer] = "ok"
             continue
         states[layer] = _state(section)
@@ -89,7 +89,7 @@ def _roles(listed: tuple[str, ...], runs: tuple[str, ...]) -> tuple[str, ...]:
     return ("workers", "etcd") if listed == ("etcd",) and {"kubelet", "kubernetes"} <= set(runs) else listed
 
 
-def _has(layer: str, runs: tuple[str, ...]) -> bool:
+def _etcd_host_has(layer: str, runs: tuple[str, ...]) -> bool:
     """Tell whether this layer exists on a host that runs only etcd."""
     return layer in ("host", "pki", "etcd") or (layer in ("runtime", "kubelet") and "kubelet" in runs)
 

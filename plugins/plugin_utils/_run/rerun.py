@@ -70,7 +70,7 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
     """Build the command that repairs everything on the same nodes, from ansible-playbook's parsed options."""
     called = call.current()
     options = called.options if called else options
-    words = [f"-i {shlex.quote(_near(str(source)))}" for source in options.get("inventory") or ()]
+    words = [f"-i {shlex.quote(_relative_path(str(source)))}" for source in options.get("inventory") or ()]
     words += [
         _option(option, str(options[name]))
         for name, option in _WITH_VALUE.items()
@@ -86,7 +86,7 @@ def of_options(options: Mapping[str, Any]) -> tuple[str, ...]:
         again = (f"{called.program} {name}", *map(shlex.quote, called.addresses), *words)
         return allowing(again, options["allow"]) if options.get("allow") else again
     books = DEFAULT[-1:] if isinstance(books, str) else books  # an ad hoc command has a pattern of hosts there
-    return (_ANSIBLE, *words, *dict.fromkeys(shlex.quote(_repairing(str(book))) for book in books))
+    return (_ANSIBLE, *words, *dict.fromkeys(shlex.quote(_repair_playbook(str(book))) for book in books))
 
 
 def another(again: Collection[str], playbook: str, **values: str | Collection[str]) -> tuple[str, ...]:
@@ -108,7 +108,7 @@ def mention(playbook: str, again: Collection[str] = ()) -> str:
     book = next((Path(shlex.split(word)[0]) for word in words if not word.startswith("-")), Path(DEFAULT[-1]))
     if book.name == _REPAIR or (_restores(book.name) and book.suffix == ".yml"):
         if book.is_symlink() and not book.with_name(f"{playbook}.yml").exists():  # the root of a checkout has two links
-            book = Path(_near(str(book.resolve())))
+            book = Path(_relative_path(str(book.resolve())))
         return shlex.quote(str(book.with_name(f"{playbook}.yml")))
     return _COLLECTION + playbook.replace("-", "_")
 
@@ -117,7 +117,8 @@ def playbook_for(kind: str) -> str:
     """Return the playbook that runs this kind of repair and the fewest others, or "" for an unknown kind."""
     if kind not in KINDS:
         return ""
-    return f"playbooks/{'fix-apiserver-probes.yml' if kind == 'apiserver_probes' else _SINGLE.get(KINDS[kind].phase, _REPAIR)}"
+    name = "fix-apiserver-probes.yml" if kind == "apiserver_probes" else _SINGLE.get(KINDS[kind].phase, _REPAIR)
+    return f"playbooks/{name}"
 
 
 def allowing(command: Collection[str], names: Collection[str]) -> tuple[str, ...]:
@@ -184,13 +185,13 @@ def _restores(book: str) -> bool:
     return book.removesuffix(".yml").replace("-", "_").endswith("restore_etcd")
 
 
-def _near(source: str) -> str:
+def _relative_path(source: str) -> str:
     """Make a path below the working directory relative again; ansible-playbook makes inventory paths absolute."""
     relative = os.path.relpath(source) if source.startswith("/") else source
     return source if relative.startswith("..") else relative
 
 
-def _repairing(book: str) -> str:
+def _repair_playbook(book: str) -> str:
     """Map one of our playbooks to the one that runs every repair. Keep restore-etcd and the operator's own."""
     if _restores(book):
         return book
