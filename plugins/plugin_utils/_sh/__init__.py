@@ -1,1 +1,1 @@
-"""The sh that several scripts share, and how files of sh are put together for a node."""
+"""Shared sh libraries, and the Python code that assembles sh files into a script for a node."""

@@ -1,11 +1,11 @@
 # shellcheck shell=sh
-# Connects to this node's own kube-apiserver as an administrator: with the first admin kubeconfig allowed, else with a
-# certificate of group system:masters kept, with its key, only in this shell's memory, signed by the cluster's CA.
-# KR_ARG_CONF_DIR, KR_ARG_CA_KEY (empty: the CA's key is not here). Needs api.sh and x509.sh, and what they need.
+# Connects to this node's kube-apiserver as an administrator. Uses the first admin kubeconfig that has the rights, or
+# else signs a system:masters certificate with the cluster's CA; that certificate and its key stay in memory.
+# KR_ARG_CA_KEY is empty if the node has no CA key. Needs api.sh, x509.sh and their dependencies.
 # Optional: admin_conf ca ca_key cert conf_dir key
 KR_CONF=
 
-# kr_with SECONDS METHOD PATH [curl word…]: the answer in KR_BODY, its code in KR_CODE.
+# kr_with SECONDS METHOD PATH [CURL_ARG…]: send a request; set KR_BODY to the response and KR_CODE to its HTTP code.
 kr_with() {
   kr_secs_each=$1 kr_method=$2 kr_path=$3
   shift 3
@@ -13,7 +13,7 @@ kr_with() {
   KR_CODE=$(printf '%s\n' "$KR_BODY" | sed -n 's/^@code=//p' | tail -n 1)
 }
 
-# kr_answered: the last answer for the operator, cut to what fits.
+# kr_answered: print the last response as one short line for the operator.
 kr_answered() {
   printf 'HTTP %s %s' "$KR_CODE" "$(printf '%s\n' "$KR_BODY" | grep -v '^@code=' | tr -s '\n\t ' ' ' | cut -c1-300)"
 }
@@ -30,14 +30,14 @@ kr_absent() {
 }
 
 KR_EVERYTHING='"spec":{"resourceAttributes":{"group":"*","resource":"*","verb":"*"}}'
-# kr_may: the current user may create bindings (every user may review their own permissions).
+# kr_may: succeed if the current user may do everything (every user may review their own permissions).
 kr_may() {
   kr_with 8 POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews -H 'Content-Type: application/json' --data \
     "{\"apiVersion\":\"authorization.k8s.io/v1\",\"kind\":\"SelfSubjectAccessReview\",$KR_EVERYTHING}"
   case $KR_CODE$KR_BODY in 201*'"allowed":true'* | 201*'"allowed": true'*) return 0 ;; *) return 1 ;; esac
 }
 
-# kr_admin: chooses a credential; if all are rejected, reports the first rejection.
+# kr_admin: choose an administrator's credential for kr_with, or end the step with the reason why none works.
 kr_admin() {
   kr_no=
   # shellcheck disable=SC2016 # said when asked

@@ -1,16 +1,14 @@
 # shellcheck shell=sh
-# How a node's own apiserver and processes are asked; the probe and the steps share it. Needs process.sh, kubeconfig.sh,
+# Queries the node's kube-apiserver, ports and processes, for the probe and the steps. Needs process.sh, kubeconfig.sh,
 # kr_have and kr_limit.
 # The apiserver's certificate is always verified. A key goes through a pipe, never into an argument or a file.
-# The node's own kube-apiserver: the URL has KR_ARG_ADDRESS and KR_ARG_PORT, as it advertises itself. The
-# connection goes to KR_ARG_AT (empty: the same address), where it listens on this node: what it advertises may be
-# a virtual IP that another master holds, or an address of a NAT. KR_ARG_CA is verified against first, see
-# kr_trust for KR_ARG_TLS and KR_ARG_CONF_DIR.
+# The URL of the node's kube-apiserver has the advertised KR_ARG_ADDRESS and KR_ARG_PORT. The connection goes to the
+# local listen address KR_ARG_AT, if set, because the advertised address may be a NAT address, or a virtual IP that
+# another master holds. KR_ARG_CA is the first CA tried; see kr_trust for KR_ARG_TLS and KR_ARG_CONF_DIR.
 # Optional: address admin_conf at ca cert conf_dir key port tls
 
-# kr_ports: into KR_PORTS where processes on this node accept connections, as " PORT=PLACES ": any, a loopback address
-# (four, six) or another one. Into KR_FAR the servers to which this node has connections, as " ADDRESS:PORT ", both as
-# the kernel writes them (IPv4 alone).
+# kr_ports: set KR_PORTS to the listening TCP ports, as " PORT=PLACES ". A place is "any", "four" or "six" (loopback),
+# or "other". Set KR_FAR to the IPv4 servers that this node is connected to, as " ADDRESS:PORT " in the kernel's hex.
 KR_PORTS='' KR_FAR=''
 kr_ports() {
   KR_PORTS=" $(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '
@@ -38,14 +36,14 @@ kr_ports() {
   KR_FAR=${KR_PORTS#*"|"} KR_PORTS=${KR_PORTS%%"|"*}
 }
 
-# kr_listens PORT: something on this node accepts connections there. The probe reads them once, a step each time.
+# kr_listens PORT: succeed if a process listens on the port. The probe reads the ports once, a step on each call.
 kr_listens() {
   [ -n "${KR_ONCE:-}" ] || kr_ports
   case $KR_PORTS in *" $1="*) ;; *) return 1 ;; esac
 }
 
-# kr_listens_at PORT [ADDRESS]: into KR_AT where this node's processes accept connections there: a loopback address
-# if they do everywhere, else ADDRESS, else a loopback address alone; empty if it is another one. False: nowhere.
+# kr_listens_at PORT [ADDRESS]: set KR_AT to the address at which to reach the port: loopback for a wildcard listener,
+# else ADDRESS if given, else loopback if bound there, else empty. Fail if no such listener exists.
 kr_listens_at() {
   KR_AT=
   kr_listens "$1" || return 1
@@ -60,30 +58,30 @@ kr_listens_at() {
   esac
 }
 
-# kr_unit_log UNIT LINES: the end of its journal since this node's start, each line with its time.
+# kr_unit_log UNIT LINES: print the unit's last journal lines since boot, redacted and with timestamps.
 kr_unit_log() { kr_log_end 4 "$1.service" "$2" "$(kr_newest 1; echo "$KR_SINCE")" | kr_redact 2000; }
 
-# kr_unit_state UNIT
+# kr_unit_state UNIT: print the unit's state as systemd properties.
 kr_unit_state() {
   kr_limit 3 systemctl show --no-pager -p Id -p LoadState -p ActiveState -p SubState -p UnitFileState -p Result \
     -p NRestarts -p Restart -p DropInPaths "$1.service"
 }
 
-# kr_since NAME: into KR_SINCE the epoch second at which this node's own newest process of that name (see process.sh)
-# began; false if none runs.
+# kr_since NAME: set KR_SINCE to the start time (epoch seconds) of the node's newest own process of that name (see
+# process.sh). Fail if none runs.
 kr_since() {
   KR_SINCE=
   kr_find_own "$1" || return 1
   kr_newest "$KR_PIDS"
 }
 
-# kr_is_new SECONDS: whether that was less than so many seconds ago.
+# kr_is_new SECONDS: succeed if KR_SINCE is less than SECONDS ago.
 kr_is_new() {
   read -r kr_up _ </proc/uptime
   [ $((KR_BOOT + ${kr_up%.*} - KR_SINCE)) -lt "$1" ]
 }
 
-# kr_newest PIDS: the same of the newest of these processes.
+# kr_newest PIDS: set KR_SINCE to the start time of the newest of these processes. Fail if none runs.
 kr_newest() {
   KR_SINCE=
   for kr_since_pid in $1; do
@@ -93,10 +91,10 @@ kr_newest() {
   done
   [ -n "$KR_SINCE" ] || return 1
   [ -n "${KR_BOOT:-}" ] || KR_BOOT=$(sed -n 's/^btime //p' /proc/stat)
-  KR_SINCE=$((KR_BOOT + KR_SINCE / 100)) # of Linux's hundredths, whatever its clock ticks in
+  KR_SINCE=$((KR_BOOT + KR_SINCE / 100)) # /proc counts in hundredths of a second, whatever the kernel's tick rate
 }
 
-# kr_ticks FIELDS: into KR_TICKS when a process started, of its stat behind the name; empty: it has ended.
+# kr_ticks FIELDS: set KR_TICKS to the start time in the /proc/PID/stat fields after the name; empty for a zombie.
 kr_ticks() {
   # shellcheck disable=SC2086 # fields
   set -- $1
@@ -104,14 +102,14 @@ kr_ticks() {
   [ "$1" = Z ] || KR_TICKS=${20}
 }
 
-# kr_started NAME: kr_since, printed.
+# kr_started NAME: print the start time that kr_since finds.
 kr_started() { kr_since "$1" && echo "$KR_SINCE"; }
 
-# kr_host ADDRESS: as written in a URL.
+# kr_host ADDRESS: print the address for a URL, with IPv6 in brackets.
 kr_host() { case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac; }
 
-# kr_pod_logs COMPONENT: paths of the logs of that container of a static pod in kube-system, newest first; a log's name
-# is the number of restarts. (A name has no underscore, and the UID of a pod that the API made is longer.)
+# kr_pod_logs COMPONENT: print the log paths of a static pod in kube-system, newest first. A log is named after the
+# restart count. The pattern is exact: names have no underscore, and pods from the API have longer UIDs.
 kr_pod_logs() {
   set -- /var/log/pods/kube-system_"$1"-*_????????????????????????????????/"$1"/*.log
   if [ $# -gt 1 ]; then
@@ -120,13 +118,13 @@ kr_pod_logs() {
   elif [ -e "$1" ]; then printf '%s\n' "$1"; fi
 }
 
-# kr_pod_log COMPONENT: the newest of them, into KR_LOG.
+# kr_pod_log COMPONENT: set KR_LOG to the path of the component's newest log.
 kr_pod_log() {
   KR_LOG=$(kr_pod_logs "$1")
   KR_LOG=${KR_LOG%%"$NL"*}
 }
 
-# kr_own_url: into KR_URL the node's own kube-apiserver.
+# kr_own_url: set KR_URL to the URL of the node's kube-apiserver.
 kr_own_url() {
   case $KR_ARG_ADDRESS in
     *:*) KR_URL=https://[$KR_ARG_ADDRESS]:$KR_ARG_PORT ;;
@@ -135,7 +133,7 @@ kr_own_url() {
 }
 [ -z "${KR_ARG_ADDRESS:-}" ] || kr_own_url
 
-# kr_get CA SECONDS URL… [curl word…]: each answer's body, then a line @code=NNN (000: none) and curl's message.
+# kr_get CA SECONDS URL… [CURL_ARG…]: print each response body, a line @code=NNN (000: no response), and curl's error.
 kr_get() {
   kr_ca=$1 kr_max=$2
   shift 2
@@ -164,7 +162,7 @@ kr_curl() {
     --max-time $((kr_secs_each * KR_FACTOR)) -w '\n@code=%{http_code}\n' "$@" 2>&1
 }
 
-# kr_unverified ANSWER: curl says there that what was shown does not verify; 35: a CA of the same name has another key.
+# kr_unverified ANSWER: succeed if curl could not verify the server. Error 35: a CA of the same name has another key.
 kr_unverified() {
   case $1 in *'curl: ('*) ;; *) return 1 ;; esac # each pattern goes through all of a long answer
   case $1 in
@@ -174,16 +172,16 @@ kr_unverified() {
   esac
 }
 
-# kr_try WORDS: what they say, in KR_SAID; once more, in the same words, if the own kube-apiserver shows a
-# certificate of another CA (kr_trust) or this curl showed none of its own (kr_nss).
+# kr_try COMMAND: evaluate a request and set KR_SAID to its output. Retry if the local kube-apiserver has a certificate
+# of another CA (kr_trust), or if curl sent no client certificate (kr_nss).
 kr_try() {
   KR_SAID=$(eval "$1")
   if kr_unverified "$KR_SAID" && kr_trust; then KR_SAID=$(eval "$1"); fi
   case $KR_SAID in *@code=40[13]*) [ -n "${KR_NSS:-}" ] || ! kr_nss || KR_SAID=$(eval "$1") ;; esac
 }
 
-# kr_nss: whether this curl was built with NSS, as in CentOS 7: it reads certificate and key from regular files only,
-# and silently sends anonymous requests if they come through a pipe. Into KR_NSS, yes or no.
+# kr_nss: succeed if curl was built with NSS, as in CentOS 7; cache yes or no in KR_NSS. Such a curl reads certificate
+# and key from regular files only, and silently sends anonymous requests if they come through a pipe.
 kr_nss() {
   if [ -z "${KR_NSS:-}" ]; then
     case $(kr_limit 3 curl -V 2>/dev/null) in *' NSS/'*) KR_NSS=yes ;; *) KR_NSS=no ;; esac
@@ -191,17 +189,16 @@ kr_nss() {
   [ "$KR_NSS" = yes ]
 }
 
-# kr_trust: finds the CA of the local kube-apiserver, if it is not KR_ARG_CA: the certificate's
-# own file with what that holds of its chain, the CA of admin.conf, the system's CAs. In KR_TRUST; if the
-# certificate lacks the advertised address, a name that it has goes into KR_ARG_ADDRESS and KR_URL. What
-# still does not verify is not trusted.
+# kr_trust: set KR_TRUST to the CA that verifies the local kube-apiserver, or fail. Tries KR_ARG_CA, the chain in the
+# serving certificate's file, the CA of admin.conf, and the system's CAs. If the certificate lacks the advertised
+# address, one of its names goes into KR_ARG_ADDRESS and KR_URL.
 kr_trust() {
   [ -z "${KR_TRUST:-}" ] || return 1 # once is enough
   kr_t_conf=${KR_ARG_ADMIN_CONF:-${KR_ARG_CONF_DIR:-}/admin.conf}
   kr_t_ca=$(kr_conf_word "$kr_t_conf" certificate-authority)
   if [ -n "$kr_t_ca" ]; then kr_t_ca=$(kr_beside "$kr_t_conf" "$kr_t_ca"); else kr_t_ca=conf:$kr_t_conf; fi
   kr_t_name=$KR_ARG_ADDRESS kr_t_said=@code=000
-  KR_ARG_AT=${KR_ARG_AT:-$KR_ARG_ADDRESS} # by another name it is still the same process that is asked
+  KR_ARG_AT=${KR_ARG_AT:-$KR_ARG_ADDRESS} # connect to the same process under every name
   kr_t_names="kubernetes.default.svc $(kr_names_in "${KR_ARG_TLS:-}")"
   for KR_TRUST in "$KR_ARG_CA" "${KR_ARG_TLS:-}" "$kr_t_ca" system; do
     [ "$KR_TRUST" = system ] || [ -s "${KR_TRUST#conf:}" ] || continue
@@ -218,16 +215,15 @@ kr_trust() {
   case $kr_t_said in *@code=000*) KR_TRUST='' KR_ARG_ADDRESS=$kr_t_name; kr_own_url; return 1 ;; esac
 }
 
-# kr_names_in CERT: some names that it is for.
+# kr_names_in CERT: print the certificate's first three subject alternative names.
 kr_names_in() {
   [ -s "$1" ] && kr_have openssl || return 0
   kr_limit 3 openssl x509 -in "$1" -noout -text 2>/dev/null | sed -n '/Subject Alternative Name/{n;p;}' | tr ',' '\n' |
     sed -n -e 's/^ *DNS:\*/kubernetes/p' -e 's/^ *DNS://p' -e 's/^ *IP Address://p' | head -n 3
 }
 
-# kr_health CA SECONDS CERT KEY URL…: kr_get; if anonymous requests are rejected, with this
-# certificate (kube-apiserver's own as kubelets' client: every version lets it see the paths of
-# its health), behind a line @anonymous=no.
+# kr_health CA SECONDS CERT KEY URL…: run kr_get. If anonymous requests are rejected, print @anonymous=no and retry with
+# CERT, the apiserver's kubelet client certificate, which may read the health endpoints in every version.
 kr_health() {
   kr_ca=$1 kr_max=$2 kr_crt=$3 kr_own=$4
   shift 4
@@ -240,8 +236,8 @@ kr_health() {
   esac
 }
 
-# kr_aim URL[|ADDRESS]: another master's kube-apiserver into the place of this node's own; behind the bar where it is
-# asked, for what it advertises may be one virtual IP for all. Only in a subshell.
+# kr_aim URL[|ADDRESS]: direct later requests to another master's kube-apiserver. Call only in a subshell. ADDRESS is
+# where to connect, because all masters may advertise one virtual IP.
 kr_aim() {
   KR_URL=${1%%|*} KR_ARG_AT=${1#"${1%%|*}"}
   kr_h=${KR_URL#https://}
@@ -249,8 +245,8 @@ kr_aim() {
   KR_ARG_ADDRESS=${KR_ARG_ADDRESS#[} KR_ARG_ADDRESS=${KR_ARG_ADDRESS%]}
 }
 
-# kr_ready_at SECONDS URL: that kube-apiserver says that it is ready. KR_ARG_CA, KR_ARG_CERT, KR_ARG_KEY: as in
-# kr_health. One that forbids anonymous health requests (403) is asked again with this certificate.
+# kr_ready_at SECONDS URL: succeed if that kube-apiserver reports ready. Passes KR_ARG_CA, KR_ARG_CERT and KR_ARG_KEY to
+# kr_health, and also retries with that certificate if anonymous health requests are forbidden (403).
 # shellcheck disable=SC2153 # the caller's
 kr_ready_at() {
   kr_each=$1 kr_whom=$2
@@ -266,12 +262,12 @@ kr_ready_at() {
   printf '%s\n' "$KR_SAID" | grep -qx '@code=200'
 }
 
-# kr_newer NAME SECOND: a process of that name (kr_started) runs that began later; the
-# kernel's time of boot varies by a second.
+# kr_newer NAME SECOND: succeed if a process of that name started after SECOND (from kr_started). Allows one second, by
+# which the kernel's boot time varies.
 kr_newer() { kr_since "$1" && [ "$KR_SINCE" -gt "$(($2 + 1))" ]; }
 
-# kr_user KUBECONFIG: into KR_USER_… its user's credentials: files, or certificate and key themselves. The key
-# stays in this shell. For several questions in a row; kr_as alone reads it each time.
+# kr_user KUBECONFIG: load the user's certificate and key, as paths or PEM, into KR_USER_…. The key stays in this shell.
+# Call before a series of requests, or kr_as reads the kubeconfig each time.
 kr_user() {
   KR_USER_OF=$1 KR_USER_CRT='' KR_USER_KEY='' KR_USER_PEM='' KR_USER_SECRET=''
   kr_ifs=$IFS
@@ -288,9 +284,9 @@ kr_user() {
   fi
 }
 
-# kr_as KUBECONFIG CA SECONDS URL [curl word…]: kr_get with the kubeconfig's client certificate. If there is none (a
-# token, a plugin, a form that is not understood) or this curl could not use it (kr_nss), with kube-apiserver's own as
-# kubelets' client, which is in files.
+# kr_as KUBECONFIG CA SECONDS URL [CURL_ARG…]: run kr_get with the kubeconfig's client certificate. If there is none (a
+# token, a plugin, an unknown format) or curl cannot use it (kr_nss), use the files of the apiserver's kubelet client
+# certificate.
 kr_as() {
   kr_conf=$1
   shift
@@ -311,8 +307,8 @@ kr_as() {
   }
 }
 
-# kr_root RESOURCE: path below which its group's preferred version is served, at KR_URL with KR_CONF (empty: nowhere).
-# False, with the reason instead, if the API server did not say.
+# kr_root RESOURCE: print the API path of the preferred version of the resource's group, or nothing if the group is not
+# served. Asks KR_URL with KR_CONF. If the request fails, print the reason and fail.
 kr_root() {
   case $1 in
     *.*) ;;

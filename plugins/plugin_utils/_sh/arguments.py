@@ -1,4 +1,4 @@
-"""The arguments that scripts declare. In sh a misspelt one would just be empty.
+"""Reads the arguments that scripts declare. Without this check, a misspelt argument would just be empty in sh.
 
 A script lists them in comments, in small letters and without KR_ARG_:
     # Requires: manifest held_dir
@@ -18,7 +18,7 @@ __all__ = ["Declared", "declared", "lacking"]
 
 
 class Declared(NamedTuple):
-    """required: the caller must give them, though they may be empty. optional: only some of its uses need them."""
+    """A script's arguments. Callers must pass the required ones, even if empty; only some uses need the others."""
 
     required: frozenset[str]
     optional: frozenset[str]
@@ -26,13 +26,13 @@ class Declared(NamedTuple):
 
 @cache
 def declared(script: str) -> Declared:
-    """Of one file."""
+    """Return the arguments in a script's Requires and Optional comments."""
     text = script_path(script).read_text(encoding="utf-8")
     lists = (re.findall(rf"^# {word}: (.*)$", text, re.MULTILINE) for word in ("Requires", "Optional"))
     return Declared(*(frozenset(" ".join(lines).split()) for lines in lists))
 
 
 def lacking(scripts: str, given: Collection[str]) -> str:
-    """Which of these scripts lacks which arguments; empty: none does."""
+    """Return a message that names each script's missing required arguments, or an empty string."""
     found = ((script, sorted(declared(script).required - set(given))) for script in scripts.split())
     return "; ".join(f"{script} lacks {', '.join(names)}" for script, names in found if names)

@@ -1,10 +1,11 @@
 # shellcheck shell=sh
-# Precedes each script of a step on its own node, which was inspected KR_ARG_SEEN_AGO seconds ago. The step began
-# KR_ARG_BEGAN_AGO seconds ago. KR_ARG_IS_FIRST: this is its first script.
+# Guards against changes since the inspection. Precedes each script that a step runs on its own node.
+# The node was inspected KR_ARG_SEEN_AGO seconds ago, and the step began KR_ARG_BEGAN_AGO seconds ago. KR_ARG_IS_FIRST
+# is set for the step's first script.
 # Optional: began_ago is_first seen_ago
 
-# kr_same_boot: refuses if the node has booted since. By the start of its first process, which also tells the restart of
-# a container, and does not depend on the clock.
+# kr_same_boot: refuse if the node has booted since the inspection. Uses the start time of PID 1, which also reveals a
+# container's restart and does not depend on the clock.
 kr_same_boot() {
   { read -r kr_first </proc/1/stat; } 2>/dev/null || return 0
   kr_tick
@@ -17,5 +18,5 @@ kr_same_boot() {
 
 [ -z "$KR_ARG_IS_FIRST" ] || kr_same_boot
 kr_arrived=$(date +%s)
-# Without the first two seconds: the script took some time to get here.
+# Skip the first two seconds: the script took some time to reach the node.
 kr_mind_changes $((kr_arrived - KR_ARG_SEEN_AGO + 2)) $((kr_arrived - KR_ARG_BEGAN_AGO))

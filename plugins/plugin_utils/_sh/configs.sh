@@ -6,7 +6,7 @@
 # shellcheck disable=SC2016 # fields of awk
 KR_YAML='
   function put(name, value) { if (!(name in last)) order[++count] = name; last[name] = value }
-  # The value of a scalar, without its tag, anchor, quotes and comment. A newline stands for null.
+  # Return the value of a scalar, without its tag, anchor, quotes and comment. A newline stands for null.
   function bare(text,   anchor) {
     sub(/^[ \t]+/, "", text)
     while (match(text, /^[&!][^ \t]*[ \t]+/)) {
@@ -23,7 +23,7 @@ KR_YAML='
     return anchors[anchor] = text
   }
   function join(a, b) { return a == "" ? b : b == "" ? a : a "." b }
-  # One line of a value in braces or brackets. depth is 0 again when the value has ended.
+  # Parse one line of a value in braces or brackets. depth is 0 again when the value has ended.
   function flow(text,   i, c) {
     text = " " text
     for (i = 1; i <= length(text); i++) {
@@ -76,7 +76,7 @@ KR_YAML='
   { gsub(/[^\001-\377]/, ""); lines = split($0, part, "\r"); for (n = 1; n <= lines; n++) line(part[n]) }
   END { for (n = 1; n <= count; n++) if (last[order[n]] != "\n") print order[n] "=" last[order[n]] }'
 
-# The same for the scalars of TOML. Keys are in lower case, because containerd ignores their case.
+# Prints every scalar of a TOML file as table.key=value. Keys are in lower case, because containerd ignores their case.
 # shellcheck disable=SC2016 # fields of awk
 KR_TOML='
   function bare(key) { gsub(/[][ \t"\047]/, "", key); return tolower(key) }

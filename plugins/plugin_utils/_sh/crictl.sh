@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What every runtime with a CRI can be asked, at KR_ARG_SOCKET. The files in runtime/ use it.
+# Wrappers around crictl for any CRI runtime at KR_ARG_SOCKET. The files in runtime/ use them.
 # Optional: socket
 
 kr_cri() { kr_limit 40 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@" </dev/null; }

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Section etcd: the data on disk, and backups of it.
+# Reads etcd's data files and finds snapshots on the node's disks.
 
-# kr_etcd_dir DIR: whether it can be listed, or why not (a dead mount hangs, a broken disk answers with an error).
+# kr_etcd_dir DIR: print "ok", "missing", or why DIR cannot be listed (a dead mount hangs, a bad disk gives an error).
 kr_etcd_dir() {
   kr_said=$(kr_limit 3 ls -A "$1" 2>&1 >/dev/null)
   kr_rc=$?
@@ -13,7 +13,7 @@ kr_etcd_dir() {
   esac; fi
 }
 
-# kr_etcd_places PATH WAL: where these paths of the pod are on the node, a line each, by its volumes in plain YAML.
+# kr_etcd_places PATH WAL: print the host path of each of these pod paths, from the volumes of a plain YAML manifest.
 kr_etcd_places() {
   awk -v first="$1" -v second="$2" '
     function take() {
@@ -37,9 +37,9 @@ kr_etcd_places() {
     END { take(); print place(first); print place(second) }' "$ETCD_MANIFEST"
 }
 
-# kr_etcd_bolt FILE PROGRAM: a program of awk about a file of bbolt. Its pages have the size, and its numbers the byte
-# order, of the machine that created it. Each of the first two pages says both, and counts if its checksum is right.
-# heads() reads these: into size, and by their number into used (pages), txid and root; 0 of one that does not count.
+# kr_etcd_bolt FILE PROGRAM: run an awk program with helpers that read a bbolt file. Page size and byte order are those
+# of the machine that created the file; each of the two meta pages records both. heads() reads the meta pages into size,
+# and into used[] (pages), txid[] and root[] by page number. A page with a wrong checksum leaves 0.
 kr_etcd_bolt() {
   export KR_DB="$1" # dash before 0.5.11 does not export assignments before a function
   # shellcheck disable=SC2016 # the shell that awk starts expands it
@@ -86,15 +86,15 @@ kr_etcd_bolt() {
     }'"$2"
 }
 
-# The two meta pages of the bbolt file: pages in use and transaction counter of each (the file itself grows in big
-# steps), and the size of a page.
+# kr_etcd_meta FILE: report the pages in use and the transaction ID of both bbolt meta pages, and the page size. The
+# file size says little, because it grows in big steps.
 kr_etcd_meta() {
   kr_val db_meta "$(kr_etcd_bolt "$1" '
     BEGIN { if (heads()) printf "%.0f %.0f %.0f %.0f %d", used[0], txid[0], used[1], txid[1], size }')"
 }
 
-# kr_etcd_revision FILE: of the last change in a database of etcd, or in a snapshot: the last key of the bucket "key",
-# whose tree is followed from the newer of the two meta pages. Nothing if that cannot be read.
+# kr_etcd_revision FILE: print the last revision in an etcd database or snapshot, or nothing if unreadable. The revision
+# is the last key of the bucket "key", found from the newer meta page.
 kr_etcd_revision() {
   kr_etcd_bolt "$1" '
     BEGIN {
@@ -103,7 +103,7 @@ kr_etcd_revision() {
       for (depth = 0; depth < 12; depth++) {
         if (page) start = page * size
         if (!read(start, 16) || number(0, 8) != page) exit
-        kind = number(8, 2); at = number(10, 2) * 16 # of the last entry
+        kind = number(8, 2); at = number(10, 2) * 16 # offset of the last entry
         if (!at || !read(start, at + 16)) exit
         if (!depth) { # the list of buckets: no other name has three letters
           while (at && number(at + 8, 4) != 3) at -= 16
@@ -121,8 +121,8 @@ kr_etcd_revision() {
     }'
 }
 
-# kr_etcd_index FILE: of the last raft entry that a database has applied. Its bucket is so small that it lies in the
-# list of buckets. Nothing if that cannot be read.
+# kr_etcd_index FILE: print the index of the last raft entry that a database has applied, or nothing if unreadable. The
+# bucket with the index is so small that it is stored inline in the list of buckets.
 kr_etcd_index() {
   kr_etcd_bolt "$1" '
     BEGIN {
@@ -136,9 +136,9 @@ kr_etcd_index() {
     }'
 }
 
-# kr_etcd_position DIRECTORY: "TERM COMMIT LAST" by the end of the newest WAL there: of its last raft state, and the
-# index of its last entry (0: none near the end). Nothing if there is no state. The file is allocated in advance, so
-# its end is found by leaving out all zero bytes, which no number above 0 has in protobuf. Checksums are not verified.
+# kr_etcd_position DIRECTORY: print "TERM COMMIT LAST" from the end of the newest WAL, or nothing without a raft state.
+# LAST is the index of the last entry, or 0 if none is near the end. The file is preallocated, so its end is found by
+# dropping all zero bytes, which no protobuf number above 0 contains. Checksums are not verified.
 kr_etcd_position() {
   for kr_newest_wal in "$1"/*.wal; do :; done
   [ -f "$kr_newest_wal" ] || return 0
@@ -156,7 +156,7 @@ kr_etcd_position() {
     }
     { for (i = 1; i <= NF; i++) byte[n++] = $i + 0 }
     END {
-      if (!byte[n - 1]) exit # it was not read to its end
+      if (!byte[n - 1]) exit # the file was not read to its end
       while (n-- > 0 && !(found && last)) {
         if (byte[n] != 8) continue
         at = n; wrong = 0; kind = field(8); field(16); size = field(26); data = at
@@ -171,7 +171,7 @@ kr_etcd_position() {
     }'
 }
 
-# What is on the disk. If all of it can be listed at once, nothing is asked one by one.
+# kr_etcd_data: report the state of the data directory, WAL and database. Tests each alone only if one ls of all fails.
 kr_etcd_data() {
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   kr_dir=$KR_PICK
@@ -210,7 +210,7 @@ kr_etcd_data() {
     [ -z "$kr_made" ] || kr_val restored "$kr_made"
     [ -z "$kr_rewound" ] || kr_val rewound "$kr_rewound"
   fi
-  # Of a place that does not answer nothing is tested: that would hang, too.
+  # Use the listing above: a file test on a hung mount would hang, too.
   case $kr_l in *.wal*) ;; *) kr_val wal_files 0; return 0 ;; esac
   set -- "$kr_wal"/*.wal
   if [ ! -e "$1" ]; then shift; fi
@@ -219,7 +219,7 @@ kr_etcd_data() {
   for kr_f in "$@"; do kr_stat "$kr_f" data; done
 }
 
-# kr_etcd_snapshots: that which the operator named, else the newest where people and tools keep them.
+# kr_etcd_snapshots: report the snapshot that the operator named, or else the five newest in the usual places.
 kr_etcd_snapshots() {
   if [ -n "$KR_SET_SNAPSHOT" ]; then
     kr_val snapshot_named yes
@@ -232,7 +232,7 @@ kr_etcd_snapshots() {
     /var/backups/*etcd*.db /var/backups/*etcd*/*.db /var/backups/*etcd*/*/*.db /opt/*etcd*.db /opt/*etcd*/*.db \
     /opt/*backup*/*etcd*.db /mnt/*etcd*.db /mnt/*backup*/*etcd*.db /backup*/*etcd*.db /backup*/*etcd*/*.db \
     /root/*etcd*.db /root/*snapshot*.db /root/*backup*/*etcd*.db
-  if [ "${kr_db_state:-}" = missing ]; then # a restore may have lost its power just before its data was in place
+  if [ "${kr_db_state:-}" = missing ]; then # a power cut may have stopped a restore just before its last rename
     for kr_f in "$kr_dir"/kuberevive-restore*/member/restored-from; do
       set -- "$@" "${kr_f%/*}/snap/db"
     done

@@ -1,4 +1,4 @@
-"""Finds and reads the files of sh."""
+"""Finds and reads the sh files."""
 
 from __future__ import annotations
 
@@ -24,6 +24,6 @@ def script_path(name: str) -> Path:
 
 @cache
 def read_script(path: Path) -> str:
-    """A file of sh as it is sent: without its comments, which are a quarter of it."""
+    """Return the text of an sh file without its comment lines, which make up a quarter of its size."""
     lines = path.read_text(encoding="utf-8").splitlines()
     return "\n".join(line for line in lines if not line.lstrip().startswith("#"))

@@ -1,15 +1,16 @@
 # shellcheck shell=sh
-# The one reader of kubeconfigs on a node; the probe and the steps share it. It takes them however they are written: in
-# blocks, in braces, as JSON, with quotes, long values over several lines. Of one that it does not understand for
-# certain (an anchor, a tag, a key that comes twice …) it reports nothing.
+# The only kubeconfig parser on a node, for the probe and the steps. Reads block and flow YAML, JSON, quoted and
+# multi-line values. Reports nothing from a file that it cannot parse with certainty (an anchor, a tag, a duplicate
+# key).
 
-# want=KEY: the value of that key, as written there, of whom the current context names; a path only if the thing
-# itself is not in the file. whose=CERTIFICATE: of the user who has that one. want=certificates: those of all users, a
-# line each. want=usable: "yes" if a component can work with it. want=login: of the current user the paths of
-# certificate and key, then what the file itself holds of them, KR_SEP between them.
-# Without want: the paths of the current user's certificate and key, a tab between; in the next line what
-# may leave the node, as JSON: names, addresses, certificates, and that secrets are there. It says
-# "withheld" where that is not certain.
+# The awk variable "want" selects the output:
+#   KEY           the value for the current context; a path only if the data is not embedded.
+#                 With whose=CERTIFICATE: the value for the user who has that certificate.
+#   certificates  the certificates of all users, one per line
+#   usable        "yes" if a component can work with the file
+#   login         the current user's certificate path, key path, certificate data and key data, separated by KR_SEP
+#   (empty)       the current user's certificate and key paths, separated by a tab; then a line of JSON that may
+#                 leave the node (names, addresses, certificates, which secrets exist), or "withheld" if in doubt
 # guard:            kr_kubeconfig FILE
 # leaves the node:  clusters: [{name: k, cluster: {server: https://m1.example.org:6443}}]
 # leaves the node:  users: [{name: a, user: {client-certificate: /etc/kubernetes/a.crt}}]
@@ -32,12 +33,11 @@ KR_READER=$KR_URLS'
     known("context", "cluster user", "open")
     known("user", "client-certificate client-certificate-data client-key", "open")
     known("user", "client-key-data token tokenFile exec auth-provider username password", "secret")
-    # "PRIVATE KEY" and "BEGIN CERTIFICATE" in base64, which looks different by where they begin.
+    # "PRIVATE KEY" and "BEGIN CERTIFICATE" in base64, at each of the three possible offsets.
     has_key = "UFJJVkFURSBLRV|BSSVZBVEUgS0VZ|QUklWQVRFIEtFW"
     is_certificate = "QkVHSU4gQ0VSVElGSUNBVE|JFR0lOIENFUlRJRklDQVRF|CRUdJTiBDRVJUSUZJQ0FUR"
   }
-  # Where the value that begins here belongs. /users//name is the name of one of the users, and there
-  # are count["/users"] so far.
+  # Return the path of the value that begins here. /users//name is the name of user number count["/users"].
   function place() {
     due[d] = 0
     if (kind[d] == "{") return path[d] "/" key[d]
@@ -48,8 +48,8 @@ KR_READER=$KR_URLS'
     if (!(p in told)) return
     if (p ~ /-data$/) { gsub(/\n/, "", text); if (want == "" && text !~ "^[A-Za-z0-9+/=]*$") text = "=" }
     if (told[p] == "secret") { if (p != "/users//user/" (want == "login" ? "client-key-data" : want)) text = "blanked" }
-    else if (p ~ /-data$/) { if (want == "" && text ~ has_key) odd = 1 } # a PEM may hold one beside its certificate
-    # A quote that was forgotten makes a name of all that follows up to the next one.
+    else if (p ~ /-data$/) { if (want == "" && text ~ has_key) odd = 1 } # a PEM may also hold a private key
+    # A missing quote would turn all text up to the next quote into a name.
     else if (more || length(text) > 250 || text ~ /["\\\001-\037]/) odd = 1
     split(p, part, "/")
     value[p, count["/" part[2]] + 0] = text
@@ -69,8 +69,8 @@ KR_READER=$KR_URLS'
     names[id[d], text]; due[d] = 1
     key[d] = text ~ /^[A-Za-z-]+$/ ? text : "?"
   }
-  # What appears in quotes or braces, over lines. By commas: a whole file may be one line, and to cut
-  # a long text often is slow.
+  # Parse one line of a quoted or flow value. Splits at commas first: a whole file may be one line, and cutting a long
+  # string repeatedly is slow.
   function flow(text,   part, n, i) {
     comment = 0; turned = word != ""
     sub(/^[ \t]+/, "", text)
@@ -116,7 +116,7 @@ KR_READER=$KR_URLS'
       text = substr(text, 2)
     }
   }
-  # The rest behind what belongs to the quotes.
+  # Consume quoted text up to the next escape or closing quote, and return the rest.
   function quoted(text,   i, c) {
     if (text !~ /^["\047]/) more += turned
     i = match(text, quote == "\"" ? "[\"\\\\]" : "\047")
@@ -191,7 +191,7 @@ KR_READER=$KR_URLS'
       held = 1; word = text
     }
   }
-  NR == 1 { sub(/^\357\273\277/, "") } # some editors begin a file with this mark
+  NR == 1 { sub(/^\357\273\277/, "") } # some editors write a byte order mark
   { if (gsub(/[^\001-\377]/, "")) torn = 1; sub(/\r$/, "") }
   /users/ { users = 1 }
   odd || over { next }
@@ -207,7 +207,7 @@ KR_READER=$KR_URLS'
   flowing { flow($0); next }
   { block($0) }
 
-  # Which of them has that name; none is named so: the only one that there is.
+  # Return the index of the list entry with that name, else 1 if the list has only one entry, else 0.
   function which(list, text,   i) {
     for (i = 1; i <= count[list]; i++) if (text != "" && value[list "//name", i] == text) return i
     return count[list] == 1
@@ -230,12 +230,12 @@ KR_READER=$KR_URLS'
     }
     print "]"
   }
-  # A path, if the thing itself is not in the file. A key that is nowhere is beside its certificate.
+  # Return a file path, unless the data is embedded. A key without path or data is in the certificate file.
   function beside(p, n) {
     if (value[p "-data", n] != "") return ""
     return value[p, n] == "" && p ~ /key$/ ? beside("/users//user/client-certificate", n) : value[p, n]
   }
-  # Without a current context no component can work with it, whatever else stands there.
+  # Return "yes" if the file has a current context, a server and a credential. A component needs all three.
   function usable(context, cluster, user,   n, word, can) {
     n = split(of["user"], word, " ")
     while (n) if (value["/users//user/" word[n--], user] != "") can = "yes"
@@ -246,12 +246,12 @@ KR_READER=$KR_URLS'
     if (bar >= 0) sub(/[ \n]+$/, "", word)
     if (bar >= 0 || held) scalar(word, held)
     if (odd || flowing || !rooted) {
-      odd = users && !torn # there is something in it
+      odd = users && !torn # the file has content, but could not be parsed
       print(want != "" ? "" : "\t")
       ORS = ""; if (want == "" && odd) print "withheld"
       exit(odd ? 3 : 1)
     }
-    if (torn) count["/users"] = 0 # nobody can log in with it
+    if (torn) count["/users"] = 0 # nobody can log in with a file that has NUL bytes
     i = which("/contexts", value["/current-context", 0])
     cluster = which("/clusters", value["/contexts//context/cluster", i])
     user = which("/users", value["/contexts//context/user", i])
@@ -282,11 +282,11 @@ KR_READER=$KR_URLS'
     }
   }'
 
-# dash needs quadratic time to strip a prefix: a long text is cut by IFS, at this character.
+# Long texts are split at this character with IFS, because dash needs quadratic time to strip a prefix.
 KR_SEP=$(printf '\036')
 
-# kr_conf_word KUBECONFIG KEY [CERTIFICATE]: see want= and whose=. Fails if it is not understood.
+# kr_conf_word KUBECONFIG KEY [CERTIFICATE]: print a value (see want and whose above). Fail if parsing fails.
 kr_conf_word() { awk -v want="$2" -v whose="${3:-}" "$KR_READER" "$1" 2>/dev/null; }
 
-# kr_beside FILE PATH: a path in a kubeconfig is relative to where the kubeconfig is.
+# kr_beside FILE PATH: print PATH, resolved against the directory of the kubeconfig FILE.
 kr_beside() { case $2 in /* | '') echo "$2" ;; *) echo "${1%/*}/$2" ;; esac; }

@@ -9,42 +9,42 @@ umask 077
 # shellcheck disable=SC2034 # also for the files that are shared with the probe
 NL='
 '
-# The best first. One per line, because some scripts split words only there.
+# Backup locations, the best first. One per line, because some scripts split words only at newlines.
 KR_BACKUP_ROOTS='/var/lib/kuberevive
 /run/kuberevive
 /dev/shm/kuberevive'
 KR_BACKUP=
 KR_FULL=
-# Of the directory of a run (docs/compatibility.md). Raise it with a change that the code before would misread.
+# The format version of a run directory (docs/compatibility.md). Raise it if older code would misread a change.
 KR_FORMAT=1
 
 kr_have() { command -v "$1" >/dev/null 2>&1; }
-kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; } # what was begun is finished, see kr_as_seen
+# kr_did TEXT: report a change. From then on kr_as_seen no longer refuses, so that the step finishes what it began.
+kr_did() { kr_ignore_changes; printf '@changed\n@did %s\n' "$1"; }
 kr_note() { printf '@did %s\n' "$1"; }
 kr_value() { printf '@value %s %s\n' "$1" "$2"; }
 
-# kr_refuse CODE TEXT: nothing was changed by this step; the reason goes to the operator.
+# kr_refuse CODE TEXT: end a step that has changed nothing, and give the operator the reason.
 kr_refuse() {
   printf '@refused %s %s\n' "$1" "$2"
   kr_journal "refused: $1"
   exit 3
 }
 
-# kr_no_obstacle: all before it has only read, and found no reason to refuse. A precheck (precheck.py) ends here.
+# kr_no_obstacle: mark the end of a script's read-only checks. A precheck (precheck.py) exits here.
 kr_no_obstacle() { [ -z "${KR_ARG_PRECHECK:-}" ] || { echo @done; exit 0; }; }
 
-# kr_fail TEXT: the step did not do its work.
+# kr_fail TEXT: end the step as failed.
 kr_fail() {
   printf '@failed %s\n' "$1"
   kr_journal "failed: $1"
   exit 4
 }
 
-# kr_x509 WORD…: openssl x509. Without an empty list of CAs it reads all of the system's first, which takes nine tenths
-# of its time.
+# kr_x509 ARG…: run openssl x509 without loading the system's CAs, which would take nine tenths of its time.
 kr_x509() { SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null openssl x509 "$@"; }
 
-# kr_served ADDRESS:PORT: the certificate that is shown there.
+# kr_served ADDRESS:PORT: print the certificate that the server presents.
 kr_served() {
   (
     SSL_CERT_FILE=/dev/null SSL_CERT_DIR=/dev/null
@@ -53,15 +53,15 @@ kr_served() {
   )
 }
 
-# kr_shows ADDRESS:PORT PATH: what is served is what is on disk.
+# kr_shows ADDRESS:PORT PATH: succeed if the server presents the certificate in PATH.
 kr_shows() {
   kr_shown_there=$(kr_served "$1")
   [ -n "$kr_shown_there" ] && [ "$kr_shown_there" = "$(kr_x509 -in "$2" 2>/dev/null </dev/null)" ]
 }
 
-# kr_alone NAME SECONDS [GAUGE]: nobody else does this on the node until this sh ends, also not what a run that
-# was killed has left at work. control_plane: whatever changes static pods, units, certificates,
-# encryption or holds of a control plane.
+# kr_alone NAME SECONDS [GAUGE]: take the node's lock NAME until this shell exits, or refuse after SECONDS. The lock
+# also excludes processes left by a killed run. Take "control_plane" to change a control plane's static pods, units,
+# certificates, encryption or holds.
 kr_alone() {
   kr_have flock && mkdir -p /run/kuberevive 2>/dev/null && true 2>/dev/null >>"/run/kuberevive/$1.lock" || return 0
   exec 9>>"/run/kuberevive/$1.lock"
@@ -71,12 +71,12 @@ kr_alone() {
   { read -r kr_self _ </proc/self/stat && echo "$kr_self" >"/run/kuberevive/$1.lock"; } 2>/dev/null || : # for the probe
 }
 
-# kr_trap_signals: beside a trap on EXIT. A dash that a signal ends (SSH was lost) would not run that one.
+# kr_trap_signals: make signals run the EXIT trap, which dash skips if a signal ends it (as when SSH is lost).
 kr_trap_signals() { trap 'exit 143' HUP INT TERM PIPE; }
 
-# kr_backup_dir: the run's directory for what was overwritten; another place when the disk is full.
+# kr_backup_dir: create and print the run's backup directory, in the first location that has room.
 kr_backup_dir() {
-  if [ -n "$KR_BACKUP" ]; then echo "$KR_BACKUP"; return 0; fi # found once is good for the step
+  if [ -n "$KR_BACKUP" ]; then echo "$KR_BACKUP"; return 0; fi # cached for the step
   for kr_root in $KR_BACKUP_ROOTS; do
     kr_dir=$kr_root/$KR_RUN
     case $KR_FULL in *" $kr_dir "*) continue ;; esac
@@ -91,11 +91,11 @@ kr_backup_dir() {
   return 1
 }
 
-# kr_stamp DIR: says which format this directory of a run has.
+# kr_stamp DIR: write the format version into a run directory.
 kr_stamp() { [ -s "$1/format" ] || echo "$KR_FORMAT" 2>/dev/null >"$1/format"; }
 
-# kr_too_new RUN: why this code cannot read its directories. Fails if it can. Those of 0.1.0 and 1.0.0 name no format,
-# and a power cut may have left the file empty, or full of NUL bytes.
+# kr_too_new RUN: print a message if a directory of the run has a newer format than this code reads; else fail. 0.1.0
+# and 1.0.0 wrote no format, and a power cut may have left the file empty or full of NUL bytes.
 kr_too_new() {
   for kr_stamped in $(kr_places "$1"); do
     kr_stamp_is=$(tr -cd 0-9 2>/dev/null <"$kr_stamped/format" | cut -c1-9)
@@ -107,18 +107,18 @@ kr_too_new() {
   return 1
 }
 
-# kr_takes DIR: the journal, and a byte: a full disk makes empty files all the same. That one has lost its name before
-# it is written, so that nothing stays of it and steps at work in parallel do not meet in it. (Of ":" a failed
-# redirection would end the shell.)
+# kr_takes DIR: succeed if the journal can be opened and a byte written there (a full disk still creates empty files).
+# The test file is unlinked before the write, so nothing remains and parallel steps do not collide. Uses "true" because
+# a failed redirection of ":" would end the shell.
 kr_takes() {
   # shellcheck disable=SC2094 # nobody reads it
   true 2>/dev/null >>"$1/journal" && { rm -f "$1/.byte" && printf x; } 2>/dev/null >"$1/.byte"
 }
 
-# kr_private DIR: it is our own. In /dev/shm any user could have made it before, or a link in its place.
+# kr_private DIR: succeed if DIR is a real directory that we own. In /dev/shm any user could have planted it or a link.
 kr_private() { [ ! -L "$1" ] && [ -d "$1" ] && [ "$(stat -c %u "$1" 2>/dev/null)" = "$(id -u)" ]; }
 
-# kr_places RUN: its directories, one per line.
+# kr_places RUN: print the run's directories, one per line.
 kr_places() {
   for kr_root in $KR_BACKUP_ROOTS; do
     [ ! -d "$kr_root/$1" ] || ! kr_private "$kr_root" || echo "$kr_root/$1"
@@ -131,13 +131,13 @@ kr_journal() {
   printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_BACKUP/journal" 2>/dev/null || :
 }
 
-# kr_sha256 <DATA: its hash. OpenSSL uses the instructions that processors have for it, and is several times faster.
+# kr_sha256 <DATA: print the SHA-256. Prefers OpenSSL, which uses CPU instructions and is several times faster.
 kr_sha256() {
   if kr_have openssl; then kr_digest=$(openssl dgst -sha256 -r); else kr_digest=$(sha256sum); fi &&
     echo "${kr_digest%% *}"
 }
 
-# kr_sums DIRECTORY: of the data of an etcd member, as sha256sum -c reads them there. Fails if a file cannot be read.
+# kr_sums DIRECTORY: print checksums of an etcd member's data for sha256sum -c. Fail if a file cannot be read.
 kr_sums() {
   kr_kib=$(kr_limit 60 du -sk "$1/" 2>/dev/null | cut -f1)
   kr_bulk "checksums of the etcd data" $((${kr_kib:-0} * 1024)) kr_sums_in "$1" 2>/dev/null
@@ -151,7 +151,7 @@ kr_sums_in() {
   return "$1"
 }
 
-# kr_print PATH: what is there, in one word.
+# kr_print PATH: print a fingerprint of the path: its hash, link:TARGET, "other" or "missing".
 kr_print() {
   if [ -L "$1" ]; then printf 'link:%s\n' "$(readlink "$1")"
   elif [ -f "$1" ]; then sha256sum <"$1" | cut -c1-64
@@ -159,13 +159,13 @@ kr_print() {
   else echo missing; fi
 }
 
-# kr_wrote PATH: it is as this run wants it; an undo sees by that whether somebody has changed it since.
+# kr_wrote PATH: record the fingerprint of a file that this run wrote, so that an undo can detect later changes.
 kr_wrote() {
   kr_journal "put $1"
   [ -z "$KR_BACKUP" ] || printf '%s\t%s\n' "$(kr_print "$1")" "$1" >>"$KR_BACKUP/written" 2>/dev/null || :
 }
 
-# kr_kept PATH [RUN]: the path of its backup in this run, or in RUN.
+# kr_kept PATH [RUN]: print the path of the file's backup in this run, or in RUN. Fail if there is none.
 kr_kept() {
   for kr_root in $(kr_places "${2:-$KR_RUN}"); do
     kr_k=$kr_root/files$1
@@ -174,20 +174,20 @@ kr_kept() {
   return 1
 }
 
-# kr_flush FILE…: those that exist outlast a power cut. Not by sync: an old one takes no paths, and waits for every
-# file system, even a dead one.
+# kr_flush FILE…: fsync the files that exist. Prefers dd: an old sync takes no paths, and waits for every file system,
+# even a dead one.
 kr_flush() {
   for kr_flushed in "$@"; do
     [ ! -f "$kr_flushed" ] || dd if=/dev/null of="$kr_flushed" conv=notrunc,fsync 2>/dev/null || sync "$kr_flushed"
   done
 }
 
-# kr_flush_tree PATH: the same with all that is below it.
+# kr_flush_tree PATH: flush all files below PATH to the disk.
 kr_flush_tree() {
   sync -f "$1" 2>/dev/null || find "$1" -type f -exec dd if=/dev/null 'of={}' conv=notrunc,fsync \; 2>/dev/null
 }
 
-# kr_is_written PATH: by this run.
+# kr_is_written PATH: succeed if this run has written the file.
 kr_is_written() {
   for kr_root in $(kr_places "$KR_RUN"); do
     [ ! -f "$kr_root/written" ] || ! cut -f2- "$kr_root/written" | grep -qxF -- "$1" || return 0
@@ -195,8 +195,8 @@ kr_is_written() {
   return 1
 }
 
-# kr_keep PATH: a whole copy or none, in the first place that has room for it; on the disk before PATH is changed.
-# If the run has written it without a copy, it has created it, and an undo removes it.
+# kr_keep PATH: back up PATH atomically in the first location that has room, and flush the copy.
+# A file that the run has written without a backup was created by the run, so an undo removes it.
 kr_keep() {
   [ -e "$1" ] || [ -L "$1" ] || return 0
   kr_kept "$1" >/dev/null && return 0 # the first version of this run is the one to keep
@@ -216,7 +216,7 @@ kr_keep() {
   kr_refuse no_room "no space for a backup of $1 on this node: free some space first"
 }
 
-# kr_append NAME TEXT: a line of its own in that file of the run, in the first place that has room for it.
+# kr_append NAME TEXT: append a line to the run's file NAME, in the first location that has room.
 kr_append() {
   while KR_BACKUP=$(kr_backup_dir); do
     ! { printf '\n%s\n' "$2" >>"$KR_BACKUP/$1"; } 2>/dev/null || return 0
@@ -225,16 +225,16 @@ kr_append() {
   return 1
 }
 
-# kr_mark_unfinished NAME: before a change that hides the finding of a repair, although more must follow. The probe
-# reports the file KR_UNFINISHED until it is removed. It outlasts a power cut, unless a full disk has forced it into
-# memory with the backups.
+# kr_mark_unfinished NAME: create the marker file KR_UNFINISHED, which the probe reports until it is removed. Call
+# before a change that hides the finding while the repair is incomplete. The marker survives a power cut, unless a full
+# disk has forced it into memory with the backups.
 kr_mark_unfinished() {
   KR_BACKUP=$(kr_backup_dir) && KR_UNFINISHED=$KR_BACKUP/unfinished-$1 && true 2>/dev/null >"$KR_UNFINISHED" ||
     kr_refuse no_room "there is no space on this node to record the repair: free some space first"
   kr_flush "$KR_UNFINISHED"
 }
 
-# kr_mind_changes FROM TO: epoch seconds between the inspection and this step.
+# kr_mind_changes FROM TO: set the period for kr_as_seen: from the inspection to this step, in epoch seconds.
 kr_mind_changes() { KR_UNSEEN="$1 $2"; }
 kr_ignore_changes() { KR_UNSEEN=''; }
 
@@ -249,7 +249,7 @@ kr_as_seen() {
   kr_refuse changed "$1 was changed after it was inspected: run again"
 }
 
-# kr_backup PATH…: copy a file before it is overwritten, with its hash in the list; of a link also what it leads to.
+# kr_backup PATH…: back up files, and the targets of links, before they are overwritten; record their hashes.
 kr_backup() {
   KR_BACKUP=$(kr_backup_dir) ||
     kr_refuse no_room "there is no place on this node for a backup: free some space first"
@@ -261,27 +261,26 @@ kr_backup() {
   printf '@backup %s\n' "$KR_BACKUP"
 }
 
-# kr_df PATH FIELD: of its file system, in KiB: 2 size, 4 free; 6 where it is mounted (that may hold blanks).
+# kr_df PATH FIELD: print a column of df: 2 is the size, 4 the free space (KiB), 6 the mount point (may have spaces).
 kr_df() {
   kr_limit 20 df -Pk "$1" 2>/dev/null | awk -v field="$2" '
     NR == 2 { if (field < 6) { print $field; exit } sub(/^.*[0-9]%[ \t]+/, ""); print }'
 }
 
-# kr_one_disk PATH PATH: the second may become the first's new place by a rename (a bind mount of
-# the same disk is in its way).
+# kr_one_disk PATH PATH: succeed if a rename between the paths works: same device and, for bind mounts, same mount.
 kr_one_disk() {
   kr_disk=$(stat -L -c %d "$1" 2>/dev/null) && [ "$kr_disk" = "$(stat -L -c %d "$2" 2>/dev/null)" ] &&
     kr_disk=$(kr_df "$1" 6) && [ -n "$kr_disk" ] && [ "$kr_disk" = "$(kr_df "$2" 6)" ]
 }
 
-# kr_unescaped PATH: as the kernel's tables write it, with octal numbers for blanks.
+# kr_unescaped PATH: print a path from the kernel's tables with its octal escapes decoded.
 kr_unescaped() { printf '%b' "$(printf %s "$1" | sed 's/\\/\\0/g')"; }
 
-# kr_mib KIB
+# kr_mib KIB: print the size in MiB, rounded up.
 kr_mib() { echo "$((($1 + 1023) / 1024)) MiB"; }
 
-# kr_room DIR KIB STAY WHAT [OR]: refuses if less than STAY KiB would be left of its file system (empty: as much
-# again, or a tenth of the disk if that is less: below a tenth kubelet evicts pods). OR: what else would help.
+# kr_room DIR KIB STAY WHAT [OR]: refuse if writing KIB would leave less than STAY KiB free. STAY defaults to KIB or a
+# tenth of the disk, whichever is less (below a tenth, kubelet evicts pods). OR names another remedy.
 kr_room() {
   kr_all=$(kr_df "$1" 2) kr_idle=$(kr_df "$1" 4)
   [ -n "$kr_all" ] && [ -n "$kr_idle" ] ||
@@ -293,7 +292,7 @@ kr_room() {
   kr_refuse no_room "$4 needs $(kr_mib "$2") in $1, where $kr_idle are free and $kr_stay"
 }
 
-# kr_carry FROM TO: from one file system to another, whole or not at all.
+# kr_carry FROM TO: move a path to another file system, completely or not at all.
 kr_carry() {
   kr_size=$(kr_limit 60 du -sk "$1" 2>/dev/null | cut -f1)
   [ -n "$kr_size" ] ||
@@ -304,7 +303,7 @@ kr_carry() {
   rm -rf "$1"
 }
 
-# kr_move_away PATH: move a file or directory away (same file system if possible). Says where in KR_MOVED_TO.
+# kr_move_away PATH: move a file or directory into the run's backup directory; set KR_MOVED_TO to the new path.
 kr_move_away() {
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
   KR_MOVED_TO=$kr_v/files$1
@@ -321,26 +320,25 @@ kr_move_away() {
 # kr_rename FROM TO: as mv, but fails if TO is a directory: mv would put FROM into it, and report success.
 kr_rename() { [ ! -d "$2" ] && mv -f "$1" "$2"; }
 
-# kr_put PATH MODE OWNER <content: atomically, on the same file system, never half a file. Of a link the file behind it
-# is written, and the link stays: whoever made it goes on with that file. A directory that kubelet watches gets its
-# temporary file outside (kr_put_via).
+# kr_put PATH MODE OWNER <content: write a file atomically. If PATH is a link, write its target and keep the link, whose
+# creator still uses that target. In a directory that kubelet watches, use kr_put_manifest.
 kr_put() { kr_put_via "${1%/*}" "$@"; }
 
-# kr_put_manifest PATH MODE OWNER <content: made ready outside the directory that kubelet watches; if that is mounted
-# by itself, inside (the name begins with a dot, and kubelet ignores those): it has to appear in one step.
+# kr_put_manifest PATH MODE OWNER <content: write a manifest atomically, staged outside the directory that kubelet
+# watches. If that directory is a mount point, stage inside it under a dot name, which kubelet ignores.
 kr_put_manifest() {
   kr_made=${1%/*}
   ! kr_one_disk "$kr_made" "${kr_made%/*}/" || kr_made=${kr_made%/*}
   kr_put_via "$kr_made" "$@"
 }
 
-# kr_put_via TMPDIR PATH MODE OWNER: the temporary file is made in TMPDIR (must be on PATH's file system).
+# kr_put_via TMPDIR PATH MODE OWNER <content: write a file atomically, staged in TMPDIR on the same file system.
 kr_put_via() {
   kr_stage "$@"
   kr_unstage
 }
 
-# kr_stage TMPDIR PATH MODE OWNER <content: all of it is on the disk, but not yet in its place (kr_unstage).
+# kr_stage TMPDIR PATH MODE OWNER <content: write and flush a temporary file, which kr_unstage renames to PATH.
 kr_stage() {
   [ ! -d "$2" ] || kr_fail "$2 is a directory, so no file is written there: move the directory away"
   KR_STAGED_FOR=$2 KR_STAGED=$1/.kuberevive.$$
@@ -352,8 +350,8 @@ kr_stage() {
   kr_flush "$KR_STAGED"
 }
 
-# kr_stage_behind LINK: not if it leads nowhere (a disk may be missing), nor to what an agent rewrites at any time
-# (into memory, or by swapping ..data).
+# kr_stage_behind LINK: stage for the link's target. Fail the step if the target's directory is missing (as a disk may
+# be), or if an agent may rewrite the target at any time (in memory, or by swapping ..data).
 kr_stage_behind() {
   KR_STAGED_FOR=$(readlink -f "$1") && [ -d "${KR_STAGED_FOR%/*}/" ] ||
     kr_fail "$1 is a link to $(readlink "$1"), which does not exist: restore it first"
@@ -364,8 +362,8 @@ kr_stage_behind() {
   KR_STAGED=${KR_STAGED_FOR%/*}/.kuberevive.$$
 }
 
-# kr_show_change OLD NEW: the lines that differ, of files in which repairs change single lines. What may be a secret,
-# and what a manifest gives to its containers, stays here.
+# kr_show_change OLD NEW: report a diff, for files in which repairs change single lines. Omits possible secrets and the
+# values of a manifest's environment variables.
 kr_show_change() {
   case $1 in
     /etc/fstab | /etc/hosts | /etc/sysctl.d/* | */manifests/*.yaml | */kuberevive-held/*.yaml) ;;
@@ -389,9 +387,9 @@ kr_unstage() {
   kr_wrote "$KR_STAGED_FOR"
 }
 
-# kr_urge_kubelet SECONDS PURPOSE NAME COMMAND…: restarts the kubelet if by then the command has not seen a new process
-# of that static pod. One that has reached no API server since its start replaces no pod whose manifest has changed.
-# Only with KR_ARG_MAY_RESET: the kubelet can start again, and starts no lost etcd member.
+# kr_urge_kubelet SECONDS PURPOSE NAME COMMAND…: restart the kubelet unless COMMAND sees a new process of the static pod
+# in time. A kubelet that has reached no API server since its start does not replace a changed static pod.
+# Acts only with KR_ARG_MAY_RESET, which means that the kubelet can start again and starts no lost etcd member.
 kr_urge_kubelet() {
   [ -n "${KR_ARG_MAY_RESET:-}" ] || return 0
   kr_patience=$1 kr_purpose=$2 kr_urged=$3
@@ -402,15 +400,15 @@ kr_urge_kubelet() {
   kr_limit 60 systemctl restart kubelet </dev/null && kr_did "restarted the kubelet to $kr_purpose $kr_urged"
 }
 
-# kr_urge_back: the same after the earlier manifest was put back, if the kubelet needed it for the new one.
+# kr_urge_back: restart the kubelet after a manifest was rolled back, if the new manifest had needed a restart.
 kr_urge_back() { [ -z "${KR_URGED:-}" ] || kr_urge_kubelet 0 "return to the earlier" "$KR_URGED" false; }
 
 kr_reload_units() {
   kr_limit 60 systemctl daemon-reload </dev/null >/dev/null 2>&1 || kr_fail "systemctl daemon-reload failed"
 }
 
-# kr_reload_for PATHS: the same, if one of them is a unit or a drop-in.
+# kr_reload_for PATHS: reload systemd if one of the paths is a unit or a drop-in.
 kr_reload_for() { case $1 in */systemd/*) kr_reload_units ;; esac; }
 
-# kr_images_in MANIFEST…
+# kr_images_in MANIFEST…: print the images that the manifests name.
 kr_images_in() { sed -n "s/^ *\(-  *\)\{0,1\}image: *[\"']\{0,1\}\([^\"' ]*\).*/\2/p" "$@" 2>/dev/null; }

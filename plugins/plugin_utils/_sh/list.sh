@@ -1,17 +1,17 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2030,SC2031 # kr_round and kr_goes_on run in the subshell of kr_pages
-# The one way to list, for the probe and the steps. Needs api.sh.
+# Lists API objects page by page, for the probe and the steps. Needs api.sh.
 #
-# For each list, in the order asked, it prints every row or item as one line of JSON (what is no list: the object), then
-# @code=200. That line comes only after the last page, and only if each page was whole and curl had no error. Otherwise
-# it is curl's message or "@why=…", "@anonymous" if the API server saw no certificate, and @code= with the HTTP code
-# (000 if there is none that explains it). The rows before that are true, but not all.
+# For each list, in the order asked, prints every row or item (or a single object) as one line of JSON, then @code=200.
+# That line comes only if all pages were complete and curl had no error. A failed list ends with curl's message or
+# "@why=…", "@anonymous" if the API server saw no certificate, and @code= with the HTTP code (000 if no code explains
+# the failure). The rows before a failure are valid, but incomplete.
 # Optional: ca
 KR_PAGE_ROWS=500
-KR_LIST_SECONDS=60 # for all lists of one call: pages without end must not cost the node its whole answer
-KR_BUSY_SECONDS=30 # that are waited for one page, as Retry-After says
+KR_LIST_SECONDS=60 # for all lists of one call: endless paging must not cost the node its whole answer
+KR_BUSY_SECONDS=30 # the longest total wait for one page when the server sends Retry-After
 
-# kr_list KUBECONFIG SECONDS PATH[?QUERY]…: from the API server at KR_URL, as tables. SECONDS: for one page.
+# kr_list KUBECONFIG SECONDS PATH[?QUERY]…: print lists from KR_URL as table rows. SECONDS limits one page.
 # With resourceVersion=0 the API server ignores the size of a page: that is only for lists that cannot be long.
 kr_list() {
   kr_list_as=$1
@@ -19,21 +19,21 @@ kr_list() {
   kr_pages kr_api_pages "$@"
 }
 
-# kr_lists_within SECONDS COMMAND…: kr_list or kr_pages with another time for all lists.
+# kr_lists_within SECONDS COMMAND…: run kr_list or kr_pages with another total time limit.
 kr_lists_within() (
   KR_LIST_SECONDS=$1
   shift
   "$@"
 )
 
-# kr_list_failure TEXT: of what kr_list has printed, why the first list that is unread is so, in one line.
+# kr_list_failure TEXT: print one line with the reason for the first failed list in the output of kr_list.
 kr_list_failure() {
   printf '%s\n' "$1" | awk '
     sub(/^@why=/, "") || /^curl: / { why = $0; next }
     /^@code=/ && $0 != "@code=200" { print (why == "" ? $0 : $0 == "@code=000" ? why : $0 " " why); exit }'
 }
 
-# kr_api_pages SECONDS ROWS TOKEN PATH…: a page of each in one connection; TOKEN says where the first goes on.
+# kr_api_pages SECONDS ROWS TOKEN PATH…: fetch a page of each list over one connection. TOKEN continues the first list.
 kr_api_pages() {
   kr_each=$1 kr_query="pretty=0&limit=$2" kr_from=${3:+&continue=$3}
   shift 3
@@ -48,8 +48,9 @@ kr_api_pages() {
     -H 'Accept: application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 }
 
-# kr_pages ASK SECONDS LIST…: ASK is like kr_api_pages, and may ask for fewer lists than it is given. The first pages
-# are asked together and briefly. A list that has more, or failed, is asked alone, and then the rest together again.
+# kr_pages ASK SECONDS LIST…: print all pages of the lists. The function ASK fetches pages like kr_api_pages, possibly
+# of fewer lists than it is given. First pages are fetched together, with a short timeout. A list that has more pages,
+# or failed, is fetched alone, and then the rest together again.
 kr_pages() (
   kr_asker=$1 kr_patience=$2
   shift 2
@@ -84,8 +85,8 @@ kr_list_clock() {
   KR_UP=${KR_UP%.*}
 }
 
-# kr_round LIST…: prints what came whole. Into kr_done how many lists have ended, and of the next one into kr_state,
-# kr_word and kr_failure what KR_PAGE says.
+# kr_round LIST…: fetch once and print the complete pages. Set kr_done to the number of finished lists, and kr_state,
+# kr_word and kr_failure to what KR_PAGE reports about the next list.
 kr_round() {
   kr_each=$(((kr_patience + 2) / 3)) # kr_curl allows three times as much for all
   [ -z "$kr_single" ] || { kr_each=$kr_patience; set -- "$1"; }
@@ -118,10 +119,10 @@ kr_goes_on() {
   esac
 }
 
-# Reads the answers to one round, up to the first that does not end its list. Of that one it says on stderr:
-# ENDED STATE WORD, and in the next lines how the list ends if it is given up. STATE is one of
-#   end   all have ended                more  WORD is where it goes on       busy  WORD seconds are to be waited
-#   late  no answer in time             cut   the answer is not whole        none  it could not be asked
+# Parses the responses of one round, up to the first that does not finish its list. Then prints "ENDED STATE WORD" on
+# stderr, followed by the lines to report if that list is given up. STATE is one of
+#   end   all lists are finished        more  WORD is the continue token     busy  wait WORD seconds
+#   late  no response in time           cut   incomplete response            none  the request could not be sent
 # Records end at each opening brace, because the time that mawk takes for a line grows with the square of its length.
 # shellcheck disable=SC2016 # fields of awk
 KR_PAGE='
@@ -164,7 +165,7 @@ KR_PAGE='
     }
     outer = outer text; last = text
   }
-  # curl 7.29 prints its message after the code, 7.88 before it: an answer without one stays due until the next line.
+  # curl 7.29 prints its error after the code, 7.88 before it: without an error, wait for the next line to decide.
   function line(text, starts, ends,   fails) {
     fails = ends && text !~ /[}]$/ ? match(text, /curl: (\([0-9]+\)|option) /) : 0
     if (due != "" && text == "") return
@@ -202,8 +203,8 @@ KR_PAGE='
       gsub(/\r/, "", why)
       why = (why == "" ? "" : "@why=" substr(why, 1, 300) "\n") (why ~ /system:anonymous/ ? "@anonymous\n" : "")
       why = why "@code=" code
-      # The revision of the first page is gone. With this token the rest comes as it is now: what exists all the time is
-      # still listed exactly once.
+      # The revision of the first page was compacted. This token continues at the current revision: an object that
+      # exists throughout is still listed exactly once.
       if (code == "410" && onward != "") stop("more", onward, why)
       if (code == "429") stop("busy", wait > 0 ? wait : 1, why)
       print why

@@ -2,8 +2,8 @@
 # Records what a repair does to objects of the API, so that it can be undone. Needs admin.sh. Not for Secrets: the
 # records are sent to the control machine. Lines of the file "objects": before or after, path, JSON in base64, a dot.
 
-# kr_object_coded: the object of the last answer; "-": there is none. "?": it is kube-proxy's ConfigMap, and somebody
-# has put a credential into its kubeconfig, so it stays on the node.
+# kr_object_coded: print the object of the last response in base64, or "-" if it does not exist. Print "?" for a
+# kube-proxy ConfigMap with a credential in its kubeconfig, which must not leave the node.
 kr_object_coded() {
   case $KR_CODE:$KR_BODY in
     404:*) echo - ;;
@@ -12,10 +12,10 @@ kr_object_coded() {
   esac
 }
 
-# kr_object_record WHEN PATH: a line that a full disk has cut off lacks its dot.
+# kr_object_record WHEN PATH: record the last response. The final dot shows that no full disk has cut the line off.
 kr_object_record() { kr_append objects "$1 $2 $(kr_object_coded) ."; }
 
-# kr_object_keep PATH: before it is changed. KR_CODE is 200 or 404 afterwards.
+# kr_object_keep PATH: back up an object before it is changed. KR_CODE is 200 or 404 afterwards.
 kr_object_keep() {
   kr_with 8 GET "$1"
   case $KR_CODE in 200 | 404) ;; *) kr_fail "${1##*/v1/} could not be read: $(kr_answered)" ;; esac
@@ -25,13 +25,13 @@ kr_object_keep() {
   printf '@backup %s\n' "$KR_BACKUP"
 }
 
-# kr_object_wrote PATH: the last answer is the object as this run wants it.
+# kr_object_wrote PATH: record the last response as the object's state after the change.
 kr_object_wrote() {
   kr_object_record after "$1" || kr_note "the change of ${1##*/v1/} cannot be undone: there is no space to record it"
   kr_journal "object $1"
 }
 
-# kr_object_made PATH: the same for one that did not exist. That needs no backup, so a full disk does not prevent it.
+# kr_object_made PATH: record a newly created object. It needs no backup, so a full disk does not stop the repair.
 kr_object_made() {
   (KR_CODE=404 && kr_object_record before "$1")
   kr_object_wrote "$1"

@@ -1,17 +1,17 @@
 # shellcheck shell=sh
-# Which processes are this node's own kubelet, container runtime and control plane; the probe and the steps share it. A
-# name alone does not tell: the control plane of a virtual cluster, an application's etcd, and the kubelet of a cluster
-# in a container bear the same one, and of a name longer than 15 characters the kernel keeps only a part.
-# A step asks again each time; the probe reads the names of all processes once (kr_processes).
+# Finds the processes of this node's own kubelet, container runtime and control plane, for the probe and the steps. A
+# name is not enough: a virtual cluster's control plane, an application's etcd and a kubelet in a container have the
+# same names, and the kernel cuts names to 15 characters.
+# A step reads /proc on each call; the probe reads all process names once (kr_processes).
 
 KR_HEX8='[0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f][0-9a-f]'
 # The UID of a static pod is the hash of its manifest: 32 digits. Pods that the API knows have one with dashes.
 KR_STATIC_UID=$KR_HEX8$KR_HEX8$KR_HEX8$KR_HEX8
 KR_CONTAINER_ID=$KR_STATIC_UID$KR_STATIC_UID
 
-# kr_processes: into KR_PROCESSES /proc/PID/comm:NAME of all whose name counts for a node; into KR_PROGRAM_<PID> where
-# its program is, and into KR_CGROUP_<PID> its control groups. They are asked for repeatedly, and a shell reads a
-# file byte by byte, and needs quadratic time to strip a prefix.
+# kr_processes: cache the relevant processes: /proc/PID/comm:NAME lines in KR_PROCESSES, each executable in
+# KR_PROGRAM_<PID>, its cgroups in KR_CGROUP_<PID>. They are needed repeatedly, and a shell reads a file byte by byte
+# and needs quadratic time to strip a prefix.
 KR_PROCESSES=
 kr_processes() {
   kr_own_name='etcd|kube-apiserver|kube-controller|kube-scheduler|kubelet|dockerd|containerd|crio|cri-dockerd'
@@ -24,7 +24,7 @@ kr_processes() {
   [ -n "$kr_own_exes" ] || return 0
   # shellcheck disable=SC2086 # lists of paths
   kr_own_words=$(ls -l $kr_own_exes 2>/dev/null | awk "$KR_OWN_WORDS" - $kr_own_groups 2>/dev/null)
-  # Whoever runs a process chooses its names: nothing goes to eval that could mean more to a shell than a value.
+  # The owner of a process chooses these names, so no shell metacharacter may reach eval.
   case $kr_own_words in *[!A-Za-z0-9_.:=,/@"$NL"-]*) ;; *) eval "$kr_own_words" ;; esac
 }
 # shellcheck disable=SC2016 # fields of awk
@@ -36,9 +36,9 @@ KR_OWN_WORDS='
   at { said("KR_PROGRAM_", substr($0, 1, at - 1), substr($0, at + 8)) }
   END { for (path in groups) said("KR_CGROUP_", path, groups[path]) }'
 
-# kr_find_own NAME [RUNS]: into KR_PIDS the pids of this node's own processes whose program has that name: in the node's
-# network, and in a static pod or in no pod at all. RUNS: "static" for a static pod's only, else the unit that has to
-# run it. False if there is none.
+# kr_find_own NAME [RUNS]: set KR_PIDS to the node's own processes of that name, or fail if there are none. An own
+# process is in the host's network namespace, and in a static pod or no pod. RUNS narrows the search to static pods
+# ("static") or to the unit of that name.
 kr_find_own() {
   KR_PIDS=
   kr_own_rest=${1#???????????????} kr_own_name=$1
@@ -54,20 +54,20 @@ kr_find_own() {
   [ -n "$KR_PIDS" ]
 }
 
-# kr_own_pids NAME [RUNS]: the same, a line each.
+# kr_own_pids NAME [RUNS]: print the PIDs that kr_find_own finds, one per line.
 kr_own_pids() {
   # shellcheck disable=SC2086 # a list of pids
   ! kr_find_own "$@" || printf '%s\n' $KR_PIDS
 }
 
-# kr_own_process NAME [RUNS]: the first of them; fails if there is none.
+# kr_own_process NAME [RUNS]: print the first PID that kr_find_own finds, or fail.
 kr_own_process() {
   kr_find_own "$@" || return 1
   KR_PIDS=${KR_PIDS# }
   echo "${KR_PIDS%% *}"
 }
 
-# kr_is_own NAME PID RUNS
+# kr_is_own NAME PID RUNS: succeed if the process meets the conditions of kr_find_own.
 kr_is_own() {
   # shellcheck disable=SC3013 # every shell of a node has -ef
   if ! [ "/proc/$2/ns/net" -ef /proc/self/ns/net ] || ! kr_is_called "$1" "$2"; then return 1; fi
@@ -76,7 +76,7 @@ kr_is_own() {
   case $KR_CGROUP in
     *pod${KR_STATIC_UID}[./]*) KR_HOME=static ;;
     *kubepods*)
-      # If the node is itself a container in some other cluster's pod, all that it runs is in that.
+      # If the node is itself a container in another cluster's pod, all its processes are in that pod's cgroup.
       kr_cgroup /proc/self
       case $KR_CGROUP in *kubepods*) KR_HOME=node ;; *) return 1 ;; esac ;;
     *$KR_CONTAINER_ID*) # in a container, and kubelet makes no cgroups for pods
@@ -93,7 +93,7 @@ kr_is_own() {
   esac
 }
 
-# kr_is_called NAME PID: in full, by the file of its program or by what it was started as.
+# kr_is_called NAME PID: succeed if NAME is the full base name of the process's executable or argv[0].
 kr_is_called() {
   kr_program "$2"
   [ "${KR_PROGRAM##*/}" != "$1" ] || return 0
@@ -101,21 +101,21 @@ kr_is_called() {
   [ "${kr_own_word##*/}" = "$1" ]
 }
 
-# kr_program PID: into KR_PROGRAM the file that it runs.
+# kr_program PID: set KR_PROGRAM to the path of the process's executable.
 kr_program() {
   eval "KR_PROGRAM=\${KR_PROGRAM_$1:-}"
   [ -n "$KR_PROGRAM" ] || KR_PROGRAM=$(readlink "/proc/$1/exe" 2>/dev/null)
   KR_PROGRAM=${KR_PROGRAM%" (deleted)"}
 }
 
-# kr_cgroup /proc/PID: its control groups, into KR_CGROUP.
+# kr_cgroup /proc/PID: set KR_CGROUP to the process's cgroups.
 kr_cgroup() {
   eval "KR_CGROUP=\${KR_CGROUP_${1#/proc/}:-}"
   [ -z "$KR_CGROUP" ] || return 0
   { while IFS= read -r kr_own_line; do KR_CGROUP="$KR_CGROUP,$kr_own_line"; done <"$1/cgroup"; } 2>/dev/null
 }
 
-# kr_container: into KR_CONTAINER the id of the container that KR_CGROUP is of; false if it is none's.
+# kr_container: set KR_CONTAINER to the container ID in KR_CGROUP, or fail if there is none.
 kr_container() {
   kr_ifs=$IFS
   IFS=,
@@ -127,14 +127,14 @@ kr_container() {
   set +f
   IFS=$kr_ifs
   # shellcheck disable=SC2295 # patterns
-  KR_CONTAINER=${KR_CONTAINER%"${KR_CONTAINER##*$KR_CONTAINER_ID}"} # ends with it
+  KR_CONTAINER=${KR_CONTAINER%"${KR_CONTAINER##*$KR_CONTAINER_ID}"} # drop the text after the ID
   # shellcheck disable=SC2295 # the same
   KR_CONTAINER=${KR_CONTAINER#"${KR_CONTAINER%$KR_CONTAINER_ID}"}
   [ "${#KR_CONTAINER}" -eq 64 ]
 }
 
-# kr_home_of CONTAINER: into KR_HOME whose it is, by the link to its log that kubelet makes: static (of a static pod in
-# kube-system), pod (of another one), or container (there is no link: kubelet did not make it, or could not).
+# kr_home_of CONTAINER: classify a container by kubelet's link to its log. Set KR_HOME to "static" (a static pod in
+# kube-system), "pod" (another pod), or "container" (no link: not kubelet's container, or kubelet could not link).
 kr_home_of() {
   KR_HOME=container
   for kr_own_link in /var/log/containers/*-"$1".log; do
@@ -147,7 +147,7 @@ kr_home_of() {
   done
 }
 
-# kr_find_programs: an installer may keep its programs outside PATH. The others lie beside those that its units run.
+# kr_find_programs: add the directories of the units' programs to PATH. An installer may keep all its programs there.
 kr_find_programs() {
   for kr_f in /etc/systemd/system/kubelet.service /etc/systemd/system/containerd.service \
     /etc/systemd/system/etcd.service; do

@@ -1,14 +1,14 @@
 # shellcheck shell=sh
-# The programs of a node.
+# Finds a node's programs, their versions, and the node's addresses.
 
-# kr_program_at PROGRAM: its file, by its path or its name. Fails if there is none.
+# kr_program_at PROGRAM: print the executable with that path or name, or fail.
 kr_program_at() {
   case $1 in /*) ;; *) set -- "$(command -v "$1")" /opt/*/bin/"$1" ;; esac
   for kr_at in "$@"; do [ ! -f "$kr_at" ] || [ ! -x "$kr_at" ] || { echo "$kr_at"; return 0; }; done
   return 1
 }
 
-# kr_version_of FILE: only of programs that are known to do nothing else with that flag.
+# kr_version_of FILE: print a program's version. Runs only programs for which --version is known to be harmless.
 kr_version_of() {
   case ${1##*/} in
     kubelet | kube-apiserver | kube-controller-manager | kube-scheduler | kube-proxy | \
@@ -17,7 +17,7 @@ kr_version_of() {
   esac
 }
 
-# kr_own_addresses: "INTERFACE ADDRESS" of each one of global scope.
+# kr_own_addresses: print "INTERFACE ADDRESS" for each global address, except on kube-* and nodelocaldns interfaces.
 kr_own_addresses() {
   kr_limit 5 ip -o addr show scope global 2>/dev/null |
     awk '$2 !~ /^(kube-|nodelocaldns)/ { sub(/\/.*/, "", $4); print $2, $4 }'

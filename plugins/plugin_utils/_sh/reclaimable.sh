@@ -1,12 +1,13 @@
 # shellcheck shell=sh
-# What may be freed on a full file system, safest first. Shared by the probe (how much would it be?) and by the repair.
-# Only files, by pattern and age, below fixed roots, never across a mount; audit logs, images, volumes and etcd stay.
-# KR_ARG_AUDIT: where kube-apiserver writes its audit log on this node, whatever that is called.
+# Lists what may be freed on a full file system, for the probe's estimate and for the repair. The "ladder" is the list
+# of categories ("rungs"), safest first. Selects only files, by pattern and age, below fixed roots, never across a
+# mount; audit logs, images, volumes and etcd stay.
+# KR_ARG_AUDIT is the path of kube-apiserver's audit log, which may have any name.
 # Optional: audit
 KR_LADDER_ROOTS='/var/log /var/log/journal /var/log/pods /var/lib/docker/containers /var/cache/apt /var/cache/yum
 /var/cache/dnf /var/cache/zypp /var/lib/systemd/coredump /var/crash /var/lib/apport/coredump'
 
-# kr_ladder_roots MOUNT: the roots that are on that file system and are not below another one of them.
+# kr_ladder_roots MOUNT: print the search roots on that file system, without nested ones.
 kr_ladder_roots() {
   kr_there=
   for kr_r in $KR_LADDER_ROOTS; do [ -d "$kr_r" ] && kr_there="$kr_there $kr_r"; done
@@ -23,12 +24,12 @@ kr_ladder_roots() {
     }'
 }
 
-# kr_unfinished RC: of a search with a time limit. GNU's timeout ends with 124, busybox's with 143.
+# kr_unfinished RC: print "unfinished" if the exit code means a timeout: 124 with GNU, 143 with busybox.
 kr_unfinished() { if [ "$1" -ge 124 ]; then echo unfinished; fi; }
 
-# kr_ladder MOUNT SECONDS: every candidate on that file system as RUNG TAB BYTES TAB HOW TAB PATH, rung after rung, the
-# biggest first. Packages of the cluster itself stay: they may be the only way back to an older version. A search that
-# did not end in time says so last, as "9 unfinished": what it did not come to is not nothing.
+# kr_ladder MOUNT SECONDS: print each candidate as RUNG TAB BYTES TAB HOW TAB PATH, sorted by rung, then biggest first.
+# The cluster's own packages stay: they may be the only way back to an older version. A search that timed out ends with
+# "9 unfinished", because more candidates may exist.
 kr_ladder() {
   kr_roots=$(kr_ladder_roots "$1")
   [ -n "$kr_roots" ] || return 0
@@ -42,7 +43,7 @@ kr_ladder() {
       return base ~ /(^|[._-])log$|\.(err|out)$/ ||
         base ~ /^(syslog|messages|debug|kern|daemon|user|mail|maillog|cron|boot|dmesg)$/
     }
-    # What a log rotation made: a log with a number, a date or "old" behind it, or one of several
+    # Return whether the file is a rotated log: compressed, or ending in a number, a date or "old", or one of a series
     # with a number before ".log".
     function rotated(  base) {
       base = name
@@ -51,7 +52,7 @@ kr_ladder() {
       return sub(/[.-][0-9][0-9]?[0-9]?\.log$/, "", base) && base ~ /[A-Za-z]/ &&
         (series[folder base] > 1 || (folder base ".log") in there)
     }
-    # Login records count as evidence; a broker, a database or their like calls its data a log, too.
+    # Return whether the file must stay. Login records are evidence, and brokers and databases call their data logs.
     function spared() {
       if (tolower(path) ~ /audit/) return 1
       if (audit != "" && index(path, audit) == 1 && substr(path, length(audit) + 1) ~ /^([.-]|$)/) return 1
@@ -67,7 +68,7 @@ kr_ladder() {
     function split_path() { name = folder = path; sub(/.*\//, "", name); sub(/[^\/]*$/, "", folder) }
     BEGIN {
       big = 104857600; day = 86400
-      sub(/\.[^.\/]*$/, "", audit) # its rotated ones have a time before the ending
+      sub(/\.[^.\/]*$/, "", audit) # rotated audit logs have a timestamp before the extension
     }
     $0 == "unfinished" { unfinished = 1; next }
     {
@@ -106,8 +107,8 @@ kr_ladder() {
     }' | sort -t "$(printf '\t')" -k1,1 -k2,2nr
 }
 
-# kr_ladder_mail MOUNT SECONDS: a mail queue that nobody empties, as RUNG TAB FILES TAB HOW TAB PATH. Only if inodes
-# are short: it is packed into one file, not deleted. Unfinished as above.
+# kr_ladder_mail MOUNT SECONDS: print an overgrown mail queue as RUNG TAB FILES TAB HOW TAB PATH. Helps only if inodes
+# are short: the queue is packed into one file, not deleted. Reports a timeout like kr_ladder.
 kr_ladder_mail() {
   kr_queue=/var/spool/postfix/maildrop
   [ -d "$kr_queue" ] || return 0

@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# What is kept of the rows that kr_list prints: a short line for each. The probe and the steps share it.
+# Reduces each row that kr_list prints to a short line, for the probe and the steps.
 # shellcheck disable=SC2034 # for the callers
 KR_LEASES_OF=/apis/coordination.k8s.io/v1/namespaces
-# Behind /apis/certificates.k8s.io/VERSION/certificatesigningrequests
+# The query to append to /apis/certificates.k8s.io/VERSION/certificatesigningrequests
 # shellcheck disable=SC2034 # for the callers
 KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%2Fkubelet-serving'
 
-# kr_rows KIND…: one kind for each list on stdin. The lines that end a list pass.
+# kr_rows KIND…: summarize the lists on stdin, one KIND per list. A list's status lines pass through. Output by kind:
 #   lease       NAMESPACE NAME HOLDER RENEWED, and for an election ACQUIRED TRANSITIONS CREATED (- if not said)
 #   node        NAME STATUS ROLES [INTERNAL-IP [EXTERNAL-IP]] VERSION
 #   ready       of a whole Node: @ready, NAME, STATUS, REASON, SINCE, MESSAGE, tabs between
@@ -14,14 +14,14 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
 #   state       of a whole Node: condition TYPE SINCE MESSAGE for those that are True, allocatable RESOURCE AMOUNT
-#   waiting     of the pods of that Node: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER if it is not ready; and once
-#               ready SYSTEM-PODS OTHERS CREATED, the last of the newest pod that has started with an address of its own
+#   waiting     for each unready pod of that Node: pod NAMESPACE/NAME UID STATUS CREATED KIND/OWNER; then once
+#               ready SYSTEM-PODS OTHERS CREATED, where CREATED is of the newest started pod with its own address
 #   volume      of an attachment: volume NODE PERSISTENT-VOLUME
-#   request     those that nobody has approved or denied, as JSON; of each who asks only the three newest
+#   request     pending certificate signing requests as JSON, only the three newest per requester
 #   proxy       nothing: kube-proxy's ConfigMap may hold a credential
-# NAME:KIND, in the probe: the lines are the output of that name. Then stderr gets what the node itself goes on with:
-# the ends of the lists, "@down" and twenty nodes that are not Ready, "@up" and the addresses of fifty that are, spread
-# over all, "@own" and the status of KR_OWN_NODE, "@server" and that of kube-proxy.
+# The probe passes NAME:KIND to frame the lines as its output NAME. Then stderr gets what the probe needs to continue:
+# the status lines, "@down" with up to 20 nodes that are not Ready, "@up" with the addresses of up to 50 Ready nodes
+# (evenly sampled), "@own" with the status of KR_OWN_NODE, and "@server" with kube-proxy's API server.
 kr_rows() { awk -v kinds="$*" -v edge="${KR_EDGE:-}" -v own="${KR_OWN_NODE:-}" "$KR_ROWS"; }
 
 # shellcheck disable=SC2016 # fields of awk
@@ -32,7 +32,7 @@ KR_ROWS='
   }
   function from(mark,   at) { return (at = index($0, mark)) ? substr($0, at) : "" }
   function meta() { return from("\"metadata\":{\"name\":\"") }
-  # Only for cells without a comma.
+  # Split a table row into cell[] and return the count. Works only for cells without a comma.
   function cells(   text) {
     if (!match($0, /^[{]"cells":\[[^]]*/)) return 0
     text = substr($0, 11, RLENGTH - 10); gsub(/"/, "", text)

@@ -1,4 +1,4 @@
-"""Puts the text together that a node runs for one part of a repair."""
+"""Assembles the script that a node runs for one part of a repair."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ SHARED = ("lib.sh", "waiting.sh", "redact.sh", "process.sh", "kubeconfig.sh", "c
 
 
 def assignments(args: Mapping[str, Any]) -> list[str]:
-    """As KR_ARG_<NAME>. A list has one entry per line, and false is empty."""
+    """Return sh assignments to KR_ARG_<NAME>. A list has one entry per line, and false is empty."""
     return [f"KR_ARG_{key.upper()}={shlex.quote(_flat(value))}" for key, value in args.items()]
 
 
 def joined(scripts: str, head: list[str], runtime: str = "") -> str:
-    """The shared functions, and the scripts as one function that watchdog.sh runs with a time limit.
+    """Return one sh program: the shared libraries, and the scripts as a function that watchdog.sh runs.
 
-    runtime: that of the node, for scripts that have this argument.
+    runtime is the node's container runtime, for scripts that declare this argument.
     """
     body = _texts(*_needed(scripts, runtime))
     step = ["kr_step() {", "kr_find_programs", *body, "echo @done", "}"]
@@ -31,17 +31,18 @@ def joined(scripts: str, head: list[str], runtime: str = "") -> str:
 
 
 def unguarded(scripts: str, head: list[str], runtime: str = "") -> str:
-    """The same without the watchdog, which only passes on text: for scripts that only read, and print binary data."""
+    """Return one sh program without the watchdog, which relays only text: for read-only scripts with binary output."""
     return "\n".join([*head, *_texts(*SHARED), "kr_find_programs", *_texts(*_needed(scripts, runtime))])
 
 
 def runtime_files(runtime: str) -> tuple[str, ...]:
-    """The functions kr_rt_… for that container runtime: see runtime/other.sh."""
+    """Return the files that define kr_rt_… for a container runtime (see runtime/other.sh)."""
     own = f"runtime/{runtime}.sh"
     return "crictl.sh", own if own in script_paths() else "runtime/other.sh"
 
 
 def _needed(scripts: str, runtime: str) -> tuple[str, ...]:
+    """Return the script names, preceded by the runtime's files if a script declares the argument runtime."""
     names = scripts.split()
     is_used = any("runtime" in group for name in names for group in declared(name))
     return (*(runtime_files(runtime) if is_used else ()), *names)

@@ -1,17 +1,16 @@
 # shellcheck shell=sh
-# How a component that systemd runs is kept from being started, by a condition that never holds: in a drop-in, so
-# that it also counts after a reboot, is seen by whoever asks systemctl, and is undone by the removal of one
-# file. (A mask does not work if the unit's own file is in /etc, and who disables a unit must know
-# afterwards whether it was enabled.)
+# Holds a systemd unit: a drop-in with an always-false condition keeps it from starting. The drop-in survives a reboot,
+# shows in systemctl, and is undone by removing one file. Masking fails if the unit file is in /etc, and disabling would
+# need a record of whether the unit was enabled.
 # Writes only: a drop-in of ours.
 
 kr_hold_file() { echo "/etc/systemd/system/$1.service.d/90-kuberevive-hold.conf"; }
-# kr_unit_pid UNIT: fails if systemd does not say.
+# kr_unit_pid UNIT: print the unit's main PID, if it has one. Fail if systemd does not answer.
 kr_unit_pid() {
   kr_shown=$(kr_limit 10 systemctl show --no-pager -p MainPID "$1.service" 2>/dev/null) || return 1
   printf '%s\n' "$kr_shown" | sed -n 's/^MainPID=\([1-9][0-9]*\)$/\1/p'
 }
-# kr_unit_hold UNIT: also requests a stop; the caller must kill its process.
+# kr_unit_hold UNIT: keep the unit from starting, and request a stop. The caller must kill its process.
 kr_unit_hold() {
   kr_h=$(kr_hold_file "$1")
   if [ ! -e "$kr_h" ]; then
@@ -25,7 +24,7 @@ kr_unit_hold() {
   kr_limit 30 systemctl stop --no-block "$1.service" || kr_fail "systemctl stop $1.service failed"
 }
 
-# kr_unit_release UNIT: it may start again, and does.
+# kr_unit_release UNIT: remove the hold and start the unit.
 kr_unit_release() {
   kr_h=$(kr_hold_file "$1")
   if [ -e "$kr_h" ]; then
@@ -39,15 +38,15 @@ kr_unit_release() {
   kr_limit 30 systemctl start --no-block "$1.service" || kr_fail "systemctl start $1.service failed"
 }
 
-# kr_unit_rejoin FILE LIST: the unit's file, drop-in or environment file with another --initial-cluster and the state
-# "existing"; everything else stays as it is, byte for byte.
+# kr_unit_rejoin FILE LIST: print etcd's unit, drop-in, environment or config file with LIST as --initial-cluster and
+# the state "existing". Every other byte stays the same.
 kr_unit_rejoin() {
   awk -v list="$2" -v flag="$(grep -c '^[^#]*--initial-cluster-state[= ]' "$1")" \
     -v env="$(grep -c '^[^#]*ETCD_INITIAL_CLUSTER_STATE=' "$1")" '
     # etcd --config-file
     /^initial-cluster-state:/ { next }
     /^initial-cluster:/ { print "initial-cluster: \"" list "\""; print "initial-cluster-state: existing"; next }
-    # A word in quotes of its own has no room for a second one.
+    # Skip a flag that is quoted by itself: a second flag cannot go inside its quotes.
     /^[ \t]*[#;]/ || /[ \t]["\047]--initial-cluster/ { print; next }
     {
       gsub(/--initial-cluster-state[= ][^ \t"\047\\]*/, "--initial-cluster-state=existing")

@@ -2,8 +2,8 @@
 # The end of a unit's journal, for the probe and the steps. Before systemd 254, --since together with -n gives the
 # FIRST lines after that time. So the last lines are read, and the older ones among them are dropped here.
 
-# kr_log_end SECONDS UNIT LINES SINCE [bare]: of its last lines those since that epoch second, each with its time, host
-# and process; bare: the messages alone.
+# kr_log_end SECONDS UNIT LINES SINCE [bare]: print the unit's last lines, without those before the epoch second SINCE.
+# Each line has its time, host and process, unless "bare" is given.
 kr_log_end() {
   kr_have journalctl || return 0
   (

@@ -4,24 +4,24 @@
 : "${KR_FACTOR:=1}"
 KR_STALL=60 # seconds for which kr_bulk lets a command move no data
 
-# kr_limit SECONDS COMMAND…
+# kr_limit SECONDS COMMAND…: run a command with a time limit, if the node has timeout.
 kr_limit() {
   KR_WITHIN=$(($1 * KR_FACTOR))
   shift
   if kr_have timeout; then timeout "$KR_WITHIN" "$@"; else "$@"; fi
 }
 
-# kr_tick: monotonic seconds, unaffected by clock changes, into KR_TICK.
+# kr_tick: set KR_TICK to monotonic seconds, which clock changes do not affect.
 kr_tick() {
   { read -r KR_TICK _ </proc/uptime; } 2>/dev/null || KR_TICK=$(date +%s)
   KR_TICK=${KR_TICK%.*}
 }
 
-# kr_between_polls: POSIX has no half seconds, but every sleep of a node does.
+# kr_between_polls: sleep half a second. POSIX does not require fractions, but the sleep of every node takes them.
 kr_between_polls() { sleep 0.5 2>/dev/null || sleep 1; }
 
-# kr_progress [DONE TOTAL TEXT]: the time limit of the step starts anew, here and on the controller (see watchdog.sh).
-# The operator sees the bytes.
+# kr_progress [DONE TOTAL TEXT]: restart the step's time limit, here and on the controller (see watchdog.sh). The
+# operator sees the byte counts DONE and TOTAL.
 # shellcheck disable=SC2120 # they are optional
 kr_progress() {
   [ -n "${KR_TIMER:-}" ] || return 0
@@ -32,8 +32,8 @@ kr_progress() {
 # kr_wait SECONDS TEXT COMMAND…: poll until the command succeeds; reports a timeout. KR_WAITED: the scaled seconds.
 kr_wait() { kr_wait_on : 0 "$@"; }
 
-# kr_wait_on GAUGE BYTES SECONDS TEXT COMMAND…: the same, but the seconds start anew whenever the function GAUGE has put
-# a higher number of bytes into KR_DONE than ever before. BYTES: how many are expected.
+# kr_wait_on GAUGE BYTES SECONDS TEXT COMMAND…: wait like kr_wait, but restart the timeout on progress. GAUGE is a
+# function that sets KR_DONE to the bytes done; each new maximum is progress. BYTES is the expected total.
 kr_wait_on() {
   kr_gauge=$1 kr_total=$2 KR_WAITED=$(($3 * KR_FACTOR)) kr_what=$4 kr_best=0 KR_DONE=0
   shift 4
@@ -51,14 +51,15 @@ kr_wait_on() {
   done
 }
 
-# kr_wait_unit SECONDS TEXT UNIT COMMAND…: kr_wait for a unit that was just started. Each time it has exited, it is
-# started again after a moment, sooner than systemd would. Fails at its third exit.
+# kr_wait_unit SECONDS TEXT UNIT COMMAND…: wait like kr_wait for a unit that was just started. Restart the unit after
+# each exit, sooner than systemd would, and fail at its third exit.
 kr_wait_unit() {
   KR_EXITS=0 kr_unit_seconds=$1 kr_unit_text=$2
   shift 2
   kr_wait "$kr_unit_seconds" "$kr_unit_text" kr_is_up_or_out "$@" && [ "$KR_EXITS" -lt 3 ]
 }
 
+# kr_is_up_or_out UNIT COMMAND…: poll once for kr_wait_unit. Succeed if COMMAND does, or at the unit's third exit.
 kr_is_up_or_out() {
   kr_watched=$1.service
   shift
@@ -83,7 +84,7 @@ kr_runtime_is_new() {
     $2 > 0 && $2 / 1000000 > since { found = 1 } END { exit !found }'
 }
 
-# kr_below PID: its descendants. Processes end while they are listed: cat goes on then, awk on the files would not.
+# kr_below PID: print the PIDs of all descendants. Reads with cat, which unlike awk goes on if a process has gone.
 kr_below() {
   cat /proc/[0-9]*/stat 2>/dev/null | awk -v top="$1" '
     { pid = $1; sub(/^.*\) /, ""); parent[pid] = $2 }
@@ -91,14 +92,14 @@ kr_below() {
     END { for (p in parent) if (under(p)) print p }'
 }
 
-# kr_is_running PID: it has not ended (a zombie has).
+# kr_is_running PID: succeed if the process exists and is not a zombie.
 kr_is_running() { case $(sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null) in '' | Z*) return 1 ;; esac; }
 
-# kr_bulk TEXT BYTES COMMAND…: runs a command that reads or writes about so many bytes, as long as it does. Returns
-# its exit code, or 124 if it was ended because it had stalled. The command runs in a subshell, without input.
+# kr_bulk TEXT BYTES COMMAND…: run a command that moves about BYTES of data, for as long as it makes progress. Return
+# its exit code, or 124 if it stalled and was killed. The command runs in a subshell, without input.
 kr_bulk() { kr_bulk_on kr_moved "$@"; }
 
-# kr_bulk_on GAUGE TEXT BYTES COMMAND…: the same with another gauge, as of kr_wait_on.
+# kr_bulk_on GAUGE TEXT BYTES COMMAND…: run like kr_bulk, with another gauge (see kr_wait_on).
 kr_bulk_on() {
   (shift 3; "$@") &
   KR_BULK=$!
@@ -114,7 +115,7 @@ kr_bulk_on() {
 kr_bulk_watch() {
   trap - EXIT HUP INT TERM PIPE
   kr_between_polls
-  # Flushing and reading a mapped file move no counter. That is no progress for the guard, which ends it in time.
+  # Flushing and reading a mapped file move no counter, so a busy command is left to the watchdog's time limit.
   KR_BULK_GAUGE=$1 KR_BULK_BEST=0
   until kr_wait_on kr_bulk_further "$3" "$KR_STALL" "$2" kr_bulk_ended; do
     [ "$kr_best" -eq 0 ] || KR_BULK_BEST=$kr_best
@@ -129,7 +130,7 @@ kr_bulk_ended() { ! kr_is_running "$KR_BULK"; }
 
 kr_bulk_further() { "$KR_BULK_GAUGE"; [ "${KR_DONE:-0}" -gt "$KR_BULK_BEST" ] || KR_DONE=0; }
 
-# kr_bulk_files PATTERN: these files of each of its processes, from /proc.
+# kr_bulk_files PATTERN: print /proc/PID/PATTERN for each process of the kr_bulk command.
 kr_bulk_files() {
   # shellcheck disable=SC2046 # a list of paths
   cat $({ echo "$KR_BULK"; kr_below "$KR_BULK"; } | sed "s#.*#/proc/&/$1#") 2>/dev/null
@@ -137,8 +138,8 @@ kr_bulk_files() {
 
 kr_bulk_is_busy() { kr_bulk_files 'task/*/status' | grep -q '^State:.[RD]'; }
 
-# kr_moved: the most that one of its processes has read or written. A process inherits the count of its children when
-# they end, which is where the count of the subshell comes from.
+# kr_moved: set KR_DONE to the bytes that the kr_bulk command has read or written: the count of its busiest process,
+# plus that of the subshell, which inherits the counts of children that have ended.
 kr_moved() {
   KR_DONE=$(kr_bulk_files io | awk '
     $1 == "rchar:" { n++ }
@@ -146,14 +147,14 @@ kr_moved() {
     END { for (i = 2; i <= n; i++) if (most[i] + 0 > now + 0) now = most[i]; printf "%.0f\n", most[1] + now }')
 }
 
-# kr_stalled RC: for a message about a command of kr_bulk.
+# kr_stalled RC: print an explanation if this exit code of kr_bulk means a stall.
 kr_stalled() { [ "$1" -ne 124 ] || printf 'it made no progress for %s s' "$((KR_STALL * KR_FACTOR))"; }
 
-# kr_largest FILE…: a gauge; the size of the largest that exists.
+# kr_largest FILE…: set KR_DONE to the size of the largest existing file.
 kr_largest() { KR_DONE=$({ echo 0; stat -c %s "$@" 2>/dev/null; } | sort -n | tail -n 1); }
 
-# kr_loaded PID: a gauge of a program that starts; the most memory that it has had, or what it has read from the disk.
-# In steps of 16 MiB, because that of a program that only waits grows a little, too.
+# kr_loaded PID: set KR_DONE to a starting program's peak memory or its disk reads, whichever is more. Rounds down to 16
+# MiB, because an idle program grows a little, too.
 kr_loaded() {
   KR_DONE=$(cat "/proc/${1:-0}/status" "/proc/${1:-0}/io" 2>/dev/null | awk '
     $1 == "VmHWM:" { most = $2 * 1024 }

@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# Follows a repair (kr_step) and ends it KR_LIMIT seconds after its start or its last kr_progress: a process that hangs
-# on a dead disk fails this step, not the run.
+# Runs a repair (kr_step) and ends it KR_LIMIT seconds after its start or its last kr_progress: a process that hangs on
+# a dead disk fails this step, not the run.
 # KR_HUNG: seconds after which a process that only waits for a disk counts as hanging.
 # Process tree: sh -s > the two relays, kr_guard > kr_step and the timer.
 
-# kr_left_of PID…: those that have not ended.
+# kr_left_of PID…: print the PIDs that are still running.
 kr_left_of() { for kr_g in "$@"; do kr_is_running "$kr_g" && echo "$kr_g"; done; }
 
-# kr_doing PID…: their names and states, without arguments (a repair's own shells are not of interest).
+# kr_doing PID…: print the names and states of up to three processes. Omits arguments and the repair's own shells.
 kr_doing() {
   for kr_g in "$@"; do
     sed -n 's/^[0-9]* (\(.*\)) \([A-Z]\) .*/\1 \2/p' "/proc/$kr_g/stat" 2>/dev/null
@@ -15,15 +15,15 @@ kr_doing() {
     sed -e 's/ D$/ waits for the disk/' -e 's/ [A-Z]$/ is still running/' | tr '\n' ',' | sed -e 's/,$//' -e 's/,/, /g'
 }
 
-# kr_blocked: descendants that wait for a disk, as PID:SWITCHES; one that makes progress switches its context.
+# kr_blocked: print the descendants that wait for a disk, as PID:SWITCHES. Context switches show progress.
 kr_blocked() {
   # shellcheck disable=SC2002,SC2046 # a list of paths; one that has ended must not end awk
   cat $(kr_below "$kr_me" | sed 's#.*#/proc/&/status#') 2>/dev/null </dev/null | awk '
     /^State:/ { waits = $2 == "D" } /^Pid:/ { pid = $2 } /^voluntary/ && waits { print pid ":" $2 }'
 }
 
-# kr_clock: comes back when the step's time is over, KR_LIMIT seconds, or when one and the same process has waited for a
-# disk in six looks: the kernel, too, reports a task that was blocked for two minutes.
+# kr_clock: succeed after KR_LIMIT seconds without progress. Fail earlier if one process stays blocked on a disk for six
+# polls, much as the kernel reports a task that was blocked for two minutes.
 kr_clock() {
   # shellcheck disable=SC2153 # set by whoever sends the step
   kr_pause=$((KR_HUNG / 6)) kr_at=0 kr_looks=0 kr_hung=''
@@ -42,8 +42,8 @@ kr_clock() {
   done
 }
 
-# kr_overdue WHY: TERM, so that its trap can roll back; KILL for processes that do not
-# exit, and finally for itself.
+# kr_overdue WHY: end an overdue step. Send TERM, so that its trap can roll back, then KILL to descendants that do not
+# exit, and finally to the step itself.
 kr_overdue() {
   kr_stuck=$(kr_below "$kr_pid")
   # shellcheck disable=SC2086 # a list of pids
@@ -66,7 +66,7 @@ kr_overdue() {
   [ -z "$kr_at" ] || printf '@did these processes do not exit, not even after KILL: %s\n' "$kr_at"
 }
 
-# A signal for the guard is meant for the step, and ends it by way of its trap.
+# kr_guard: run the step and its timer, and print the exit code. Signals are forwarded as TERM, so the step's trap runs.
 kr_guard() {
   kr_late=''
   trap 'kr_late="did not finish within $KR_LIMIT s"' USR1
@@ -74,8 +74,8 @@ kr_guard() {
   kr_pid=
   trap '[ -z "$kr_pid" ] || kill -TERM "$kr_pid" 2>/dev/null' HUP INT TERM
   read -r kr_me _ </proc/self/stat
-  # Before the step, so that $! is still unset. The signal is sent repeatedly: one that comes between a look at
-  # kr_late and the waiting would be lost. On TERM a sleep that is just being started would lose any signal but KILL.
+  # Start the timer before the step, so that $! is still unset. It signals repeatedly: a signal between the test of
+  # kr_late and wait would be lost. On TERM it uses KILL, because a sleep that is just starting loses other signals.
   ( trap '[ -n "$kr_busy" ] || kill -KILL "$!" 2>/dev/null; exit 0' TERM
     kr_sig=USR1 kr_anew=''
     trap 'kr_anew=1' WINCH # unlike most signals, it does no harm before this line
@@ -91,14 +91,14 @@ kr_guard() {
     kr_is_running "$kr_pid" || break
   done
   if [ -n "$kr_late" ]; then trap '' USR1 USR2; kr_overdue "$kr_late"; kr_rc=143; fi
-  # Again until it has ended: one that has only just been forked may lose the signal, and would later
-  # send its own to an unrelated process.
+  # Repeat until the timer has ended: a freshly forked timer may lose the signal, and would later signal an unrelated
+  # process.
   while kill "$kr_timer" 2>/dev/null && kr_is_running "$kr_timer"; do :; done
   printf '\n@rc %s\n@end\n' "$kr_rc"
   printf '\n@end\n' >&2
 }
 
-# kr_relay_errors: line by line, so that the controller sees progress at once. A step goes on if the controller is gone.
+# kr_relay_errors: copy line by line, so that the controller sees progress at once. Goes on if the controller is gone.
 kr_relay_errors() {
   trap '' PIPE
   while IFS= read -r kr_l; do
@@ -107,7 +107,7 @@ kr_relay_errors() {
   done
 }
 
-# Both relays quit at the end mark, and no child has the channel's own stdout or stderr, so that a stuck one cannot keep
-# it open (exec, for a redirection of the function alone would leave a copy of it with every child). Descriptor 5 has
-# the data that follows the script; 8 takes progress, wherever a step has redirected its errors.
+# Both relays quit at the end mark. No child inherits the channel's stdout or stderr, so a stuck child cannot keep the
+# channel open; that needs exec, because redirecting only the function would leave copies in every child. Descriptor 5
+# has the data that follows the script; 8 takes progress, wherever a step has redirected its errors.
 { ( exec 5<&0 </dev/null 2>&1 8>&1 >&3 3>&-; kr_guard ) | { exec >&2 3>&-; kr_relay_errors; }; } 3>&1 | sed '/^@end$/q'

@@ -8,7 +8,7 @@ kr_lookup "$(kr_toml /etc/containerd/config.toml)" plugins.io.containerd.cri.v1.
 export CONTAINERD_SNAPSHOTTER="${KR_PICK:-overlayfs}"
 KR_IN_KUBE_SYSTEM='labels."io.kubernetes.pod.namespace"=="kube-system"'
 
-# kr_ctr SECONDS ARGUMENT…: in the namespace of Kubernetes.
+# kr_ctr SECONDS ARGUMENT…: run ctr in the namespace of Kubernetes.
 kr_ctr() {
   kr_most=$1
   shift
@@ -18,7 +18,7 @@ kr_ctr_tasks() { kr_ctr 40 tasks ls 2>/dev/null | awk '$3 == "RUNNING" { print $
 kr_ctr_ended() { ! kr_rt_runs "$1"; }
 
 kr_rt_answers() { if kr_have ctr; then kr_ctr 10 version; else kr_runtime_active; fi; }
-# It also answers if it could not load its CRI plugin.
+# containerd answers even if it could not load its CRI plugin.
 kr_rt_serves_kubelet() { ! kr_have ctr || kr_ctr 10 plugins ls | grep -qE '^io\.containerd\.grpc\.v1 +cri .* ok *$'; }
 kr_rt_before_start() { :; }
 
@@ -67,7 +67,7 @@ kr_rt_users() {
   KR_OWN_USERS=$KR_USERS
   KR_BUSY_USERS=$(printf '%s\n' "$kr_tasks" | awk '/RUNNING/ { print $1 }' | grep -Fx -e "$KR_USERS") || :
 }
-# Their records stay: the CRI plugin does not start with a sandbox whose container is gone.
+# The container records must stay: the CRI plugin does not start with a sandbox whose container is gone.
 kr_rt_remove_users() { false; }
 kr_rt_remove() {
   for kr_holder in $KR_USERS; do kr_ctr 30 snapshots rm "$kr_holder"; done

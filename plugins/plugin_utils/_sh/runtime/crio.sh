@@ -2,7 +2,7 @@
 # CRI-O. The functions are explained in other.sh. It has no client of its own: crictl handles its containers, and podman
 # its images, because both programs use the store that /etc/containers/storage.conf names.
 
-# kr_podman SECONDS ARGUMENT…
+# kr_podman SECONDS ARGUMENT…: run podman with a time limit.
 kr_podman() {
   kr_have podman || { echo "CRI-O cannot do that without podman: install it" >&2; return 1; }
   kr_most=$1
@@ -62,7 +62,7 @@ kr_rt_remove() {
   kr_podman 120 rmi $(kr_rt_names "$1")
 }
 kr_rt_keep() { :; }
-# pinned_images is the operator's list. But the store keeps the image of a container, also of one that never starts.
+# Pin with a container that never starts, whose image the store keeps. pinned_images belongs to the operator.
 kr_rt_pin() {
   [ -n "$(kr_podman_pins "$1")" ] ||
     kr_podman 10 create --pull never --network none --label "kuberevive.held=$1" "$1" held

@@ -2,8 +2,7 @@
 # Docker. The functions are explained in other.sh.
 # Optional: socket
 
-# kr_docker SECONDS ARGUMENT…: Kubernetes may talk to Docker through another socket (cri-dockerd); then Docker's own
-# default is right.
+# kr_docker SECONDS ARGUMENT…: run docker. If KR_ARG_SOCKET is not Docker's (cri-dockerd), use the default socket.
 kr_docker() {
   kr_most=$1
   shift
@@ -13,7 +12,7 @@ kr_docker() {
 
 kr_rt_answers() { kr_docker 10 version --format '{{.Server.Version}}'; }
 kr_rt_serves_kubelet() { :; }
-# It does not start while its socket or its containerd has failed too often.
+# Docker does not start while its socket unit or containerd has failed too often.
 kr_rt_before_start() { kr_limit 10 systemctl reset-failed docker.socket containerd.service 2>/dev/null; }
 
 kr_rt_find_client() { kr_have docker && KR_CLIENT=docker; }
@@ -30,7 +29,7 @@ kr_rt_discard() { kr_docker 30 rm -f "$1" >/dev/null 2>&1 || :; }
 kr_rt_images() { kr_docker 20 images --format '{{.Repository}}:{{.Tag}}'; }
 kr_rt_system_images() { kr_docker_images_of --filter label=io.kubernetes.pod.namespace=kube-system; }
 kr_rt_used_images() { kr_docker_images_of -a; }
-# The kubelet names images by their ID.
+# kr_docker_images_of PS_ARG…: print the image tags of these containers. The kubelet refers to images by ID.
 kr_docker_images_of() {
   for kr_image_id in $(kr_docker 20 ps "$@" --format '{{.Image}}' | sort -u); do
     kr_docker 20 image inspect --format '{{range .RepoTags}}{{println .}}{{end}}' "$kr_image_id"
@@ -56,7 +55,7 @@ kr_rt_extract() {
   "$3"
 }
 kr_rt_users() {
-  # From one list: the kubelet keeps creating containers that exit at once.
+  # List only once: the kubelet keeps creating containers that exit at once.
   kr_listed=$(kr_docker 30 ps -a --filter "ancestor=$2" \
     --format '{{.ID}} {{.Label "io.kubernetes.pod.name"}}{{.Label "kuberevive.held"}}') &&
     KR_USERS=$(printf '%s\n' "$kr_listed" | awk '{ print $1 }') &&
@@ -67,7 +66,7 @@ kr_rt_users() {
 kr_rt_remove_users() { [ -n "$KR_USERS" ] && { kr_docker 120 rm $KR_USERS 2>/dev/null || :; }; }
 kr_rt_remove() { kr_docker 120 rmi -f "$2"; }
 kr_rt_keep() { :; }
-# It has no pins, but keeps the image of a container, also of one that never starts.
+# Docker has no pins, but keeps the image of a container, even of one that never starts.
 kr_rt_pin() {
   kr_docker 10 image inspect "$1" || return 1
   [ -n "$(kr_docker_pins "$1")" ] || kr_docker 10 create --network none --label "kuberevive.held=$1" "$1" held
