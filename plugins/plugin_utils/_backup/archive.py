@@ -1,4 +1,4 @@
-"""An archive: a tar inside age. Its index comes first and its large members last, so that a small file is quick to get."""
+"""Packs and unpacks archives: tar inside age. The index is first and large members last, so small files read fast."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _LARGEST_INDEX = 1 << 28  # bytes
 
 
 def blob_of(host: str, entry: Entry) -> Blob:
-    """The member with a file of a machine."""
+    """Return the archive member that holds this file of a host."""
     return Blob(f"nodes/{quote(host, safe='').replace('..', '%2E%2E')}{entry.path}", entry.size, entry.sha256)
 
 
@@ -39,7 +39,7 @@ class Packer:
         self.added: list[Blob] = []
 
     def add(self, blob: Blob, chunks: Iterable[bytes]) -> None:
-        """Raises BackupError unless they are what the index says."""
+        """Write one member. Raise BackupError if its size or checksum differs from the index."""
         head = tarfile.TarInfo(blob.name)
         head.size, head.mode, head.mtime = blob.size, 0o600, self._time
         self._plain.write(head.tobuf(tarfile.PAX_FORMAT))
@@ -51,7 +51,7 @@ class Packer:
 
 @contextmanager
 def packing(sink: Writer, recipients: list[Any], index: Index, contents: Contents) -> Iterator[Packer]:
-    """Writes the index and the files of the machines. The caller adds the snapshot, and then the images."""
+    """Write the index and the machines' files, and yield a Packer. The caller adds the snapshot, then the images."""
     with encrypting(sink, recipients) as plain:
         packer, text = Packer(plain, index), as_json(index)
         packer.add(Blob(_INDEX, len(text), hashlib.sha256(text).hexdigest()), [text])
@@ -70,7 +70,8 @@ class Unpacker:
     def __init__(self, plain: Reader, name: str) -> None:
         self._plain, self._name = plain, name
         with self._as_tar():
-            self._tar = tarfile.open(fileobj=cast(Any, plain), mode="r|", bufsize=CHUNK)  # noqa: SIM115  # it owns nothing
+            # The TarFile owns nothing that needs closing.
+            self._tar = tarfile.open(fileobj=cast(Any, plain), mode="r|", bufsize=CHUNK)  # noqa: SIM115
             first = self._tar.next()
         if first is None or first.name != _INDEX or not first.isreg() or first.size > _LARGEST_INDEX:
             raise BackupError(f"{name} is no backup of Kuberevive: it does not begin with {_INDEX}")
@@ -78,7 +79,7 @@ class Unpacker:
         self._left = {blob.name: blob for blob in _members(self.index)}
 
     def files(self, hosts: Iterable[str]) -> dict[str, dict[str, bytes]]:
-        """All files of these machines."""
+        """Return the contents of these hosts' files, by host and path."""
         wanted = set(hosts)
         return {
             machine.name: {
@@ -91,7 +92,7 @@ class Unpacker:
         }
 
     def member(self, blob: Blob) -> Iterator[bytes]:
-        """Its data. Whether that was right is only known at its end."""
+        """Skip to a member and return its chunks. The checksum is verified only after the last chunk."""
         while (found := self._next()) is not None:
             if found[0] == blob:
                 return found[1]
@@ -99,7 +100,7 @@ class Unpacker:
         raise self._lacking(blob.name)
 
     def verify(self) -> None:
-        """Reads all that is left."""
+        """Read the rest of the archive, and check that all members are present and intact."""
         while (found := self._next()) is not None:
             _drain(found[1])
         while self._plain.read(CHUNK):  # only its last block shows that an encrypted file is whole
@@ -118,7 +119,8 @@ class Unpacker:
         blob = self._left.pop(info.name, None)
         if blob is None or not info.isreg() or info.size != blob.size:
             raise BackupError(
-                f"{self._name} is not used, because {info.name[:200]!r} in it leaves its directory or is not as in its index"
+                f"{self._name} is not used, because {info.name[:200]!r} in it leaves its directory "
+                "or is not as in its index"
             )
         why = f"{blob.name} in {self._name} does not match its checksum: use another backup"
         return blob, _checked(blob, self._chunks(info), why)
@@ -141,12 +143,13 @@ class Unpacker:
 
 @contextmanager
 def unpacking(source: Reader, identities: list[Any], name: str) -> Iterator[Unpacker]:
-    """name: for messages."""
+    """Decrypt an archive and yield its Unpacker. name is used in messages."""
     with decrypting(source, identities, name) as plain:
         yield Unpacker(plain, name)
 
 
 def _checked(blob: Blob, chunks: Iterable[bytes], why: str) -> Iterator[bytes]:
+    """Yield the chunks, then raise BackupError(why) if their size or checksum is wrong."""
     digest, size = hashlib.sha256(), 0
     for chunk in chunks:
         digest.update(chunk)

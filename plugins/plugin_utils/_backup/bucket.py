@@ -16,12 +16,12 @@ from .streams import CHUNK, Reader, Writer
 
 __all__ = ["Bucket"]
 
-_PART = 16 * CHUNK  # S3 takes 10000 parts
-_ABANDONED = timedelta(days=1)  # an upload of that age is that of a run that was killed
+_PART = 16 * CHUNK  # S3 allows at most 10000 parts
+_ABANDONED = timedelta(days=1)  # an upload this old was left by a killed run
 
 
 class Bucket:
-    """See Store."""
+    """A Store in an S3 bucket."""
 
     def __init__(self, location: str, endpoint: str) -> None:
         self.location = location.rstrip("/")
@@ -45,14 +45,14 @@ class Bucket:
             raise BackupError("kuberevive_backup_endpoint must be a URL, such as https://s3.example.com") from None
 
     def sizes(self) -> dict[str, int]:
-        """Of all objects right below the prefix, by name."""
+        """Map the name of each object directly below the prefix to its size."""
         with self._errors("read"):
             paginator = self._client.get_paginator("list_objects_v2")
             pages = paginator.paginate(Bucket=self._bucket, Prefix=self._prefix, Delimiter="/")
             return {o["Key"].removeprefix(self._prefix): o["Size"] for page in pages for o in page.get("Contents", ())}
 
     def prepare(self) -> None:
-        """Aborts the uploads of killed runs, if the credentials allow that: they take space, and no list of objects shows them."""
+        """Abort the uploads of killed runs, if permitted: they take space, and no object listing shows them."""
         with suppress(*self._expected):
             found = self._client.list_multipart_uploads(Bucket=self._bucket, Prefix=f"{self._prefix}kuberevive-")
             now = datetime.now(timezone.utc)
@@ -61,13 +61,13 @@ class Bucket:
 
     @contextmanager
     def reading(self, name: str) -> Iterator[Reader]:
-        """That object."""
+        """Open an object for reading."""
         with self._errors("read"), closing(self._client.get_object(**self._of(name))["Body"]) as body:
             yield io.BufferedReader(body, CHUNK)
 
     @contextmanager
     def writing(self, name: str, *, keep: bool = True) -> Iterator[Writer]:
-        """In parts. The object only exists when the last one is there."""
+        """Yield a writer for a multipart upload. The object appears only after the last part, and only with keep."""
         with self._errors("written to"):
             of = self._of(name)
             of["UploadId"] = self._client.create_multipart_upload(**of)["UploadId"]
@@ -84,7 +84,10 @@ class Bucket:
                         self._client.abort_multipart_upload(**of)
 
     def remove(self, name: str) -> bool:
-        """See Store. No version is named, so Object Lock allows the request and keeps the data."""
+        """Delete an object, and return False if the bucket keeps its data as an old version.
+
+        No version is named, so Object Lock allows the request.
+        """
         with self._errors("written to"):
             return not self._client.delete_object(**self._of(name)).get("DeleteMarker")
 
@@ -112,7 +115,8 @@ class Bucket:
         except self._expected as error:
             why = " ".join(str(error).split())[:300]
             raise BackupError(
-                f"{self.location} could not be {how} ({why}): check the bucket, the credentials and kuberevive_backup_endpoint"
+                f"{self.location} could not be {how} ({why}): check the bucket, "
+                "the credentials and kuberevive_backup_endpoint"
             ) from None
 
 

@@ -11,7 +11,7 @@ from .retention import before_losses, is_same_cluster
 
 __all__ = ["chosen"]
 
-_LOSSES = 2  # the latest ones are named; list-backups marks all
+_LOSSES = 2  # how many of the latest data losses are named; list-backups marks all
 
 
 def chosen(stored: Sequence[Receipt], traits: Traits, location: str) -> tuple[str, dict[str, str]]:

@@ -14,18 +14,18 @@ from .streams import CHUNK, Reader, Writer
 
 __all__ = ["Directory"]
 
-_ABANDONED = 3600  # seconds without a write, after which an unfinished file is that of a run that was killed
+_ABANDONED = 3600  # seconds without a write, after which an unfinished file counts as left by a killed run
 
 
 class Directory:
-    """See Store."""
+    """A Store in a local directory."""
 
     def __init__(self, location: str) -> None:
         self._path = Path(location).expanduser().absolute()
         self.location = str(self._path)
 
     def sizes(self) -> dict[str, int]:
-        """Of all files, by name."""
+        """Map each file's name to its size."""
         found = {}
         with self._errors("read"):
             for each in self._files():
@@ -34,7 +34,7 @@ class Directory:
         return found
 
     def prepare(self) -> None:
-        """Creates it, and removes what killed runs have left."""
+        """Create the directory, and remove the unfinished files of killed runs."""
         with self._errors("written to"):
             self._path.mkdir(mode=0o700, parents=True, exist_ok=True)
             for each in self._path.glob(".kuberevive-*.part"):
@@ -44,13 +44,13 @@ class Directory:
 
     @contextmanager
     def reading(self, name: str) -> Iterator[Reader]:
-        """That file."""
+        """Open a file for reading."""
         with self._errors("read"), (self._path / name).open("rb", CHUNK) as file:
             yield file
 
     @contextmanager
     def writing(self, name: str, *, keep: bool = True) -> Iterator[Writer]:
-        """It gets its name when all of it is on the disk."""
+        """Yield a temporary file. With keep, the file gets its name once all data is on the disk."""
         unfinished = self._path / f".{name}.{secrets.token_hex(6)}.part"
         try:
             with self._errors("written to"):
@@ -63,7 +63,7 @@ class Directory:
         finally:
             with suppress(OSError):
                 unfinished.unlink()
-        with suppress(OSError):  # not every file system can do that
+        with suppress(OSError):  # not every file system can sync a directory
             descriptor = os.open(self._path, os.O_RDONLY)
             try:
                 os.fsync(descriptor)
@@ -71,7 +71,7 @@ class Directory:
                 os.close(descriptor)
 
     def remove(self, name: str) -> bool:
-        """See Store."""
+        """Remove the file if it exists. Return True, because a directory keeps no old versions."""
         with self._errors("written to"):
             (self._path / name).unlink(missing_ok=True)
         return True

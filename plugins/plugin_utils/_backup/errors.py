@@ -1,4 +1,4 @@
-"""The one kind of error that backups have."""
+"""The errors that backups raise."""
 
 from __future__ import annotations
 

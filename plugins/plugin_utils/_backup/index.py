@@ -25,17 +25,18 @@ _IMAGE = re.compile(r"images/[0-9]+\.tar")
 
 
 def as_json(value: Index | Receipt) -> bytes:
-    """As it is stored."""
+    """Serialize an index or receipt for storage."""
     return json.dumps(to_plain(value), indent=1, sort_keys=True).encode() + b"\n"
 
 
 def index_of(text: bytes, name: str) -> Index:
-    """name: of the archive. Raises BackupError."""
+    """Parse and validate the index of the archive `name`. Raise BackupError if it is unreadable, too new or unsafe."""
     try:
         data = json.loads(text)
         if data["format"] > FORMAT:
             raise BackupError(
-                f"{name} has format {data['format']}, and this Kuberevive reads up to format {FORMAT}: use a newer version"
+                f"{name} has format {data['format']}, and this Kuberevive reads up to format {FORMAT}: "
+                "use a newer version"
             )
         index = _read(Index, data)
     except (ValueError, TypeError, KeyError, RecursionError):
@@ -51,7 +52,7 @@ def index_of(text: bytes, name: str) -> Index:
 
 
 def receipt_of(text: bytes) -> Receipt | None:
-    """None: it cannot be read, or is of a newer format."""
+    """Parse a receipt. Return None if it is unreadable or has a newer format."""
     try:
         receipt = _read(Receipt, json.loads(text))
     except (ValueError, TypeError, RecursionError):
@@ -60,13 +61,14 @@ def receipt_of(text: bytes) -> Receipt | None:
 
 
 def is_plain_path(path: str) -> bool:
-    """Whether it is absolute, has no detour, and fits into a line."""
+    """Return whether the path is absolute, normalized and printable."""
     return (
         path.startswith("/") and not path.startswith("//") and posixpath.normpath(path) == path and path.isprintable()
     )
 
 
 def _unsafe(machine: Machine) -> list[str]:
+    """Return the machine's paths, names and addresses that are invalid or unsafe to restore."""
     links = [each.path for each in machine.entries if each.kind == "link"]
     there = {each.path for each in machine.entries if each.kind != "link"}
     found = [
@@ -90,7 +92,10 @@ def _read(kind: type[T], value: Any) -> T:
 
 
 def _typed(kind: Any, value: Any) -> Any:
-    """Unlike codec.from_plain, it checks each type, and leaves out the fields of a later release. Raises TypeError or ValueError."""
+    """Convert parsed JSON to the type `kind`, or raise TypeError or ValueError.
+
+    Unlike codec.from_plain, this checks every type and ignores the fields of later releases.
+    """
     origin, args = typing.get_origin(kind), typing.get_args(kind)
     if origin is types.UnionType:
         return None if value is None else _typed(args[0], value)

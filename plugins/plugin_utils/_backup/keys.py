@@ -13,7 +13,7 @@ from .errors import BackupError
 
 __all__ = ["NO_RECIPIENT", "age", "generate", "identities", "recipients"]
 
-_MOST = 1 << 20  # bytes of a file with keys
+_MOST = 1 << 20  # the most bytes read from a key file
 _PUBLIC = re.compile(r"ssh-[\w-]+ +\S+|(?<!\S)age1\S*")
 _PRIVATE = re.compile(r"AGE-SECRET-KEY-|PRIVATE KEY-", re.IGNORECASE)
 NO_RECIPIENT = (
@@ -24,7 +24,7 @@ NO_RECIPIENT = (
 
 
 def age() -> Any:
-    """The library. Only backups need it."""
+    """Import and return pyrage, which only backups need."""
     try:
         return importlib.import_module("pyrage")
     except ImportError:
@@ -53,7 +53,7 @@ def generate(private: Path, public: Path) -> None:
 
 
 def recipients(given: Iterable[str]) -> list[Any]:
-    """Each is a public key, or a file with some. An SSH key may come as several words."""
+    """Parse public keys, and files of them, into age recipients. An SSH key may be split over several items."""
     text = " ".join(_lines(word) if os.path.isfile(os.path.expanduser(word)) else word for word in given)
     if not text.strip():
         raise BackupError(NO_RECIPIENT)
@@ -84,7 +84,7 @@ def _recipient(key: str) -> Any:
 
 
 def identities(path: str) -> list[Any]:
-    """The private keys in that file."""
+    """Load the private age or SSH keys from a file."""
     if not path:
         raise BackupError("a backup can only be opened with its key: add -e kuberevive_backup_key=FILE")
     if _PRIVATE.search(path):
@@ -102,7 +102,7 @@ def identities(path: str) -> list[Any]:
 
 
 def _lines(path: str) -> str:
-    """Without comments, and as whatever editor has saved it."""
+    """Return a key file's text without comments, blank lines, byte order mark or carriage returns."""
     try:
         with Path(path).expanduser().open(encoding="utf-8-sig", errors="replace") as file:
             lines = file.read(_MOST).splitlines()

@@ -24,13 +24,13 @@ _KEY = re.compile(rb"-----BEGIN [A-Z ]*(PRIVATE|PUBLIC) KEY-----.*?-----END [A-Z
 
 
 def fingerprint(public_key: Any) -> str:
-    """As Cert.public_sha256."""
+    """Return the SHA-256 of a public key, in the form of Cert.public_sha256."""
     der = public_key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     return hashlib.sha256(der).hexdigest()
 
 
 def _pems(content: bytes) -> bytes:
-    """With what a kubeconfig has of its user."""
+    """Return the content, followed by any client certificates and keys that a kubeconfig embeds, decoded."""
     parts = [content]
     for found in EMBEDDED.finditer(content):
         with suppress(binascii.Error):
@@ -39,17 +39,17 @@ def _pems(content: bytes) -> bytes:
 
 
 def certificates_in(content: bytes) -> list[Any]:
-    """In their order."""
+    """Return the certificates of a PEM file, or the client certificates of a kubeconfig, in order."""
     return list(load_pems(_pems(content).decode(errors="replace")))
 
 
 def has_private_key(content: bytes) -> bool:
-    """Readable or not."""
+    """Return whether a PEM file or kubeconfig contains a private key, even a damaged one."""
     return b"PRIVATE KEY-" in _pems(content)
 
 
 def keys_in(content: bytes) -> list[str]:
-    """The fingerprints of its keys, then those of its certificates."""
+    """Return the fingerprints of a file's keys, then of its certificates' public keys."""
     return [*_keys(_pems(content)), *(fingerprint(each.public_key()) for each in certificates_in(content))]
 
 
@@ -58,7 +58,7 @@ def _keys(pems: bytes) -> Iterator[str]:
         with suppress(ValueError, TypeError, UnsupportedAlgorithm):
             if found[1] == b"PUBLIC":
                 yield fingerprint(serialization.load_pem_public_key(found[0]))
-            else:  # the check of its primes takes a twentieth of a second: see pair_problems
+            else:  # validation takes 50 ms per key, so only pair_problems does it
                 key = serialization.load_pem_private_key(found[0], None, unsafe_skip_rsa_key_validation=True)
                 yield fingerprint(key.public_key())
 
@@ -66,7 +66,7 @@ def _keys(pems: bytes) -> Iterator[str]:
 def pair_problems(
     machines: Sequence[Machine], contents: Mapping[str, Mapping[str, bytes]]
 ) -> tuple[list[str], list[str]]:
-    """Whether each CA matches its key, and so do the keys of the service accounts: the problems, and what is kept elsewhere."""
+    """Check the key pairs of CAs and service accounts. Return the problems, and notes on CA keys that no node has."""
     problems, has_key = [], dict[str, bool]()
     for machine in machines:
         for pair in machine.pairs:
@@ -83,6 +83,7 @@ def pair_problems(
 
 
 def _valid_key(content: bytes) -> str:
+    """Return the fingerprint of a private key, or an empty string if the key is invalid."""
     try:
         return fingerprint(serialization.load_pem_private_key(content, None).public_key())
     except (ValueError, TypeError, UnsupportedAlgorithm):

@@ -1,4 +1,4 @@
-"""Which backups of a cluster are no longer needed. Pure."""
+"""Decides which backups of a cluster are no longer needed. Pure."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from .._inspect.backup import Receipt
 
 __all__ = ["before_losses", "is_same_cluster", "outdated"]
 
-_UNPROVEN = 3  # so many are kept as long as no proven one follows them
+_UNPROVEN = 3  # how many unproven backups are kept after the newest proven one
 _RESTORE = 1_000_000_000  # a restore of etcd raises the revision by at least so much
 
 
@@ -59,10 +59,12 @@ def _eras(receipts: Sequence[Receipt]) -> list[list[Receipt]]:
 
 
 def _kept(era: list[Receipt], days: int, weeks: int) -> list[Receipt]:
+    """Return the backups to keep: the era's last 12 hours, and the last of each of its newest days and weeks."""
+
     def last_of_each(period: Callable[[Receipt], Hashable], count: int) -> list[Receipt]:
         return list({period(each): each for each in era}.values())[::-1][:count]
 
-    # Somebody may have made one just before a risky change, and another one after it.
+    # Somebody may have made a backup just before a risky change, and another after it.
     recent = [each for each in era if era[-1].made - each.made < timedelta(hours=12)]
     daily = last_of_each(lambda each: each.made.date(), days)
     return [*recent, *daily, *last_of_each(lambda each: each.made.isocalendar()[:2], weeks)]

@@ -1,4 +1,4 @@
-"""Where backups are kept, and which ones are there."""
+"""Lists, stores, opens and removes backups in a directory or bucket."""
 
 from __future__ import annotations
 
@@ -25,18 +25,18 @@ _ATTEMPTS = 5  # to find a free name for an archive
 
 
 class Store(Protocol):
-    """All its methods raise BackupError."""
+    """A location that holds backup files. All methods raise BackupError on failure."""
 
     location: str
 
     def sizes(self) -> dict[str, int]:
-        """Of all that is in it, by name."""
+        """Map each file's name to its size."""
 
     def prepare(self) -> None:
-        """Before something is written."""
+        """Make the store ready for writing, and clean up after killed runs."""
 
     def reading(self, name: str) -> AbstractContextManager[Reader]:
-        """The content."""
+        """Open a file for reading."""
 
     def writing(self, name: str, *, keep: bool = True) -> AbstractContextManager[Writer]:
         """Store all data or nothing; raise NameTaken if the file exists. Without keep, drop the data at the end."""
@@ -46,7 +46,7 @@ class Store(Protocol):
 
 
 def located(location: str, endpoint: str = "") -> tuple[Store, str]:
-    """The store, and the name of the archive if the location is that of a single one."""
+    """Return the store for a location, and the archive's name if the location names one archive."""
     is_bucket = location.startswith("s3://")
     if not location.strip() or ("://" in location and not is_bucket):
         raise BackupError(f"kuberevive_backup must be a directory or s3://BUCKET/PREFIX, not {location!r}")
@@ -67,13 +67,14 @@ def check_writable(store: Store) -> None:
 
 
 def receipts(store: Store) -> list[Receipt]:
-    """One for each archive, the oldest first."""
+    """Return a receipt for each archive, the oldest first."""
     sizes = store.sizes()
     found = [_receipt(store, name, sizes) for name in sizes if parts_of(name)[0]]
     return sorted((each for each in found if each is not None), key=lambda each: (each.made, each.name))
 
 
 def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:
+    """Return an archive's stored receipt, else a minimal one. Return None if the archive is gone or not ours."""
     if _beside(name) in sizes:
         try:
             with store.reading(_beside(name)) as file:
@@ -105,7 +106,7 @@ def put_archive(store: Store, index: Index, write: Callable[[Writer, Index], Non
 
 
 def put_receipt(store: Store, index: Index, fingerprints: Collection[str] = ()) -> Receipt:
-    """For the archive that was just written."""
+    """Store and return the receipt for the archive that was just written."""
     size = store.sizes().get(index.name, 0)
     hosts = tuple(each.name for each in index.machines)
     receipt = Receipt(index.name, index.made, size, index.proof, hosts, fingerprints=tuple(sorted(fingerprints)))
@@ -138,7 +139,7 @@ def _beside(name: str) -> str:
 
 @contextmanager
 def opened(store: Store, name: str, key: str) -> Iterator[Unpacker]:
-    """key: the path of the file with the private key."""
+    """Open a stored archive and yield its Unpacker. key is the path of the private key file."""
     keys = identities(key)
     if name not in store.sizes():
         raise BackupError(f"there is no backup {store.location}/{name}: correct kuberevive_backup")

@@ -1,4 +1,4 @@
-"""Encrypts and decrypts while the data passes. The library works from one file to another, so it runs in a thread behind a pipe."""
+"""Encrypts and decrypts streams. pyrage only works from file to file, so it runs in a thread behind a pipe."""
 
 from __future__ import annotations
 
@@ -18,21 +18,21 @@ CHUNK = 1 << 20  # bytes
 
 
 class Reader(Protocol):
-    """What data comes from."""
+    """A source of bytes."""
 
     def read(self, size: int, /) -> bytes:
-        """Empty at the end."""
+        """Return up to size bytes, or no bytes at the end."""
 
 
 class Writer(Protocol):
-    """What data goes to."""
+    """A destination for bytes."""
 
     def write(self, data: bytes, /) -> int:
-        """Takes all of it."""
+        """Write all of the data, and return its length."""
 
 
 class _Watched:
-    """Remembers the error of a file: the library replaces it with one of its own."""
+    """A file wrapper that remembers the file's error, which pyrage would replace with its own."""
 
     def __init__(self, file: Any) -> None:
         self._file = file
@@ -45,7 +45,7 @@ class _Watched:
         return self._call(self._file.write, data)
 
     def flush(self) -> None:
-        """Whoever owns the file does that."""
+        """Do nothing: the file's owner flushes it."""
 
     def _call(self, method: Callable[[Any], Any], argument: Any) -> Any:
         try:
@@ -57,7 +57,7 @@ class _Watched:
 
 @contextmanager
 def encrypting(sink: Writer, recipients: list[Any]) -> Iterator[IO[bytes]]:
-    """What is written to this goes encrypted to the sink. Raises the error of the sink, if it has one."""
+    """Yield a file whose data goes to the sink encrypted. Re-raise any error of the sink."""
     library, watched, (plain, source) = age(), _Watched(sink), _pipe()
     with _beside(lambda: library.encrypt_io(source, watched, recipients), source) as errors:
         try:
@@ -74,14 +74,14 @@ def encrypting(sink: Writer, recipients: list[Any]) -> Iterator[IO[bytes]]:
 
 @contextmanager
 def decrypting(source: Reader, identities: list[Any], name: str) -> Iterator[Reader]:
-    """The plain text of the source. Each read raises BackupError once it comes to a part that is missing or was altered."""
+    """Yield a reader of the decrypted source. Reading a missing or altered part raises BackupError."""
     library, watched, (sink, plain) = age(), _Watched(source), _pipe()
     with _beside(lambda: library.decrypt_io(watched, sink, identities), sink) as errors, plain as opened:
         yield _Checked(opened, lambda: (watched.error or _unreadable(name, errors[0])) if errors else None)
 
 
 class _Checked:
-    """An end is only the end if the thread had no error."""
+    """A reader that raises the decrypting thread's error instead of reporting an early end of file."""
 
     def __init__(self, plain: IO[bytes], error: Callable[[], Exception | None]) -> None:
         self._plain, self._error = plain, error
@@ -100,7 +100,7 @@ def _unreadable(name: str, error: BaseException) -> BackupError:
 
 
 def _pipe() -> tuple[IO[bytes], IO[bytes]]:
-    """The end to write to, and the end to read from. Large, because the library moves 8 KiB at a time."""
+    """Return the write and read ends of a pipe, enlarged because pyrage moves only 8 KiB at a time."""
     reading, writing = os.pipe()
     with suppress(OSError, AttributeError):  # only Linux
         fcntl.fcntl(writing, fcntl.F_SETPIPE_SZ, CHUNK)
@@ -109,7 +109,7 @@ def _pipe() -> tuple[IO[bytes], IO[bytes]]:
 
 @contextmanager
 def _beside(work: Callable[[], None], its_end: IO[bytes]) -> Iterator[list[BaseException]]:
-    """Runs it in a thread. Its error is in the list before its end of the pipe is closed."""
+    """Run work in a thread and yield a list for its error, which is added before the thread's pipe end closes."""
     errors: list[BaseException] = []
 
     def run() -> None:

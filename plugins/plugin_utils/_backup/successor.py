@@ -1,4 +1,7 @@
-"""The files of one machine as another one would have them: with its own names, addresses, certificates and keys. Pure but for sign."""
+"""Adapts the files of one machine (the model) to another (the successor): names, addresses, certificates, keys.
+
+Only the callback Successor.sign does I/O.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ _SERVER = re.compile(r"(?m)^( +server: )\S+")
 
 @dataclass(frozen=True)
 class Request:
-    """For a certificate like another one."""
+    """A request to sign a certificate modelled on an existing one."""
 
     like: Any  # x509.Certificate
     csr: bytes  # DER
@@ -41,20 +44,24 @@ class Request:
 
 @dataclass(frozen=True)
 class _New:
-    certificate: bytes  # PEM; empty: no CA of the cluster has signed the old one, so its component makes another
+    # PEM. Empty if no CA of the cluster signed the old certificate: its component then creates a new one.
+    certificate: bytes
     key: bytes = field(repr=False)
 
 
 @dataclass(frozen=True)
 class Successor:
-    """swaps: names and addresses of the model, each with that of its successor. sign: returns DER, or nothing."""
+    """Rewrites a model's files for its successor."""
 
+    # Maps the model's names and addresses to the successor's.
     swaps: Mapping[str, str]
+    # Returns the signed certificate in DER, or no bytes.
     sign: Callable[[Request], bytes]
-    server: str = ""  # for all kubeconfigs; empty: as the other addresses
+    # The server URL for all kubeconfigs. If empty, the URL is rewritten by swaps.
+    server: str = ""
 
     def files(self, model: Files) -> Files:
-        """No key stays whose certificate names only the model."""
+        """Return the successor's files. Every key whose certificate names only the model is replaced or dropped."""
         there = {entry.path for entry, __ in model}
         renamed = {path: new for path in there if (new := self._renamed(path)) != path}
         # Some installers give each host the certificates of all, under their names.
@@ -74,13 +81,14 @@ class Successor:
         return found
 
     def _renamed(self, path: str) -> str:
-        """Only the name of a certificate or key: a node may be called etcd."""
+        """Swap the host name in a certificate's or key's file name. Other paths stay, as a node may be called etcd."""
         directory, __, name = path.rpartition("/")
         for old, new in self.swaps.items():
             name = re.sub(rf"(?<=-){re.escape(old)}(?=(-key)?\.(pem|crt|key)$)", new, name)
         return f"{directory}/{name}"
 
     def _text(self, entry: Entry, content: bytes, renamed: Mapping[str, str]) -> bytes:
+        """Return a text file's content rewritten for the successor. PEM and binary files stay as they are."""
         if entry.kind != "file" or content.lstrip().startswith(b"-----") or b"\0" in content:
             return content
         text = swapped(content.decode(errors="surrogateescape"), self.swaps)
@@ -97,6 +105,7 @@ class Successor:
         return self.swaps[ending].join(name.rsplit(ending, 1)) if ending else name
 
     def _names_model(self, certificate: Any) -> bool:
+        """Return whether a leaf certificate names the model where it would have to name the successor."""
         names = {name for __, name in _names(certificate)}
         lacks = any(old in names and new not in names for old, new in self.swaps.items())
         subject = (str(each.value) for each in certificate.subject.get_attributes_for_oid(x509.NameOID.COMMON_NAME))
@@ -117,7 +126,7 @@ class Successor:
         )
         csr = x509.CertificateSigningRequestBuilder().subject_name(subject).sign(key, hashes.SHA256())
         own = {name for __, name in _names(like)}
-        # A list that has the successor too is one of all members.
+        # A certificate that already names the successor lists all members, so the model's name stays.
         swaps = {old: new for old, new in self.swaps.items() if new not in own}
         extensions = {
             "keyUsage": "critical,digitalSignature,keyEncipherment",
@@ -134,7 +143,7 @@ class Successor:
 
 
 def _with_pair(content: bytes, new: _New) -> bytes:
-    """The rest of a chain stays."""
+    """Replace the key and the first certificate in a PEM file or kubeconfig. The rest of a chain stays."""
 
     def embedded(found: re.Match[bytes]) -> bytes:
         return found[1] + base64.b64encode(new.certificate if found[2] == b"certificate" else new.key)
@@ -161,14 +170,15 @@ def _usages(certificate: Any) -> list[str]:
 
 
 def is_authority(certificate: Any) -> bool:
-    """Whether it may sign others."""
+    """Return whether the certificate is a CA's."""
     return bool(getattr(_extension(certificate, x509.BasicConstraints), "ca", False))
 
 
 def without_powers(files: Files, machine: Machine, keeps: Collection[str] = ()) -> Files:
-    """For a machine outside the control plane: only keys whose certificate is there, and is no CA's and no administrator's.
+    """Return the files without the private keys that a machine outside the control plane must not have.
 
-    keeps: the names of the CAs whose key it may have. Not even the backup of a worker brings back an administrator's key.
+    A key stays only if its certificate is among the files and is neither a CA's nor an administrator's, or if keeps
+    names its CA. Not even a worker's own backup brings back an administrator's key.
     """
     certificates = [each for __, data in files for each in certificates_in(data)[:1]]
     mighty = {

@@ -1,4 +1,4 @@
-"""The backup of this run as a source: of small files, and of large ones for a node."""
+"""Reads from this run's backup: small files into memory, large ones onto a node."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ WORK = "etcd_tools.sh backup_work.sh"
 
 @contextmanager
 def unpacked(work: Work) -> Iterator[Unpacker]:
-    """Refuses if it is no longer the archive that the run has verified."""
+    """Open the run's backup. Refuse if there is none, or if it is no longer the archive that the run verified."""
     backup = work.store.backup()
     if backup is None:
         raise StepRefused("no_backup", "this run has no backup: set kuberevive_backup and kuberevive_backup_key")
@@ -34,7 +34,7 @@ def unpacked(work: Work) -> Iterator[Unpacker]:
 
 
 def archived_entry(work: Work, host: str, path: str) -> Entry | None:
-    """That file of a host, if the run has a backup in which it is not empty."""
+    """Return the index entry of a host's file in the run's backup, or None if the file is missing or empty."""
     backup = work.store.backup()
     machine = backup.index.machine(host) if backup is not None else None
     entry = machine.file(path) if machine is not None else None
@@ -42,7 +42,7 @@ def archived_entry(work: Work, host: str, path: str) -> Entry | None:
 
 
 def archived(work: Work, host: str, path: str) -> bytes:
-    """Its content. Refuses if there is none."""
+    """Return the content of a host's file from the run's backup. Refuse if the backup lacks the file."""
     entry = archived_entry(work, host, path)
     if entry is None:
         raise StepRefused("no_source", f"the backup has no {path} of {host}")
@@ -52,19 +52,19 @@ def archived(work: Work, host: str, path: str) -> bytes:
 
 @contextmanager
 def workplace(work: Work, host: str, purpose: str) -> Iterator[str]:
-    """A directory of that host, which is removed afterwards. No inspection looks into it."""
+    """Create a temporary directory on the host, which inspections ignore, and yield its path."""
     place = f"/var/lib/kuberevive/.{purpose}-{work.store.run_id}"
     if why := work.outcome(work.pipe(WORK, {"do": "begin", "place": place}, at=host), f"create {place}").failed:
         raise AnsibleError(why)
     try:
         yield place
     finally:
-        with suppress(AnsibleError):  # the next one removes it
+        with suppress(AnsibleError):  # the next use cleans up
             work.pipe(WORK, {"do": "end", "place": place}, at=host)
 
 
 def stage(work: Work, unpacker: Unpacker, blob: Blob, path: str, host: str = "") -> None:
-    """Copies a member to that path of a host. Raises AnsibleError, StepRefused or BackupError."""
+    """Copy an archive member to a path on a host. Raise AnsibleError, StepRefused or BackupError on failure."""
     if not work.streams(host):
         raise AnsibleError(f"the connection to {host or work.host} cannot stream {blob.name}: use ssh or paramiko")
     args = {"do": "take", "path": blob.name, "number": 0, "staged": path, "size": blob.size, "upto": blob.size}

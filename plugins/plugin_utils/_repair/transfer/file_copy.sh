@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# A file of one node for another, as a stream, so that nobody needs the memory for all of it. KR_ARG_DO:
-# seen    what KR_ARG_PATH is; nothing if it is no file, or empty
-# give    the line @data, then the file itself; runs without watchdog.sh, whose relays are for text
-# piece   the KR_ARG_NUMBER-th MiB (counted from 0) and the KR_ARG_COUNT - 1 behind it, as text
-# take    the data that follows the script, behind what is in KR_ARG_STAGED; number 0 begins it again. It has
-#         KR_ARG_UPTO of KR_ARG_SIZE bytes then
-# begins  refuses unless what is there begins with all of KR_ARG_PATH
-# place   what is there becomes KR_ARG_PATH, if its hash is KR_ARG_SHA256
+# Copies a file between nodes as a stream, so that no machine holds all of it in memory. KR_ARG_DO is one of:
+# seen    report the hash, size, mode and owner of KR_ARG_PATH; nothing if it is empty or not a file
+# give    print the line @data, then the file; runs without watchdog.sh, whose relays are for text
+# piece   report KR_ARG_COUNT MiB in base64, from offset KR_ARG_NUMBER MiB
+# take    append the data that follows the script to KR_ARG_STAGED, which number 0 empties first. The file must then
+#         have KR_ARG_UPTO of its KR_ARG_SIZE bytes
+# begins  refuse unless the staged file begins with the whole content of KR_ARG_PATH
+# place   install the staged file as KR_ARG_PATH, if its hash is KR_ARG_SHA256
 # With KR_ARG_PASSWORD, the data is encrypted.
 # Writes only: what is missing or damaged, and named for a component of the same node.
 # Optional: count do mode number owner password path peer sha256 size staged upto
@@ -20,7 +20,7 @@ kr_file_seen() {
   kr_value meta "$(stat -L -c '%s %a %U:%G' "$KR_ARG_PATH") $(uname -m)"
 }
 
-# kr_file_cipher -e|-d: as OpenSSL 1.0.2 to 3 all do it.
+# kr_file_cipher -e|-d: encrypt or decrypt stdin if there is a password, in a format that OpenSSL 1.0.2 to 3 share.
 kr_file_cipher() {
   if [ -z "${KR_ARG_PASSWORD:-}" ]; then cat; return; fi
   KR_PASSWORD=$KR_ARG_PASSWORD openssl enc "$1" -aes-256-cbc -md sha256 -pass env:KR_PASSWORD \
@@ -71,7 +71,7 @@ kr_file_place() {
   kr_backup "$KR_ARG_PATH"
   kr_put "$KR_ARG_PATH" "$KR_ARG_MODE" "$KR_ARG_OWNER" <"$KR_ARG_STAGED" || exit 4
   rm -f "$KR_ARG_STAGED"
-  kr_reload_for "$KR_ARG_PATH" # in this script: no later run would see that it is still due
+  kr_reload_for "$KR_ARG_PATH" # reload now: no later run would see that a reload is due
   kr_did "copied $KR_ARG_PATH from $KR_ARG_PEER"
 }
 

@@ -1,7 +1,8 @@
-"""Transfers files with keys from a node to the memory of this worker, and to another node. They are never in a result.
+"""Fetches files with keys from nodes into this worker process's memory, for other nodes. Keys never enter a result.
 
-A node encrypts its answer for a temporary certificate, because Ansible prints answers in debug mode. Data for a node is sent over
-the stdin of SSH, which Ansible does not print. The worker process exits after its task, and its memory with the keys is freed.
+A node encrypts its answer for a temporary certificate, because Ansible prints answers in debug mode. Data for a node is
+sent over the stdin of SSH, which Ansible does not print. The worker process exits after its task, and its memory with
+the keys is freed.
 """
 
 from __future__ import annotations
@@ -43,7 +44,7 @@ class Keyring:
     unread: dict[str, str] = field(default_factory=dict, repr=False)  # host -> why
 
     def certificate(self) -> str:
-        """The certificate for which nodes encrypt their answers, in PEM; created at the first use."""
+        """Return the PEM certificate for which nodes encrypt their answers. Create it on first use."""
         if self._certificate is None:
             self._key = rsa.generate_private_key(65537, 2048)
             name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "kuberevive run")])
@@ -60,10 +61,10 @@ class Keyring:
         self._certificate = self._key = None
 
     def fetch(self, host: str, send: Callable[[str], Answer], current: str = "") -> Answer:
-        """Adds the files that send seals on that host, for the certificate that it gets. current: the main one. Raises KeyringError.
+        """Fetch a host's sealed files into the keyring and return the answer, or raise KeyringError.
 
-        An incomplete answer is requested again, with another certificate: on a busy machine, about one in a hundred
-        answers was incomplete, and a possible repair was refused.
+        send runs the sealing script for a given certificate. current is the path of the main file. An incomplete answer
+        is requested again with a new certificate: on a busy machine, about one in a hundred is incomplete.
         """
         for last in (False, True):
             answer = send(self.certificate())
@@ -103,14 +104,14 @@ class Keyring:
         self._current[host] = path if is_current else ""
 
     def content(self, host: str, path: str) -> bytes:
-        """The content of that file. Raises KeyringError if it was not in the answer."""
+        """Return a fetched file's content. Raise KeyringError if the host did not send the file."""
         try:
             return self._files[host, path]
         except KeyError:
             raise KeyringError(f"{path} was not in the answer of {host}") from None
 
     def candidates(self) -> tuple[Candidate, ...]:
-        """All configurations, with fingerprints instead of keys."""
+        """Return all fetched encryption configurations, with fingerprints instead of keys."""
         found = []
         for (host, path), content in self._files.items():
             current = self._current[host] == path
@@ -122,7 +123,7 @@ class Keyring:
         return tuple(found)
 
     def keys(self) -> dict[tuple[str, str], bytes]:
-        """(provider, fingerprint) -> key, from all valid configurations."""
+        """Map (provider, fingerprint) to each key of all valid configurations."""
         found: dict[tuple[str, str], bytes] = {}
         for content in self._files.values():
             try:
@@ -135,7 +136,7 @@ class Keyring:
         return found
 
     def document(self, host: str, path: str) -> Any:
-        """That configuration, parsed, with its keys. Raises KeyringError or ConfigRefused."""
+        """Return a parsed configuration, including its keys. Raise KeyringError or ConfigRefused on failure."""
         return _document(self.content(host, path))
 
 
@@ -144,12 +145,12 @@ def _document(content: bytes) -> Any:
 
 
 def printed_rules(document: Any) -> tuple[Rule, ...]:
-    """The rules of a configuration with keys, in the same form as from the probe. Raises ConfigRefused."""
+    """Return a configuration's rules with fingerprints for keys, as the probe does. Raise ConfigRefused if invalid."""
     return rules_of(_printed(document))
 
 
 def _printed(value: Any) -> Any:
-    """The document with all secrets replaced by fingerprints, as the probe does."""
+    """Return the document with all secrets replaced by fingerprints, as the probe does."""
     if isinstance(value, dict):
         return {k: _print(v) if k == "secret" else _printed(v) for k, v in value.items()}
     if isinstance(value, list):

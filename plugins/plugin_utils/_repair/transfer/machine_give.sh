@@ -1,10 +1,14 @@
 # shellcheck shell=sh
-# What makes this machine a part of its cluster, keys included: without watchdog.sh, so its output goes only to
-# the controller's memory. Needs programs.sh. After the line @data, a line for each thing; its last word is in base64.
-# KR_ARG_FILES; KR_ARG_TREES: directories with all that is in them; KR_ARG_PLACES: directories without it;
-# KR_ARG_UNITS: names of units, for their files; KR_ARG_PROGRAMS: for their versions.
-# KR_ARG_NAMED: paths or patterns that settings name; KR_ARG_SETTINGS: directories of settings, with all that is in
-# them. Of these two, links are followed, and compiled programs are left out.
+# Prints the files that make this machine a member of its cluster, keys included. Runs without watchdog.sh, so the
+# output goes only to the controller's memory. Needs programs.sh. After the line @data comes one line per item, with the
+# last word in base64. The arguments say what to send:
+#   KR_ARG_FILES     files
+#   KR_ARG_TREES     directories with their contents
+#   KR_ARG_PLACES    directories without their contents
+#   KR_ARG_UNITS     the files of these units
+#   KR_ARG_PROGRAMS  the versions of these programs
+#   KR_ARG_NAMED     paths or patterns that settings name; follows links and skips compiled programs
+#   KR_ARG_SETTINGS  directories of settings with their contents; follows links and skips compiled programs
 # Optional: files named places programs settings trees units
 
 kr_coded() { printf %s "$1" | base64 | tr -d '\n'; }
@@ -20,14 +24,14 @@ kr_give_path() {
   else echo "unreadable $(kr_coded "$1")"; fi
 }
 
-# With the file that it links to.
+# kr_give_named PATH: send a path and, for a link, the file that it points to.
 kr_give_named() {
   kr_give_path "$1"
   [ ! -L "$1" ] || [ ! -f "$1" ] || kr_give_path "$(kr_link_target "$1")"
 }
 kr_link_target() { case $(readlink "$1") in /*) readlink "$1" ;; *) echo "${1%/*}/$(readlink "$1")" ;; esac; }
 
-# kr_give_below FUNCTION DIRECTORY OPTION-OF-FIND: without what kubeadm and our own runs have put aside.
+# kr_give_below FUNCTION DIRECTORY FIND_OPTION: call FUNCTION for each path, except what kubeadm or our runs put aside.
 kr_give_below() {
   find "$3" "$2/" -xdev \( -path "$2/tmp" -o -name 'kuberevive-*' -o -name '.kuberevive*' -o -name .git \) -prune \
     -o -print 2>/dev/null | while IFS= read -r kr_found; do "$1" "${kr_found%/}"; done
@@ -59,7 +63,7 @@ kr_give_unit() {
 
 kr_give_program() { ! kr_found=$(kr_program_at "$1") || echo "program =$(kr_version_of "$kr_found") $(kr_coded "$1")"; }
 
-# kr_give_each FUNCTION LINES
+# kr_give_each FUNCTION LINES: call FUNCTION for each line that is not empty.
 kr_give_each() {
   printf '%s\n' "$2" | while IFS= read -r kr_one; do [ -z "$kr_one" ] || "$1" "$kr_one" </dev/null; done
 }

@@ -1,4 +1,4 @@
-"""Reads the files of hosts into the memory of this process. They contain keys, so they are never in a result or on the disk."""
+"""Reads the files of hosts into memory. The files contain keys, so they never enter a result or reach the disk."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from ..work import Work
 
 __all__ = ["Files", "read_machine", "read_machines"]
 
-Files = tuple[Machine, dict[str, bytes]]  # and the content of each of its files, by path
+Files = tuple[Machine, dict[str, bytes]]  # a machine, and the content of each of its files by path
 _SCRIPT = "programs.sh machine_give.sh"
 _AT_ONCE = 10
 _MOST = 1 << 26  # bytes of one answer
@@ -39,7 +39,7 @@ class _TooLarge(AnsibleError):
 
 @dataclass
 class _Answers:
-    """What machine_give.sh has said."""
+    """The parsed output of machine_give.sh."""
 
     values: dict[str, str] = field(default_factory=dict)
     entries: dict[str, Entry] = field(default_factory=dict)  # what is read under each path, also through links
@@ -54,6 +54,7 @@ class _Answers:
     lacks: list[str] = field(default_factory=list)
 
     def take(self, line: str) -> None:
+        """Parse and record one line of output."""
         kind, *words, last = line.split(" ")
         text = base64.b64decode(last).decode(errors="replace")
         path = posixpath.normpath(text)
@@ -74,7 +75,7 @@ class _Answers:
 
 
 def read_machine(work: Work, node: Node, cluster: Cluster) -> Files:
-    """Raises AnsibleError."""
+    """Read the node's configuration, units and keys into memory. Raise AnsibleError on failure."""
     if not work.streams(node.name):
         raise AnsibleError("its connection cannot keep keys out of Ansible's output: use ssh or paramiko")
     history = work.history(cluster, node.name)
@@ -175,6 +176,7 @@ def _is_unit(path: str) -> bool:
 
 
 def _ask(work: Work, node: Node, found: _Answers, **args: Sequence[str]) -> None:
+    """Run machine_give.sh on the node, and add its output to found."""
     said = bytearray()
 
     def take(chunks: Iterator[bytes]) -> None:
@@ -195,7 +197,7 @@ def _ask(work: Work, node: Node, found: _Answers, **args: Sequence[str]) -> None
 
 
 def _with_links(found: _Answers) -> list[Entry]:
-    """A link stays one if what it leads to is there under its own name. Otherwise what is behind it takes its place."""
+    """Return all entries, sorted. Keep a link if its target was read, too; else put the content in the link's place."""
     every = Machine("", entries=tuple(Entry(path, "link", target=to) for path, to in found.links.items()))
     real = {path for path in found.entries if every.resolved(path) == path}
     links = [each for each in every.entries if every.resolved(each.path) in real]
@@ -214,6 +216,7 @@ def _with_links(found: _Answers) -> list[Entry]:
 
 
 def _described(entry: Entry, found: _Answers, history: History) -> Entry:
+    """Return the entry with its component and, for a file, its size, hash, form, public text and key fingerprint."""
     entry = replace(entry, part=found.parts.get(entry.path, ""), is_named=entry.path in found.named)
     if entry.kind != "file":
         return entry
@@ -232,7 +235,10 @@ def _described(entry: Entry, found: _Answers, history: History) -> Entry:
 
 
 def read_machines(work: Work, nodes: Sequence[Node], cluster: Cluster) -> dict[str, Files | str]:
-    """Of each host its files, or why they could not be read. In processes, because the time limit of a connection is a signal."""
+    """Map each host to its files, or to the reason why they could not be read.
+
+    Uses processes instead of threads, because a connection's time limit is a signal.
+    """
     found: dict[str, Files | str] = {}
     context = multiprocessing.get_context("fork")
     for first in range(0, len(nodes), _AT_ONCE):

@@ -1,4 +1,4 @@
-"""Keeps a file of another node off a node that lacks what the file names."""
+"""Refuses to copy a peer's file to a node that lacks the paths or programs that the file refers to."""
 
 from __future__ import annotations
 
@@ -32,6 +32,6 @@ def need_named(work: Work, path: str, text: str, peer: str, coming: Collection[s
 
 
 def need_named_by(work: Work, source: Source, coming: Collection[str], secret: bool) -> None:
-    """Do the same for a file that is copied as it is. A file from the backup is the node's own."""
+    """Apply need_named to a peer's file that is copied unchanged. Skip a file from the backup: it is the node's own."""
     if source.host != BACKUP:
         need_named(work, source.path, read(work, source.path, source.host, secret), source.host, coming)

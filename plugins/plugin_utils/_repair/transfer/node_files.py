@@ -1,4 +1,4 @@
-"""Copies files from one node to another through the controller, as a stream: neither of the three needs the memory for a whole one."""
+"""Streams files from node to node through the controller, so that no machine holds a whole file in memory."""
 
 from __future__ import annotations
 
@@ -54,9 +54,9 @@ class Source:
 
 
 def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> Source:
-    """That file of other nodes, or else the node's own from the backup of the run. Refuses unless all that have it have the same.
+    """Return a source for a file that is identical on all hosts that have it, or the node's backup if none has it.
 
-    machine: only of nodes with that processor.
+    Refuse if the copies differ or there is no source. With machine, consider only hosts of that architecture.
     """
     found: dict[str, Source] = {}
     for host in hosts:
@@ -73,7 +73,7 @@ def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> So
 
 
 def _seen(work: Work, path: str, host: str) -> Source | None:
-    with suppress(AnsibleConnectionFailure, AnsibleError):  # another one may have it
+    with suppress(AnsibleConnectionFailure, AnsibleError):  # another host may have the file
         answer = work.pipe(_SCRIPT, {"do": "seen", "path": path}, 60, at=host)
         size, mode, owner, machine = (answer.values.get("meta") or "0   ").split(" ", 3)
         if answer.values.get("sha256"):
@@ -82,9 +82,9 @@ def _seen(work: Work, path: str, host: str) -> Source | None:
 
 
 def transfer(work: Work, source: Source, staged: str, to: str = "", secret: bool = False) -> None:
-    """Copy it to that path of a host (default: that of the task). Raises AnsibleError.
+    """Copy the source to the path `staged` on the host `to` (default: the task's). Raise AnsibleError on failure.
 
-    secret: it is encrypted on the way, because -vvv prints what a node answers. The password is only in what the nodes are sent.
+    With secret, encrypt the data, because -vvv prints what a node answers. The password is only in the nodes' input.
     """
     where = {"path": source.path, "password": secrets.token_hex(32) if secret and source.host != BACKUP else ""}
 
@@ -112,7 +112,7 @@ def transfer(work: Work, source: Source, staged: str, to: str = "", secret: bool
 
 
 def streamed(work: Work, source: Source, take: Callable[[Iterator[bytes]], None]) -> None:
-    """Hands its data to take while it comes. Only over a connection that streams."""
+    """Pass the source's chunks to take as they arrive. Needs a connection that can stream."""
 
     def counted(output: Iterator[bytes]) -> Iterator[bytes]:
         done = 0
@@ -125,7 +125,7 @@ def streamed(work: Work, source: Source, take: Callable[[Iterator[bytes]], None]
 
 
 def after_mark(output: Iterator[bytes], name: str) -> Iterator[bytes]:
-    """What follows the mark: a login script may print something first."""
+    """Return the output after the line @data. A login script may print something before that line."""
     head = b""
     while _MARK not in head:
         if (more := next(output, None)) is None:
@@ -135,7 +135,7 @@ def after_mark(output: Iterator[bytes], name: str) -> Iterator[bytes]:
 
 
 def completed(work: Work, answer: Answer) -> Part:
-    """The result of a script that copies. Raises AnsibleError if it failed."""
+    """Return the result of a copy script. Raise AnsibleError if the script failed."""
     part = work.outcome(answer, "copy")
     if part.failed:
         raise AnsibleError(part.failed)
@@ -143,7 +143,10 @@ def completed(work: Work, answer: Answer) -> Part:
 
 
 def copied(work: Work, source: Source, path: str, title: str, *, secret: bool = False, cut: bool = False) -> Part:
-    """Copy it to its place on the task's own host, with mode and owner; an old file is backed up. cut: only if that is its beginning."""
+    """Copy the source to the path on the task's host, with mode and owner, and back up the old file.
+
+    With cut, refuse unless the old file is a truncated copy of the source.
+    """
     staged = f"{path}.kuberevive"
     transfer(work, source, staged, secret=secret)
     if cut:
@@ -152,12 +155,12 @@ def copied(work: Work, source: Source, path: str, title: str, *, secret: bool = 
 
 
 def read(work: Work, path: str, host: str, secret: bool = False) -> str:
-    """A small file; empty if it is not there. secret: as of transfer."""
+    """Return the text of a host's small file, empty if it is missing. With secret, encrypt the transfer."""
     return read_bytes(work, path, host, secret).decode(errors="replace")
 
 
 def read_bytes(work: Work, path: str, host: str, secret: bool = False) -> bytes:
-    """The same, exactly as it is."""
+    """Return the first MiB of a host's file, empty if it is missing. With secret, encrypt the transfer."""
     password = secrets.token_hex(32) if secret else ""
     answer = work.pipe(
         _SCRIPT, {"do": "piece", "path": path, "number": 0, "count": 1, "password": password}, 60, at=host
@@ -167,7 +170,7 @@ def read_bytes(work: Work, path: str, host: str, secret: bool = False) -> bytes:
 
 
 def _decrypted(data: bytes, password: str) -> bytes:
-    """What openssl enc -aes-256-cbc -md sha256 has made: the salt, then the text. Key and IV are hashes of password and salt."""
+    """Decrypt the output of openssl enc -aes-256-cbc -md sha256. Key and IV are hashes of the password and salt."""
     seed = password.encode() + data[8:16]
     key = hashlib.sha256(seed).digest()
     cipher = Cipher(algorithms.AES(key), modes.CBC(hashlib.sha256(key + seed).digest()[:16])).decryptor()
@@ -178,7 +181,7 @@ def _decrypted(data: bytes, password: str) -> bytes:
 def written(
     work: Work, text: str, path: str, peer: str, title: str, mode: str = "644", owner: str = "root:root"
 ) -> Part:
-    """As copied, for a small file that was made from that of the peer."""
+    """Write a text derived from the peer's file to the path on the task's host, and back up the old file."""
     data, staged = text.encode(), f"{path}.kuberevive"
     piece = {"do": "take", "path": path, "number": 0, "staged": staged, "size": len(data), "upto": len(data)}
     completed(work, work.pipe(_SCRIPT, piece, 60, feed=[data]))

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# How files with secrets leave the node: encrypted to the run's throw-away certificate (KR_ARG_CERT, PEM). They go
-# through pipes only: into no argument, no file, and not readable into what is printed.
+# Encrypts files with secrets for the run's temporary certificate (KR_ARG_CERT, PEM) before they leave the node. The
+# plain text passes only through pipes: never through an argument, a file or the output.
 # Requires: cert
 
 kr_seal_pack() {
