@@ -1,4 +1,4 @@
-"""Nodes as people write them for ssh. Pure."""
+"""Parses node addresses in the form that ssh takes. Pure."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _FORM = re.compile(r"(?:\[(?P<six>[^]]+)\]|(?P<name>\w[\w.-]*))(?::(?P<port>[0-9
 
 @dataclass(frozen=True)
 class Login:
-    """The nodes to start from, and how all nodes are logged in to. Empty: as ssh and Ansible are configured."""
+    """The first nodes to contact, and the user and port for all nodes. Empty values leave the configured defaults."""
 
     hosts: tuple[str, ...]
     user: str
@@ -25,7 +25,7 @@ class Login:
 
 
 def login(addresses: Sequence[str]) -> Login:
-    """Of one or more [USER@]HOST[:PORT]."""
+    """Parse one or more [USER@]HOST[:PORT]. Raise UsageError if one is invalid, or if users or ports differ."""
     users, hosts, ports = zip(*map(_parts, addresses), strict=True)
     if len(set(users)) > 1 or len(set(ports)) > 1:
         raise UsageError("all addresses must have the same user and port: for different ones, use an inventory (-i)")

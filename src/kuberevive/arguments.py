@@ -34,13 +34,16 @@ class Request:
     """What the operator has asked for."""
 
     command: Command
-    own: argparse.Namespace  # the options that Ansible does not know
+    # The options that Ansible does not know.
+    own: argparse.Namespace
     addresses: list[str]
-    options: dict[str, Any]  # those of Ansible that were given, by its names for them
-    flags: dict[str, str]  # how each of Ansible's options is written
+    # The Ansible options that were given, by their argparse names.
+    options: dict[str, Any]
+    # The long flag of each Ansible option.
+    flags: dict[str, str]
 
     def words(self, options: Mapping[str, Any]) -> Iterator[str]:
-        """These options as arguments of ansible-playbook."""
+        """Yield the ansible-playbook arguments for these options."""
         for name, value in options.items():
             if value is True or name == "verbosity":
                 yield from [self.flags[name]] * value
@@ -49,7 +52,7 @@ class Request:
 
 
 def read(command: Command, words: Sequence[str]) -> Request:
-    """Raises UsageError. --help prints, and exits."""
+    """Parse a subcommand's arguments, or raise UsageError. With --help, print the help and exit."""
     ours = _parser(command)
     own, rest = ours.parse_known_args(words)
     cli = PlaybookCLI(["ansible-playbook"])
@@ -101,7 +104,7 @@ def _parser(command: Command) -> argparse.ArgumentParser:
 
 
 def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:
-    """Those of --allow. They are passed on as the last -e, so they must include those of an earlier one."""
+    """Return the consents of --allow, if any, plus those of -e, which our own final -e would otherwise override."""
     if not allowed:
         return []
     earlier = {name: value for each in extra_vars for name, value in own_variables(each).items()}
@@ -116,7 +119,7 @@ def _has_default_inventory() -> bool:
 
 
 def _check_nodes(command: Command, addresses: Sequence[str], inventories: Sequence[str]) -> None:
-    """Ansible would go on with a warning, and without hosts."""
+    """Require either valid addresses or an existing inventory. Ansible would only warn, and run without hosts."""
     if file := next((each for each in addresses if os.path.isfile(each)), ""):
         raise UsageError(f"{file} is a file: if it is the inventory, write -i {file}")
     if addresses and inventories:

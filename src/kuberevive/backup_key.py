@@ -19,7 +19,7 @@ _PUBLIC = Path("kuberevive-backup.key.pub")
 def offer_key(result: Result, terminal: Terminal) -> str:
     """Return the file with the public key to run the backup again with, or an empty string.
 
-    result: of the first attempt. Only the playbook knows whether the inventory names a key.
+    result comes from the first attempt, because only the playbook knows whether the inventory names a key.
     """
     if keys.NO_RECIPIENT not in result.errors:
         return ""

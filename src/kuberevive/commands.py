@@ -10,7 +10,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables 
 
 __all__ = ["COLLECTION", "COMMANDS", "Command", "UsageError", "named", "overview"]
 
-COLLECTION = Path(call.__file__).parents[3]  # the one that this command was installed with
+COLLECTION = Path(call.__file__).parents[3]  # the collection that this command was installed with
 
 
 class UsageError(Exception):
@@ -23,12 +23,14 @@ class Command:
 
     playbook: str
     summary: str
-    repairs: bool = False  # on a terminal, it shows its plan and asks first
-    output: str = ""  # the variable that --output sets
+    # Whether the command shows its plan and asks first, on a terminal.
+    repairs: bool = False
+    # The variable that --output sets.
+    output: str = ""
 
     @property
     def name(self) -> str:
-        """What the operator types."""
+        """Return the subcommand that the operator types."""
         return call.subcommand(self.playbook)
 
 
@@ -67,7 +69,7 @@ COMMANDS = {
 
 
 def named(word: str) -> Command:
-    """Also by any name of its playbook, since reports and runbooks use those."""
+    """Look up a command by its name or any name of its playbook, which reports and runbooks use."""
     name = word.removeprefix("kuberevive.cluster.").removeprefix("playbooks/").removesuffix(".yml")
     name = call.subcommand(name.replace("_", "-"))
     if name not in COMMANDS:
@@ -78,7 +80,7 @@ def named(word: str) -> Command:
 
 
 def overview() -> str:
-    """The text of kuberevive --help."""
+    """Return the text of kuberevive --help."""
     listed = "\n".join(f"  {name:24}{each.summary}" for name, each in COMMANDS.items())
     return f"""usage: kuberevive COMMAND [USER@]ADDRESS[:PORT] [OPTION ...]
        kuberevive COMMAND -i INVENTORY [OPTION ...]

@@ -1,4 +1,4 @@
-"""A repair on a terminal: the plan, a question for each consent that the report names, and one before anything changes."""
+"""Runs a repair interactively: shows the plan, asks for each needed consent, and confirms before any change."""
 
 from __future__ import annotations
 
@@ -22,24 +22,24 @@ class _Run(Protocol):
 
 
 class Terminal:
-    """That of the standard input, wherever the output goes."""
+    """The operator's terminal, which is used even if the output is redirected."""
 
     def __init__(self, output: int) -> None:
         self.shows_report = os.isatty(output)
         self._screen = 2 if os.isatty(2) else 0
 
     def say(self, text: str = "", indent: str = "") -> None:
-        """What came from a node cannot control the terminal."""
+        """Print wrapped text without control characters, so that text from a node cannot control the terminal."""
         width = shutil.get_terminal_size().columns
         lines = textwrap.wrap(plain(text), width - len(indent), break_long_words=False, break_on_hyphens=False)
         process.write(self._screen, "".join(f"{indent}{line}\n" for line in lines or [""]).encode())
 
     def show(self, line: str) -> None:
-        """A line of a diff, which is not wrapped."""
+        """Print one line of a diff without wrapping it."""
         process.write(self._screen, f"    {plain(line)}\n".encode())
 
     def ask(self, question: str) -> str:
-        """The answer in lower case; empty at the end of the input."""
+        """Ask a question. Return the answer in lower case, or an empty string at the end of the input."""
         process.write(self._screen, f"{question} ".encode())
         answer = os.read(0, 4096).decode(errors="replace")
         if not answer.endswith("\n"):
@@ -49,7 +49,7 @@ class Terminal:
 
 
 def repair(run: _Run, given: Sequence[str], terminal: Terminal) -> Result:
-    """The result of the last playbook."""
+    """Preview the repair, ask for consents and confirmation, then run it. Return the last playbook's result."""
     allow, asked, has_run = list(given), set[str](), False
     while True:
         terminal.say("The preview again, with your consent." if asked else "First a preview, which changes nothing.")
@@ -70,7 +70,7 @@ def repair(run: _Run, given: Sequence[str], terminal: Terminal) -> Result:
             terminal.say("Nothing more was changed." if has_run else "Nothing was changed.")
             return result
         result, has_run = run(allow), True
-        more = _consents(result, asked, terminal)  # a repair may uncover the need for one
+        more = _consents(result, asked, terminal)  # a repair may reveal that another consent is needed
         if not more:
             return result
         allow = [*_allowed(result), *more]
@@ -86,7 +86,7 @@ def _has_report(result: Result) -> bool:
 
 
 def _allowed(result: Result) -> list[str]:
-    """The consents that the run had, also from the inventory."""
+    """Return the consents that the run had, including those from the inventory."""
     return next((list(each.get("allow", ())) for each in result.actions.get("preflight", {}).values()), [])
 
 
@@ -98,7 +98,7 @@ def _changes(preview: Result) -> list[str]:
 
 
 def _wanted(result: Result) -> dict[str, dict[str, Sequence[str]]]:
-    """The consents that the repairs of this playbook lack, with the reasons, and for each reason its diff."""
+    """Map each consent that this playbook's repairs lack to its reasons, and each reason to its diff."""
     refused = [(each, each["reason"]) for each in result.report.get("refused", ()) if each["kind"] in result.kinds]
     stopped = [(each, f"{each['title']}: {each['msg']}") for each in result.report.get("done", ())]
     found: dict[str, dict[str, Sequence[str]]] = {}
@@ -109,11 +109,11 @@ def _wanted(result: Result) -> dict[str, dict[str, Sequence[str]]]:
 
 
 def _consents(result: Result, asked: set[str], terminal: Terminal) -> list[str]:
-    """Those that the operator gives now. None is asked for twice."""
+    """Ask for each missing consent that was not asked for before, and return the granted ones."""
     given: list[str] = []
     for consent, reasons in _wanted(result).items():
         names = names_in(consent)
-        # The same repair from another host or file may be an alternative: the next preview shows whether it is still needed.
+        # The same repair from another host or file may be an alternative: the next preview shows if it is needed.
         if consent in asked or _kinds(names) & _kinds(given):
             continue
         asked.add(consent)

@@ -26,7 +26,7 @@ SETTINGS = (
 
 
 def environment(given: Mapping[str, str], config: str | None, accepts_host_keys: bool) -> dict[str, str]:
-    """config: the operator's ansible.cfg, if there is one."""
+    """Return the environment for ansible-playbook. config is the path of the operator's ansible.cfg, if any."""
     file = ConfigParser(interpolation=None, inline_comment_prefixes=(";",))
     file.read(config or (), encoding="utf-8")
     found = dict(given)

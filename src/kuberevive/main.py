@@ -21,12 +21,12 @@ from kuberevive.commands import COLLECTION, Command, UsageError, named, overview
 
 __all__ = ["main"]
 
-_WRONG = 2  # as the playbooks answer wrong input
+_WRONG = 2  # the exit code for wrong input, as in the playbooks
 _UNKNOWN_KEY = (
     "The SSH host key of a node is unknown or has changed. Log in to it once with ssh and compare\n"
     "the fingerprint, or add --accept-host-keys to trust unknown keys as they are now."
 )
-# What --json adds to the report: its name there, and the action and the key that it is from.
+# What --json adds to the report, as (output key, action, key in the action's result).
 _MORE = (
     ("runs", "run_info", "runs"),
     ("undo", "run_undo", "lines"),
@@ -39,7 +39,7 @@ _MORE = (
 
 
 def main(argv: Sequence[str] | None = None) -> int:
-    """The exit code is that of the last playbook; after a signal, 128 and its number."""
+    """Run the command. Return the last playbook's exit code, 2 for wrong input, or 128 plus a signal's number."""
     words = list(sys.argv[1:] if argv is None else argv)
     _prepare()
     if not words or words[0] in ("-h", "--help", "help"):
@@ -63,7 +63,7 @@ def main(argv: Sequence[str] | None = None) -> int:
 
 
 def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
-    """What --json prints."""
+    """Run a subcommand, and return the outcome that --json prints."""
     from ansible.errors import AnsibleError  # noqa: PLC0415
 
     try:  # not earlier, because importing Ansible checks the locale and reads its configuration
@@ -99,7 +99,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
 
 
 def _prepare() -> None:
-    """Ansible refuses to start with a closed standard stream, or with a locale that is missing or not UTF-8."""
+    """Open any closed standard stream and choose a UTF-8 locale. Ansible refuses to start otherwise."""
     for descriptor, name in enumerate(("stdin", "stdout", "stderr")):
         if getattr(sys, name) is None:
             os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)

@@ -25,7 +25,7 @@ from kuberevive.environment import environment
 __all__ = ["LISTING", "Playbooks", "Result"]
 
 LISTING = ("listhosts", "listtasks", "listtags", "syntax")  # options with which Ansible runs nothing
-# They are meant for the playbook that was asked for, not for the search for the nodes.
+# These options apply to the requested playbook, not to the search for the nodes.
 _SELECTING = (*LISTING, "check", "diff", "subset", "tags", "skip_tags", "start_at_task", "step")
 _PASSWORDS = (
     ("ask_pass", "connection_password_file", "SSH password: "),
@@ -39,14 +39,17 @@ class Result:
     """The exit code of a playbook, and what the callback `results` wrote."""
 
     exit_code: int
-    report: dict[str, Any] = field(default_factory=dict)  # report.json or certificates.json; empty: none was written
+    # The content of report.json or certificates.json; empty if neither was written.
+    report: dict[str, Any] = field(default_factory=dict)
     errors: list[str] = field(default_factory=list)
-    actions: dict[str, dict[str, Any]] = field(default_factory=dict)  # what an action returned on each host
-    kinds: list[str] = field(default_factory=list)  # the repairs that had their turn
+    # What each action returned on each host.
+    actions: dict[str, dict[str, Any]] = field(default_factory=dict)
+    # The repair kinds that had their turn.
+    kinds: list[str] = field(default_factory=list)
 
 
 class Playbooks:
-    """directory: for this call alone, and readable by nobody else."""
+    """Runs the playbooks of one request. directory must be private, and used by this call only."""
 
     def __init__(self, request: Request, directory: Path) -> None:
         self._request, self._directory = request, directory
@@ -56,7 +59,7 @@ class Playbooks:
         self._ask_for_passwords()
 
     def find_nodes(self) -> Result:
-        """Makes the inventory for the later playbooks from the addresses; for make-inventory, the file that was asked for."""
+        """Write an inventory from the addresses: a temporary one, or the requested file for make-inventory."""
         given = login(self._request.addresses)
         if given.user:
             self._options["remote_user"] = given.user
@@ -69,7 +72,7 @@ class Playbooks:
         return self._run("make-inventory", options, {**values, "kuberevive_inventory": path}, ())
 
     def run(self, allow: Sequence[str], *, check: bool = False, **more: Sequence[str]) -> Result:
-        """The playbook that was asked for, with these consents and further variables."""
+        """Run the requested playbook with these consents and further variables."""
         options = {**self._options, "check": True} if check else self._options
         values = {**self._values(), **more, **({"kuberevive_allow": allow} if allow else {})}
         return self._run(self._request.command.playbook, options, values, allow)
@@ -87,7 +90,7 @@ class Playbooks:
         given = environment(os.environ, constants.CONFIG_FILE, request.own.accept_host_keys)
         given[call.VARIABLE] = call.Call("kuberevive", request.addresses, typed, str(results)).encoded()
         argv = [
-            # Not ansible-playbook: pipx and uv keep it off the PATH. -P: no module of the current directory is imported.
+            # pipx and uv keep ansible-playbook off the PATH. -P prevents imports from the current directory.
             *(sys.executable, "-P", "-m", "ansible", "playbook", f"kuberevive.cluster.{playbook.replace('-', '_')}"),
             *request.words(options),
             *request.words({name: self._pipe(name, password) for name, password in self._passwords.items()}),
@@ -99,7 +102,7 @@ class Playbooks:
         return Result(code, **json.loads(results.read_text(encoding="utf-8")))
 
     def _ask_for_passwords(self) -> None:
-        """Once: Ansible would ask for each playbook."""
+        """Ask for the passwords once, where Ansible would ask for each playbook."""
         for flag, file, prompt in _PASSWORDS:
             if self._options.get(file) == "-":
                 self._passwords[file] = sys.stdin.read()
@@ -112,7 +115,7 @@ class Playbooks:
                     del self._options[flag]
 
     def _pipe(self, name: str, password: str) -> str:
-        """A file from which Ansible can read the password once, and which keeps it off the disk."""
+        """Return the path of a FIFO from which Ansible can read the password once, so that it stays off the disk."""
         path = self._directory / f"{self._runs}.{name}"
         os.mkfifo(path, 0o600)
 

@@ -1,4 +1,4 @@
-"""Runs a program to its end, whatever happens to this one's terminal or output."""
+"""Runs a child process to its end, even if our terminal or output goes away."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from typing import IO
 __all__ = ["Interrupted", "run", "write"]
 
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
-_LAST_WORDS = 2  # seconds for the rest of its output; a process that it left behind may keep the pipe open
+_LAST_WORDS = 2  # seconds to wait for the child's remaining output; a process that it left may keep the pipe open
 
 
 class Interrupted(Exception):
@@ -25,14 +25,14 @@ class Interrupted(Exception):
 
 
 def write(descriptor: int, data: bytes) -> None:
-    """If nobody reads it any more, it is dropped: `| head` must not end a repair half way."""
+    """Write the data, or drop it if the reader is gone: `| head` must not end a repair halfway."""
     with suppress(OSError):
         while data:
             data = data[os.write(descriptor, data) :]
 
 
 def run(argv: Sequence[str], environment: Mapping[str, str], output: int) -> int:
-    """Its exit code. output: the file descriptor for its standard output."""
+    """Run a program with stdout on the descriptor `output`. Return its exit code, or raise Interrupted on a signal."""
     received: list[int] = []
     targets = [each if os.isatty(each) else subprocess.PIPE for each in (output, 2)]
     if targets[1] == subprocess.PIPE and os.path.sameopenfile(output, 2):
@@ -66,7 +66,7 @@ def _relay(pipe: IO[bytes], descriptor: int) -> None:
 
 
 def _is_in_foreground() -> bool:
-    """Whether Ctrl-C on the terminal reaches the program by itself."""
+    """Return whether we are the terminal's foreground process group, so that Ctrl-C also reaches the child."""
     with suppress(OSError), open("/dev/tty", "rb", buffering=0) as terminal:
         return os.tcgetpgrp(terminal.fileno()) == os.getpgrp()
     return False
