@@ -29,7 +29,7 @@ _STARTS_ETCD = ("etc/kubernetes/manifests/etcd.yaml", "etc/systemd/system/etcd.s
 
 
 def with_quota(text: str, quota: int) -> str:
-    """A manifest or a unit of etcd with that quota, in the form of its line with --data-dir."""
+    """Return etcd's manifest or unit with --quota-backend-bytes set, formatted like its --data-dir line."""
     text = re.sub(r"(?m)^.*--quota-backend-bytes=.*\n", "", text)
     return re.sub(r"(?m)^(.*)--data-dir=\S+(.*\n)", rf"\g<0>\1--quota-backend-bytes={quota}\2", text)
 
@@ -62,7 +62,7 @@ def _coded(data: bytes) -> str:
 
 
 def _make_room(lab: Lab, node: Node, size: int) -> None:
-    """The node is switched off for it: growing a mounted file system takes a capability that the lab may lack."""
+    """Enlarge the node's disk and etcd's quota. Halts the node: the lab may lack the capability to resize online."""
     halt(lab, node)
     disk = lab.disk(node)
     os.truncate(disk, disk.stat().st_size + _DISK_FACTOR * size)
@@ -84,14 +84,14 @@ def _write(lab: Lab, node: Node, size: int) -> None:
 
 
 def _push_out_of_log(lab: Lab, node: Node, writes: int) -> None:
-    """As in an old cluster, the data is then only in the database: a new member gets the file, not the log."""
+    """Push the ballast out of the raft log with empty writes. A new member then gets the file, as in an old cluster."""
     member = _Member(lab, node)
     for _ in range(writes):
         member.ask("kv/deleterange", {"key": _coded(b"/ballast")})
 
 
 def fill_database(lab: Lab, mib: int) -> None:
-    """Values below /ballast/, until the database has that size."""
+    """Write random values below /ballast/ until etcd's database has that size."""
     masters = [node for node in lab.nodes if node.role == "master"]
     with step("larger disks and a larger quota for etcd"):
         each(lambda node: _make_room(lab, node, mib * _MIB), masters)

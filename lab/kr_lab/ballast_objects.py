@@ -24,9 +24,9 @@ from kr_lab.state import Lab
 
 __all__ = ["admin_credential", "fill_objects"]
 
-_WRITERS = 8  # etcd commits what comes at once together
+_WRITERS = 8  # etcd commits concurrent writes together
 _IMAGES = 30  # a kubelet reports up to 50, and they are most of a Node's size
-_REQUESTS_A_DAY = 96  # of a kubelet that nobody approves: one each quarter of an hour, kept for a day
+_REQUESTS_A_DAY = 96  # an unapproved kubelet sends a request every 15 minutes, and each is kept for a day
 _UNUSED = range(150, 250)  # addresses in the lab's own subnet that no machine has; the nodes share them
 _Object = dict[str, Any]
 
@@ -38,12 +38,12 @@ class _Client:
         self._connection = http.client.HTTPSConnection(lab.nodes[0].ip, 6443, context=credential, timeout=120)
 
     def create(self, path: str, body: _Object, node: str = "") -> None:
-        """One that exists is left, so that ballast can be added to. node: in the name of its kubelet."""
+        """Create an object unless it exists, so that ballast can be topped up. With node, impersonate its kubelet."""
         data = json.dumps(body).encode()
         headers = [("Content-Type", "application/json"), ("Content-Length", str(len(data)))]
         if node:
             headers += [("Impersonate-User", f"system:node:{node}"), ("Impersonate-Group", "system:nodes")]
-        for _ in range(30):  # a busy API server asks for patience
+        for _ in range(30):  # retry while the API server is busy
             self._connection.putrequest("POST", path)
             for header in headers:
                 self._connection.putheader(*header)
@@ -59,7 +59,7 @@ class _Client:
 
 
 def admin_credential(lab: Lab) -> ssl.SSLContext:
-    """That of admin.conf on the first node."""
+    """Return a TLS context with the client certificate of the first node's admin.conf."""
     kubernetes = lab.root(lab.nodes[0]) / "etc/kubernetes"
     user = yaml.safe_load((kubernetes / "admin.conf").read_text(encoding="utf-8"))["users"][0]["user"]
     context = ssl.create_default_context(cafile=kubernetes / "pki/ca.crt")
@@ -79,9 +79,9 @@ def _digest(text: str) -> str:
 
 
 def _node_object(number: int, lab: Lab, now: datetime) -> _Object:
-    """A node whose kubelet is silent, as the controller manager would leave it: it has no work with it then.
+    """Return a Node that is already marked unreachable, so that the controller manager has no work with it.
 
-    Its system is not Linux, or each one would get a pod of kube-proxy.
+    Its OS is not Linux, or it would get a kube-proxy pod.
     """
     name, at = _name(number), f"{now:%Y-%m-%dT%H:%M:%SZ}"
     address = f"{lab.nodes[0].ip.rpartition('.')[0]}.{_UNUSED[number % len(_UNUSED)]}"
@@ -121,7 +121,7 @@ def _node(client: _Client, number: int, lab: Lab) -> None:
 
 
 def _cluster_role(client: _Client, number: int) -> None:
-    """As an operator of custom resources brings them. By their names they come before those of Kubernetes."""
+    """Create a ClusterRole like those of an operator for custom resources. Its name sorts before the system roles."""
     verbs = ["get", "list", "watch", "create", "update", "patch", "delete"]
     rules = [
         {"apiGroups": [f"g{each}.ballast.example"], "resources": ["things", "things/status"], "verbs": verbs}
@@ -150,7 +150,7 @@ def _request(client: _Client, number: int) -> None:
 
 
 def fill_objects(lab: Lab, nodes: int, cluster_roles: int, requests: int) -> None:
-    """Until there are that many of each, besides the cluster's own."""
+    """Create Nodes, ClusterRoles and signing requests up to these counts, besides the cluster's own."""
 
     def fill(what: str, count: int, make: Callable[[_Client, int], None]) -> None:
         def write(first: int) -> None:

@@ -32,15 +32,15 @@ _MASKED = (
     *("apt-daily.timer", "apt-daily-upgrade.timer", "dpkg-db-backup.timer", "fstrim.timer"),
     *("e2scrub_all.timer", "e2scrub_reap.service"),
 )
-# Raise it when the code below makes another disk than before from the same data.
+# Raise this number when the code below builds a different disk from the same data.
 _RECIPE = 1
-# A base made later than this takes Debian's updates.
+# A Debian disk older than this is rebuilt for the next base, to get Debian's updates.
 _DEBIAN_DAYS = 30
 OPSPW_PASSWORD = "lab-only-password"
 
 
 def tree_hash(*paths: Path) -> str:
-    """One hash over files and folders: their names, contents, and whether they are programs."""
+    """Hash the names, contents and executable bits of these files and of all files in these folders."""
     digest = hashlib.sha256()
     for top in paths:
         for path in [top] if top.is_file() else sorted(p for p in top.rglob("*") if p.is_file()):
@@ -50,7 +50,7 @@ def tree_hash(*paths: Path) -> str:
 
 
 def base_key(profile: Profile) -> str:
-    """What the base disk is made of, as a short hash: another key, another disk."""
+    """Return the base disk's cache key, with a short hash of all its inputs."""
     public = ssh_key().with_suffix(".pub").read_text(encoding="utf-8")
     data = repr((_RECIPE, _PACKAGES, _HOST_BINARIES, _CNI_NAMES, _MASKED, profile.apt))
     layers = tree_hash(*(LAB_DIR / "node" / layer for layer in profile.layers))
@@ -59,7 +59,7 @@ def base_key(profile: Profile) -> str:
 
 
 def image_tags(images: tuple[Path, ...]) -> list[str]:
-    """The names of the images in the profile's archives."""
+    """Return the names of the images in these archives."""
     tags: list[str] = []
     for path in images:
         with tarfile.open(path) as archive:
@@ -72,7 +72,7 @@ def image_tags(images: tuple[Path, ...]) -> list[str]:
 
 
 def ensure_base(profile: Profile) -> Path:
-    """The base disk of the profile, built when it is missing."""
+    """Return the profile's base disk, and build it if missing."""
     disk = STORE / "base" / f"{base_key(profile)}.ext4"
     with lock("base"):
         if disk.exists():
@@ -96,13 +96,13 @@ def ensure_base(profile: Profile) -> Path:
 
 
 def prepare_base(plan: Plan) -> None:
-    """The part of a profile's first base disk that does not have to wait for its programs."""
+    """Build the Debian disk for a profile's first base disk. This need not wait for the profile's programs."""
     if not any((STORE / "base").glob(f"{plan.name}-*.ext4")):
         _debian(plan.apt)
 
 
 def _debian(extra: Sequence[str]) -> Path:
-    """Debian and its packages alone: the slow part, and the same for profiles with the same runtime."""
+    """Return a cached disk with only Debian and its packages: slow to build, and shared by profiles of one runtime."""
     packages = [*_PACKAGES, *extra]
     disk = STORE / "base" / f"debian-{hashlib.sha256(' '.join(packages).encode()).hexdigest()[:12]}.ext4"
     with lock("debian"):
@@ -122,7 +122,7 @@ def _discard(old: Path) -> None:
 
 
 def bootstrap(packages: list[str], root: Path) -> None:
-    """Debian with those packages, in an empty directory where a new disk is mounted."""
+    """Install Debian with these packages on the empty disk that is mounted at root."""
     (root / "lost+found").rmdir()
     proxy = [
         f"--aptopt={line}"
@@ -211,7 +211,7 @@ def _load_images(profile: Profile, root: Path) -> None:
 
 
 def import_images(profile: Profile, name: str, root: Path) -> None:
-    """The archives of the profile into the runtime of that running machine; root: its file system."""
+    """Import the profile's images into the runtime of a running machine, whose file system is mounted at root."""
     folder = root / "var/tmp/images"
     folder.mkdir(parents=True)
     _wait_for_runtime(profile, name)

@@ -66,7 +66,7 @@ class _Built:
 
 @contextmanager
 def _locked(name: str) -> Iterator[None]:
-    """Two processes never build the same thing: the second one waits and finds it done."""
+    """Hold a build lock, so that a second process waits and then finds the work done."""
     folder = CACHE / "locks"
     folder.mkdir(parents=True, exist_ok=True)
     with (folder / name).open("w") as handle:
@@ -96,14 +96,14 @@ def _run(recipe: Recipe, argv: Sequence[str], cwd: Path, env: Mapping[str, str] 
 
 _GO = "go-1.26.3"  # the recipe of the compiler
 _COMPILER = threading.Lock()
-# Nothing of the person's own Go settings may change what is built.
+# The user's own Go settings must not change what is built.
 _GO_ENV = {"CGO_ENABLED": "0", "GOFLAGS": "", "GOWORK": "off", "GOOS": "linux", "GOARCH": "amd64"}
 _GO_ENV |= {"GOROOT": "", "GOTOOLCHAIN": "auto"}  # containerd needs a newer Go than conda-forge has: Go fetches it
 _GO_ENV |= {"GOGC": "400", "GOMEMLIMIT": "3GiB"}  # by default, the compiler collects garbage for a quarter of its time
 
 
 def _kubernetes_stamp(version: str) -> list[str]:
-    """The version symbols without which kubeadm refuses to work."""
+    """Return linker flags for the version symbols, without which kubeadm refuses to work."""
     major, minor = version.split(".")[:2]
     values = {
         "gitVersion": f"v{version}",
@@ -181,13 +181,13 @@ _BUILDERS: dict[str, Callable[[Recipe, Path], None]] = {
 
 
 def _ensure_component(recipe: Recipe) -> _Built:
-    """The component in the cache, built when it is missing."""
+    """Return the cached component, and build it if missing."""
     place = CACHE / "components" / f"{recipe.name}-{recipe.version}-{recipe.key}"
     if not place.exists():
         with _locked(place.name):
             if not place.exists():
                 fresh = place.with_name(f".{place.name}")
-                # What a build that was killed left behind.
+                # Remove the remains of a killed build.
                 remove_tree(fresh)
                 (fresh / "bin").mkdir(parents=True)
                 _BUILDERS[recipe.kind](recipe, fresh)
@@ -204,7 +204,7 @@ def _binary(components: Sequence[_Built], name: str) -> Path:
 
 
 def _image_tags(plan: Plan, components: Sequence[_Built]) -> dict[str, str]:
-    """Image -> full name: what this version's kubeadm asks for, and the profile's own."""
+    """Map short names to full references, for the images that kubeadm asks for and the profile's extra ones."""
     recipe = next(built.recipe for built in components if built.recipe.name == "kubernetes")
     kubeadm = str(_binary(components, "kubeadm"))
     argv = [kubeadm, "config", "images", "list", "--kubernetes-version", f"v{plan.kubernetes}"]
@@ -214,7 +214,7 @@ def _image_tags(plan: Plan, components: Sequence[_Built]) -> dict[str, str]:
 
 
 def _ensure_image(name: str, tag: str, components: Sequence[_Built]) -> Path:
-    """The image's archive in the cache, written when it is missing."""
+    """Return the image's cached archive, and write it if missing."""
     binaries: dict[str, Path] = {}
     trees: list[Path] = []
     digest = hashlib.sha256(tag.encode())
@@ -238,7 +238,7 @@ def _ensure_image(name: str, tag: str, components: Sequence[_Built]) -> Path:
 
 
 def ensure_profile(profile: str) -> Profile:
-    """The profile with all it needs in the cache; what is missing is built."""
+    """Build the profile's missing components and images, and return the profile."""
     plan = load_plan(profile)
     components = each(_ensure_component, plan.components)
     tags = _image_tags(plan, components)
@@ -259,12 +259,15 @@ def ensure_profile(profile: str) -> Profile:
 
 
 def ensure_program(recipe: str, program: str) -> Path:
-    """A program of that recipe, for this machine."""
+    """Return the path of a recipe's program, and build it if missing."""
     return _binary([_ensure_component(load_recipe(RECIPES / recipe))], program)
 
 
 def ensure_extra(program: str, image: str, tag: str, recipes: Sequence[str]) -> tuple[Path, Path]:
-    """A program and an image that no profile has, of those recipes. The image runs the program of its name, in the trees of all."""
+    """Build a program and an image outside any profile from these recipes, and return both paths.
+
+    The image runs the program of the same name, and contains the file trees of all the recipes.
+    """
     components = each(_ensure_component, [load_recipe(RECIPES / name) for name in recipes])
     own = [
         _Built(replace(built.recipe, tree_in=(image,) * bool(built.recipe.tree_in)), built.place)

@@ -181,7 +181,7 @@ def _add(
 
 
 def parser() -> argparse.ArgumentParser:
-    """All commands and their options."""
+    """Return the parser for all commands and their options."""
     top = argparse.ArgumentParser(prog="lab", description="A real Kubernetes cluster on this machine, to be broken.")
     commands = top.add_subparsers(required=True, metavar="COMMAND")
     one = _add(commands, "up", _up, "bring a healthy cluster up")
@@ -236,7 +236,7 @@ def parser() -> argparse.ArgumentParser:
 
 
 def split_command(arguments: Sequence[str]) -> tuple[list[str], list[str]]:
-    """The lab's own words, and the command behind ``--`` (for kubectl also without it)."""
+    """Split the arguments into the lab's own and the command to run. ``--`` is optional for kubectl, exec and ssh."""
     parts = list(arguments)
     if "--" in parts:
         cut_at = parts.index("--")

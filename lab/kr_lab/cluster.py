@@ -20,8 +20,8 @@ __all__ = ["create_cluster", "init_documents", "join_document", "kubectl"]
 _SOCKETS = {"containerd": "unix:///run/containerd/containerd.sock", "docker": "/var/run/dockershim.sock"}
 _CONFIG = "/root/kubeadm.yaml"
 _PATCHES = "/run/kubeadm-patches"
-# Early releases of 1.20 request ephemeral storage for etcd. A kubelet that does not know its disk yet then rejects the pod for good, and
-# the join hangs (kubernetes/kubernetes#99305). Later releases have dropped the request, and so does the lab.
+# Early releases of 1.20 request ephemeral storage for etcd. A kubelet that does not know its disk yet then rejects the
+# pod for good, and the join hangs (kubernetes/kubernetes#99305). Later releases dropped the request, as the lab does.
 _NO_STORAGE_REQUEST = '[{"op": "remove", "path": "/spec/containers/0/resources/requests/ephemeral-storage"}]'
 
 
@@ -44,13 +44,13 @@ def _registration(lab: Lab, node: Node) -> dict[str, Any]:
         arguments = {**arguments, "network-plugin": "cni"}
     registration = {"name": node.name, "criSocket": _SOCKETS[lab.runtime], "kubeletExtraArgs": arguments}
     if lab.workers == 0:
-        # Somebody has to run the workload.
+        # Without workers, the masters run the workload.
         registration["taints"] = []
     return registration
 
 
 def init_documents(lab: Lab, node: Node, token: str, certificate_key: str) -> list[dict[str, Any]]:
-    """The configuration for ``kubeadm init``."""
+    """Return the configuration for ``kubeadm init``."""
     api = _api_version(lab)
     kubelet: dict[str, Any] = {
         "apiVersion": "kubelet.config.k8s.io/v1beta1",
@@ -89,7 +89,7 @@ def init_documents(lab: Lab, node: Node, token: str, certificate_key: str) -> li
 
 
 def join_document(lab: Lab, node: Node, token: str, ca_hash: str, certificate_key: str) -> dict[str, Any]:
-    """The configuration for ``kubeadm join``."""
+    """Return the configuration for ``kubeadm join``."""
     document: dict[str, Any] = {
         "apiVersion": _api_version(lab),
         "kind": "JoinConfiguration",
@@ -111,17 +111,17 @@ def join_document(lab: Lab, node: Node, token: str, ca_hash: str, certificate_ke
 
 
 def kubectl(lab: Lab, *arguments: str, stdin: str | None = None, timeout: float = 60) -> str:
-    """kubectl with the kubeconfig from the cluster's first day, through the load balancer."""
+    """Run kubectl with the original admin kubeconfig, through the load balancer, and return its output."""
     return run([*lab.client, *arguments], stdin=stdin, timeout=timeout).stdout
 
 
 def _kubeadm(lab: Lab, node: Node, verb: str, config: str, skip: str = "", extra: str = "") -> None:
-    """Without preflight: some versions insist there on crictl, with which nothing is done on these nodes."""
+    """Run kubeadm init or join. Skip preflight, where some versions demand crictl, which these nodes do not need."""
     node_sh(lab, node, f"umask 077; cat > {_CONFIG}", stdin=config)
     if lab.kubernetes.startswith("1.20.") and node.role == "master":
         node_sh(lab, node, f"mkdir -p {_PATCHES}; cat > {_PATCHES}/etcd+json.json", stdin=_NO_STORAGE_REQUEST)
         extra += f" --experimental-patches {_PATCHES}"
-    # It is ended on the node, before our own limit, so that the error has its log.
+    # Time out on the node before our own limit, so that the error includes kubeadm's log.
     script = f"timeout 410 kubeadm {verb} --config {_CONFIG} --skip-phases=preflight{skip} -v=1 {extra}"
     done = try_sh(lab, node, f"{script} >/var/log/kubeadm.log 2>&1", timeout=420)
     if done.returncode != 0:
@@ -136,7 +136,7 @@ def _ca_hash(lab: Lab, node: Node) -> str:
 
 
 def create_cluster(lab: Lab) -> None:
-    """From booted nodes to a cluster whose nodes are Ready."""
+    """Run kubeadm on the booted nodes, and wait until all are Ready."""
     first, *others = lab.nodes
     token = f"{secrets.token_hex(3)}.{secrets.token_hex(8)}"
     certificate_key = hashlib.sha256(secrets.token_bytes(32)).hexdigest()
@@ -158,7 +158,7 @@ def create_cluster(lab: Lab) -> None:
 
 
 def save_kubeconfig(lab: Lab) -> None:
-    """Keep admin.conf for this side, with the balancer's address: this machine does not know the name."""
+    """Copy admin.conf to the host, with the balancer's address, because the host cannot resolve the endpoint."""
     text = (lab.root(lab.nodes[0]) / "etc/kubernetes/admin.conf").read_text(encoding="utf-8")
     config = lab.home / "kubeconfig"
     config.write_text(re.sub(r"server: \S+", f"server: https://{lab.balancer_ip}:6443", text), encoding="utf-8")

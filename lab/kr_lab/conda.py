@@ -14,7 +14,7 @@ __all__ = ["unpack"]
 
 
 def unpack(name: str, sha256: str, place: Path) -> None:
-    """The files of that package, in a new directory."""
+    """Download a package, extract it into a new directory, and verify its hash."""
     url = f"{Channel('conda-forge').base_url}linux-64/{name}"
     try:
         got, _ = asyncio.run(download_and_extract(Client(), url, place))

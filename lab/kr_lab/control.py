@@ -1,4 +1,4 @@
-"""A machine beside a cluster that jobs run on: Debian with systemd, and what those jobs and who watches them need."""
+"""The control machine beside a cluster: Debian with systemd, for scheduled jobs and their monitoring."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ _MASKED = (
     "apt-daily.timer",
     "apt-daily-upgrade.timer",
 )
-# It has no way out, like many such machines: pip finds its packages in a directory.
+# Like many control machines, this one has no internet access: pip finds its packages in a directory.
 _PIP = "[global]\nno-index = true\nfind-links = /opt/wheels\n"
 _REQUIREMENTS = LAB_DIR.parent / "roles/scheduled_renewal/files/requirements.txt"
-# Raise it when the code below makes another disk than before from the same data.
+# Raise this number when the code below builds a different disk from the same data.
 _RECIPE = 1
 
 
@@ -63,14 +63,14 @@ def control(lab: Lab, reaches: Sequence[Lab] = ()) -> None:
 
 
 def _wheels() -> Path:
-    """The pinned packages of kuberevive-run, as files."""
+    """Return a directory with the pinned packages of kuberevive-run, and download them if missing."""
     place = CACHE / "wheels" / hashlib.sha256(_REQUIREMENTS.read_bytes()).hexdigest()[:12]
     with lock("wheels"):
         if not place.exists():
             fresh = place.with_suffix(".new")
             remove_tree(fresh)
             with step("packages of kuberevive-run downloaded"):
-                run(["/usr/bin/python3", "-m", "venv", fresh / "venv"])  # of the Debian that the machine has too
+                run(["/usr/bin/python3", "-m", "venv", fresh / "venv"])  # the host has the control machine's Debian
                 run([fresh / "venv/bin/pip", "download", "-q", "-r", _REQUIREMENTS, "-d", fresh / "files"])
             (fresh / "files").rename(place)
             shutil.rmtree(fresh)

@@ -1,4 +1,4 @@
-"""Faults: small files that say what happens in the field, and do just that to a lab."""
+"""Reads the faults in lab/faults, each modelled on a real failure, and injects them into a lab."""
 
 from __future__ import annotations
 
@@ -26,13 +26,14 @@ _POWER = ("cut", "off", "on", "reboot")
 
 @dataclass(frozen=True)
 class Step:
-    """One thing that happens, on the fault's nodes or at another place."""
+    """One action of a fault, on the fault's nodes or elsewhere."""
 
     verb: str
     what: Any
     at: str
     on: tuple[str, ...]
-    left: float = 0  # expire: days until these end; 0: a minute ago
+    # For expire: the days until the certificates expire. 0 means a minute ago.
+    left: float = 0
 
 
 @dataclass(frozen=True)
@@ -57,7 +58,7 @@ def _read_step(name: str, raw: dict[str, Any]) -> Step:
 
 
 def read_fault(path: Path) -> Fault:
-    """One fault file."""
+    """Parse and validate a fault file."""
     raw = yaml.safe_load(path.read_text(encoding="utf-8"))
     for key in ("says", "nodes", "steps"):
         if key not in raw:
@@ -67,12 +68,12 @@ def read_fault(path: Path) -> Fault:
 
 
 def catalogue() -> list[Fault]:
-    """All faults, by name."""
+    """Return all faults, sorted by name."""
     return [read_fault(path) for path in sorted(_FOLDER.glob("*.yml"))]
 
 
 def find(name: str) -> Fault:
-    """The fault of that name."""
+    """Return the fault of that name, or raise LabError."""
     path = _FOLDER / f"{name}.yml"
     if not path.exists():
         raise LabError(f"no fault '{name}': 'lab faults' lists them")
@@ -80,7 +81,7 @@ def find(name: str) -> Fault:
 
 
 def inject(lab: Lab, fault: Fault, names: Sequence[str] | None = None) -> None:
-    """Let it happen, on the given nodes or the fault's own choice."""
+    """Apply the fault's steps to the named nodes, or to its default nodes."""
     nodes = lab.pick(tuple(names) if names else _present(lab, fault.on))
     say(f"{fault.name} on {' '.join(node.name for node in nodes)}")
     # A node that is off at the beginning stays off: the fault is on its disk and shows when it is switched on.
@@ -91,7 +92,7 @@ def inject(lab: Lab, fault: Fault, names: Sequence[str] | None = None) -> None:
 
 
 def _present(lab: Lab, wanted: tuple[str, ...]) -> tuple[str, ...]:
-    """A fault made for three masters also fits a smaller lab: on the nodes that are there."""
+    """Return the wanted nodes that the lab has, so that a fault for three masters also fits a smaller lab."""
     there = tuple(node.name for node in lab.cluster)
     if wanted in ((), ("all",)):
         return there
@@ -118,7 +119,7 @@ def _take(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node]) -> No
 
 
 def _run_sh(lab: Lab, step: Step, nodes: tuple[Node, ...]) -> None:
-    """The script gets the broken node's name and address as $1 and $2, wherever it runs."""
+    """Run a step's script on the nodes or on a peer, with the broken node's name and address as $1 and $2."""
     script = f"{_PLACES}set -eu\n{step.what}"
     if step.at == "nodes":
         each(lambda node: node_sh(lab, node, script, node.name, node.ip), nodes)
@@ -138,7 +139,7 @@ def _peer(lab: Lab, nodes: Sequence[Node]) -> Node:
 
 
 def _copy(lab: Lab, paths: dict[str, str], nodes: Sequence[Node]) -> None:
-    """A file of a master that is not broken, written over one of the nodes'."""
+    """Copy a file from an intact master over a file on each node."""
     text = node_sh(lab, _peer(lab, nodes), 'cat "$1"', paths["from"])
     for node in nodes:
         node_sh(lab, node, 'cat > "$1"', paths["to"], stdin=text)

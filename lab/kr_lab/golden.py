@@ -23,7 +23,7 @@ from kr_lab.workload import apply_workload
 __all__ = ["all_indexes", "copy_golden", "golden_indexes", "has_golden", "make_golden", "vacant_indexes"]
 
 _DAYS = 7
-# Raise it when the code makes another cluster than before from the same configuration.
+# Raise this number when the code builds a different cluster from the same configuration.
 _RECIPE = 1
 
 
@@ -33,6 +33,7 @@ def _kind(lab: Lab) -> str:
 
 
 def _family(profile: Profile, lab: Lab) -> str:
+    """Return the cache key of the lab's golden clusters: their kind, and a hash of their inputs."""
     pattern = replace(lab, name="golden", kubectl="", index=0)
     reported = repr([init_documents(pattern, pattern.nodes[0], "", ""), _RECIPE])
     if lab.control_plane == "units":
@@ -56,22 +57,22 @@ def _indexes(family: str) -> list[int]:
 
 
 def all_indexes() -> list[int]:
-    """The subnet of each golden cluster."""
+    """Return the subnet number of each golden cluster that has not expired."""
     return _indexes("*")
 
 
 def golden_indexes(profile: Profile, lab: Lab) -> list[int]:
-    """The subnets that have a golden cluster of the lab's kind."""
+    """Return the subnets that have a current golden cluster of the lab's kind."""
     return _indexes(_family(profile, lab))
 
 
 def vacant_indexes(lab: Lab) -> list[int]:
-    """The subnets that have a golden cluster of the lab's kind and no lab. A hint: nothing is built to see that it is current."""
+    """Return the unused subnets with a golden cluster of the lab's kind. Only a hint: the cluster may be outdated."""
     return sorted(set(_indexes(f"{_kind(lab)}-*")) - {other.index for other in all_labs()})
 
 
 def has_golden(profile: Profile, lab: Lab) -> bool:
-    """Whether the lab can be a copy."""
+    """Return whether the lab's subnet has a current golden cluster to copy."""
     return _fresh(_folder(profile, lab))
 
 
@@ -95,7 +96,7 @@ def make_golden(profile: Profile, lab: Lab) -> None:
         apply_workload(lab)
         wait_healthy(lab, since)
     with step("golden cluster stopped and kept"):
-        # Workers first, so that the masters' apiservers still take their last words.
+        # Stop the workers first, while the apiservers can still take their last updates.
         each(lambda node: halt(lab, node), [node for node in lab.nodes if node.role == "worker"])
         each(lambda node: halt(lab, node), [node for node in lab.nodes if node.role == "master"])
         podman.remove(lab.balancer)
@@ -106,14 +107,14 @@ def _keep(profile: Profile, lab: Lab) -> None:
     folder = _folder(profile, lab)
     family = _family(profile, lab)
     for old in (STORE / "golden").glob(f"{_kind(lab)}-*"):
-        # Of this subnet the old one goes, of the other subnets only what nobody will copy any more.
+        # Remove this subnet's old cluster, and outdated clusters of any subnet.
         if not old.name.startswith(family) or old.name.startswith(folder.name):
             shutil.rmtree(old)
     fresh = folder.with_name(folder.name + ".new")
     fresh.mkdir(parents=True)
     for node in lab.nodes:
         attach(lab.disk(node), lab.root(node))
-        # Logs of the making would only confuse who reads the logs of a fault.
+        # Logs of the installation would confuse the reader of a fault's logs.
         shutil.rmtree(lab.root(node) / "var/log/journal")
         (lab.root(node) / "var/log/journal").mkdir()
         detach(lab.root(node))

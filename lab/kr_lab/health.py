@@ -1,4 +1,4 @@
-"""Whether a cluster really works: every apiserver by its own address, every lease moving."""
+"""Checks a cluster's health: every apiserver is ready at its own address, and every lease is renewed."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 
 
 def readyz(address: str) -> str:
-    """What that apiserver's /readyz says: 'ok', or why not."""
+    """Return 'ok' if the apiserver's /readyz succeeds, or else the reason."""
     # The certificate may be the fault that is looked at; no credential is sent.
     context = ssl._create_unverified_context()
     try:
         with urllib.request.urlopen(f"https://{address}:6443/readyz", timeout=3, context=context) as answer:
             return str(answer.read().decode())
     except urllib.error.HTTPError as error:
-        if error.code == 401:  # it lets nobody ask without a name: the leases show whether it works
+        if error.code == 401:  # anonymous requests are disabled: the leases show whether the server works
             return "ok"
         failed = [line for line in error.read().decode().splitlines() if line.startswith("[-]")]
         return f"HTTP {error.code} {', '.join(failed)}".strip()
@@ -35,7 +35,7 @@ def readyz(address: str) -> str:
 
 
 def stale_leases(leases: str, nodes: list[str], since: float) -> list[str]:
-    """The nodes' and controllers' leases (``kubectl get leases -A -o json``) not renewed after that moment."""
+    """Return the nodes and controllers that have not renewed their lease since then. leases is kubectl's JSON."""
     renewed = {}
     for item in json.loads(leases)["items"]:
         text = item["spec"].get("renewTime", "1970-01-01T00:00:00Z")
@@ -46,7 +46,7 @@ def stale_leases(leases: str, nodes: list[str], since: float) -> list[str]:
 
 
 def missing_for_health(lab: Lab, since: float) -> list[str]:
-    """What still lacks; empty when the cluster works."""
+    """Return the reasons why the cluster is not healthy yet, or an empty list."""
     lacks = []
     for node in lab.nodes:
         if node.role == "master" and (output := readyz(node.ip)) != "ok":
@@ -61,7 +61,7 @@ def missing_for_health(lab: Lab, since: float) -> list[str]:
 
 
 def wait_healthy(lab: Lab, since: float, seconds: float = 600) -> None:
-    """Until every apiserver is ready and every lease was renewed after that moment."""
+    """Wait until every apiserver is ready and every lease was renewed after `since`."""
     deadline = time.monotonic() + seconds
     lacks = ["nothing was asked yet"]
     while time.monotonic() < deadline:

@@ -46,7 +46,7 @@ def remove_tree(folder: Path) -> None:
 
 
 def say(text: str) -> None:
-    """Progress goes to stderr: stdout belongs to the answer."""
+    """Print progress to stderr, which leaves stdout for results."""
     print(text, file=sys.stderr, flush=True)
 
 
@@ -66,7 +66,7 @@ def run(
     timeout: float = 600,
     check: bool = True,
 ) -> subprocess.CompletedProcess[str]:
-    """Run a program to its end; a failure becomes a :class:`LabError` with its last words."""
+    """Run a program to its end. With check, a failure raises :class:`LabError` with the last lines of output."""
     parts = [str(word) for word in argv]
     try:
         done = subprocess.run(
@@ -91,7 +91,7 @@ def run(
 
 
 def each(action: Callable[[_In], _Out], items: Iterable[_In]) -> list[_Out]:
-    """Do it for all items side by side; the first error is raised after all have ended."""
+    """Run the action on all items in parallel and return the results. Raise the first error after all have ended."""
     things = list(items)
     if not things:
         return []
@@ -104,7 +104,7 @@ _INOTIFY_WANTED = 4096
 
 
 def raise_inotify_limit() -> None:
-    """Every systemd, kubelet and runtime of every node takes some of the one kernel's inotify instances."""
+    """Raise the host's limit of inotify instances, which systemd, kubelet and runtime of all nodes share."""
     before = int(_INOTIFY.read_text())
     if before < _INOTIFY_WANTED:
         RUN.mkdir(parents=True, exist_ok=True)
@@ -113,7 +113,7 @@ def raise_inotify_limit() -> None:
 
 
 def restore_inotify_limit() -> None:
-    """Give the machine its own limit back."""
+    """Restore the limit that raise_inotify_limit saved."""
     kept = RUN / "inotify"
     if kept.exists():
         _INOTIFY.write_text(kept.read_text())
@@ -122,7 +122,7 @@ def restore_inotify_limit() -> None:
 
 @contextmanager
 def lock(name: str) -> Iterator[None]:
-    """Only one lab command of this machine is in here at a time."""
+    """Hold a lock that all lab commands on this machine share."""
     RUN.mkdir(parents=True, exist_ok=True)
     with (RUN / f"{name}.lock").open("w") as handle:
         fcntl.flock(handle, fcntl.LOCK_EX)

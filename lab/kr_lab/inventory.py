@@ -17,7 +17,7 @@ USERS = ("root", "ops", "opspw")
 
 
 def write_known_hosts(lab: Lab) -> None:
-    """The machines' host keys, read from their disks: strict checking stays on."""
+    """Write known_hosts from the host keys on the machines' disks, so that strict checking can stay on."""
     lines = []
     for node in lab.machines:
         key = (lab.root(node) / "etc/ssh/ssh_host_ed25519_key.pub").read_text(encoding="utf-8").split()
@@ -26,7 +26,7 @@ def write_known_hosts(lab: Lab) -> None:
 
 
 def ssh_options(lab: Lab) -> list[str]:
-    """Options for ssh besides the key; the control path keeps connections of one lab from the next."""
+    """Return the ssh options, except the key. Each lab has its own control path, so labs share no connection."""
     return [
         f"-oUserKnownHostsFile={lab.home / 'known_hosts'}",
         "-oGlobalKnownHostsFile=/dev/null",
@@ -37,12 +37,12 @@ def ssh_options(lab: Lab) -> list[str]:
 
 
 def ssh_argv(lab: Lab, node: Node, user: str) -> list[str]:
-    """The ssh command into a node."""
+    """Return the ssh command that logs in to a node."""
     return ["ssh", "-i", str(ssh_key()), *ssh_options(lab), f"{user}@{node.ip}"]
 
 
 def inventory(lab: Lab, user: str) -> str:
-    """A YAML inventory with the groups of its layout, and ``control`` where the lab has such a machine."""
+    """Return a YAML inventory with the layout's groups, and ``control`` if the lab has a control machine."""
     common: dict[str, Any] = {
         "ansible_user": user,
         "ansible_ssh_private_key_file": str(ssh_key()),

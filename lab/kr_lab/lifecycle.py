@@ -48,7 +48,7 @@ def up(
     control_plane: str = "pods",
     layout: str = "kubeadm",
 ) -> Lab:
-    """A healthy lab of that name: a copy of the golden cluster, which is made first when there is none."""
+    """Start a healthy lab as a copy of the golden cluster, which is built first if missing. Reuse an existing lab."""
     check_name(name)
     check_provider(encryption)
     check_control_plane(control_plane)
@@ -104,6 +104,7 @@ def _switch_on(lab: Lab) -> None:
 
 
 def _again(lab: Lab, wanted: tuple[str, int, int, str, str, str]) -> Lab:
+    """Switch on an existing lab's nodes. Raise LabError if its settings differ from the wanted ones."""
     if (lab.profile, lab.masters, lab.workers, lab.encryption, lab.control_plane, lab.layout) != wanted:
         raise LabError(
             f"lab '{lab.name}' is up as {lab.profile} with {lab.masters} masters and {lab.workers} workers, "
@@ -127,7 +128,7 @@ def down(lab: Lab) -> None:
 
 
 def down_by_name(name: str) -> None:
-    """As :func:`down`; a lab that is not there is down already."""
+    """Take down the lab of that name, if it exists."""
     if any(lab.name == check_name(name) for lab in all_labs()):
         down(load(name))
         say(f"lab '{name}' is down")
@@ -136,7 +137,7 @@ def down_by_name(name: str) -> None:
 
 
 def down_all() -> None:
-    """Everything the lab ever made on this machine goes, except the cache files."""
+    """Remove all labs and their remains from this machine, except the cache files."""
     for lab in all_labs():
         down(lab)
         say(f"lab '{lab.name}' is down")
@@ -173,7 +174,7 @@ def _unmount_below(folder: Path) -> None:
 
 
 def _free_loops() -> None:
-    """Loop devices free themselves on unmount; those of a crashed command may be left."""
+    """Detach the loop devices that a crashed command left. Others free themselves on unmount."""
     listed = run(["losetup", "-J", "-l"], check=False).stdout
     for device in json.loads(listed or '{"loopdevices": []}')["loopdevices"]:
         if str(device["back-file"]).startswith(f"{STORE}/"):

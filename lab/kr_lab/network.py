@@ -41,9 +41,9 @@ backend masters
 
 
 def free_index(preferred: list[int], of_any_kind: list[int]) -> int:
-    """A third octet that no lab uses; one that has a golden cluster first.
+    """Return a subnet number (the third octet) that no lab uses, if possible a preferred one with a golden cluster.
 
-    Otherwise the one with the fewest of other kinds: while a lab is there, they would have to be made again elsewhere.
+    Otherwise take the subnet with the fewest other golden clusters, which cannot be used while a lab is there.
     """
     taken = {lab.index for lab in all_labs()}
     free = [index for index in [*preferred, *sorted(range(_MOST), key=of_any_kind.count)] if index not in taken]
@@ -53,7 +53,7 @@ def free_index(preferred: list[int], of_any_kind: list[int]) -> int:
 
 
 def make_network(lab: Lab) -> None:
-    """A bridge of the lab's own."""
+    """Create the lab's bridge network, if missing."""
     if podman.podman("network", "exists", lab.network, check=False).returncode == 0:
         return
     remove_tree(_LEASES / lab.network)
@@ -70,10 +70,10 @@ def remove_network(name: str) -> None:
 
 
 def haproxy_config(lab: Lab) -> str:
-    """One TCP frontend; a master whose apiserver is not ready gets no traffic."""
+    """Return the load balancer's configuration. A master whose apiserver is not ready gets no traffic."""
     masters = [node for node in lab.nodes if node.role == "master"]
     servers = "\n".join(f"    server {node.name} {node.ip}:6443" for node in masters)
-    # Where faults move them to: the operator of a balancer would change it by hand.
+    # Add the addresses to which faults move masters. A real operator would change the balancer by hand.
     moved = ((node.name, *node.ip.rpartition(".")) for node in masters)
     servers += "".join(
         f"\n    server {name}-moved {net}.{int(last) + 100}:6443 backup" for name, net, __, last in moved
@@ -82,7 +82,7 @@ def haproxy_config(lab: Lab) -> str:
 
 
 def start_balancer(lab: Lab) -> None:
-    """A container with nothing in it but haproxy, as an appliance beside the cluster."""
+    """Start the load balancer: a container with only haproxy, like an appliance beside the cluster."""
     if podman.running(lab.balancer):
         return
     podman.remove(lab.balancer)

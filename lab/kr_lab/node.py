@@ -1,4 +1,4 @@
-"""A node: prepared on its disk, switched on, asked, switched off."""
+"""Prepares a node's disk, switches the node on and off, and runs commands on it."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ __all__ = [
 
 
 def identify(lab: Lab, node: Node) -> None:
-    """What makes a copy of a base this machine: name, hosts file, host key. The disk is mounted."""
+    """Write the machine's identity to its mounted disk: name, hosts file, machine ID, resolver and SSH host key."""
     root = lab.root(node)
     hosts = ["127.0.0.1 localhost", f"{lab.balancer_ip} {lab.endpoint}"]
     hosts += [f"{other.ip} {other.name}" for other in lab.nodes]
@@ -46,7 +46,7 @@ def identify(lab: Lab, node: Node) -> None:
 
 
 def personalise(lab: Lab, node: Node) -> None:
-    """A node of the cluster: the machine, and its part of the pod network. The disk is mounted."""
+    """Write the node's identity and its part of the pod network to its mounted disk."""
     identify(lab, node)
     root = lab.root(node)
     nets = {other.name: f"10.244.{number}.0/24" for number, other in enumerate(lab.nodes)}
@@ -91,12 +91,12 @@ def boot(lab: Lab, node: Node) -> None:
 
 
 def is_on(lab: Lab, node: Node) -> bool:
-    """Whether the node runs."""
+    """Return whether the node's container is running."""
     return podman.running(lab.container(node))
 
 
 def wait_booted(lab: Lab, node: Node) -> None:
-    """Until sshd greets."""
+    """Wait until the node's sshd answers."""
     for _ in range(240):
         if _greeted(node.ip):
             return
@@ -115,19 +115,19 @@ def _greeted(address: str) -> bool:
 
 
 def halt(lab: Lab, node: Node) -> None:
-    """An orderly shutdown; the disk is unmounted clean."""
+    """Shut the node down cleanly, and unmount its disk."""
     podman.stop(lab.container(node))
     detach(lab.root(node))
 
 
 def disk_of(lab: Lab, node: Node) -> Path:
-    """Where the node's files are on this machine, whether it is on or off."""
+    """Mount the node's disk if needed, and return the mount point. The node may be on or off."""
     attach(lab.disk(node), lab.root(node))
     return lab.root(node)
 
 
 def inside(root: Path, path: str) -> Path:
-    """The node's path as a path of this machine. Absolute links are followed as the node sees them, never out of its disk."""
+    """Translate a node's path into a host path. Absolute links are resolved within the node's disk."""
     here = root
     for name in filter(None, path.split("/")):
         here /= name
@@ -137,7 +137,7 @@ def inside(root: Path, path: str) -> Path:
 
 
 def install(root: Path, program: str) -> None:
-    """A program of this machine, which has the same Debian as the nodes, with the libraries that they lack."""
+    """Copy a program and its missing libraries to a node's disk from the host, which has the same Debian."""
     for path in (program, *re.findall(r"=> (/\S+)", run(["ldd", program]).stdout)):
         if not inside(root, path).exists():
             shutil.copy(path, inside(root, path))
@@ -158,7 +158,7 @@ def try_sh(
 
 
 def node_sh(lab: Lab, node: Node, script: str, *arguments: str, stdin: str | None = None, timeout: float = 300) -> str:
-    """As :func:`try_sh`; a failure is an error, the answer is what it printed."""
+    """Run sh like :func:`try_sh` and return its output. Raise LabError if it fails."""
     done = try_sh(lab, node, script, *arguments, stdin=stdin, timeout=timeout)
     if done.returncode != 0:
         raise LabError(f"on {node.name} (rc {done.returncode}): {done.stderr.strip()[-800:]}\n{script.strip()[:200]}")

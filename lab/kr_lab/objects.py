@@ -1,4 +1,4 @@
-"""What a fresh cluster of a version holds before anybody used it: the data the product compares a broken cluster with."""
+"""Exports the default objects of a fresh cluster, with which the product compares a broken cluster."""
 
 from __future__ import annotations
 
@@ -13,13 +13,14 @@ __all__ = ["default_objects", "render"]
 
 _KINDS = ("ClusterRole", "ClusterRoleBinding", "Role", "RoleBinding")
 _BOOTSTRAP = "kubernetes.io/bootstrapping"
+# Only needed for two hours after an upload of certificates, which recreates it.
+_PASSING = "kubeadm:kubeadm-certs"
 # Made by kubeadm's own phases, not by its add-ons. Up to 1.23 one name ends in the version.
-_PASSING = "kubeadm:kubeadm-certs"  # only of use for two hours after an upload of certificates, which makes it anew
 _CONFIG_MAPS = ("kube-public/cluster-info", "kube-system/kubeadm-config", "kube-system/kubelet-config")
 
 
 def default_objects(lab: Lab) -> dict[str, Any]:
-    """Roles and bindings that a starting kube-apiserver makes (it labels them), and what kubeadm makes to last beside them."""
+    """Return the roles and bindings that kube-apiserver creates and labels, and kubeadm's permanent objects."""
     found: dict[str, Any] = {
         "version": lab.kubernetes,
         "bootstrap": {kind: {} for kind in _KINDS},
@@ -44,13 +45,13 @@ def _name(item: dict[str, Any]) -> str:
 
 
 def _meaning(item: dict[str, Any]) -> dict[str, Any]:
-    """What is compared. The rules of an aggregated role are filled in by the controller-manager, from others."""
+    """Return the fields to compare. Omit an aggregated role's rules, which the controller manager fills in."""
     keys = ("aggregationRule",) if item.get("aggregationRule") else ("rules",)
     return {key: item[key] for key in (*keys, "roleRef", "subjects") if item.get(key)}
 
 
 def render(objects: dict[str, Any]) -> str:
-    """As JSON with one object a line, so that a difference between versions can be read."""
+    """Return JSON with one object per line, so that a diff between versions is readable."""
     parts = [f'"version": {json.dumps(objects["version"])}']
     for origin in ("bootstrap", "kubeadm"):
         kinds = []

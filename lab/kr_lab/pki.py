@@ -1,4 +1,4 @@
-"""Certificates that are near or past their end, signed by the cluster's real CA, the same in all else."""
+"""Re-signs certificates with the cluster's real CA so that they have expired, or soon will."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ _EMBEDDED = re.compile(r"(client-certificate-data: )(\S+)")
 
 
 def expired_copy(certificate: x509.Certificate, ca_key: object, ended: datetime) -> x509.Certificate:
-    """The certificate with the same key, names, extensions and issuer, valid until that moment.
+    """Return a copy of the certificate that expires at `ended`, with the same key, names, extensions and issuer.
 
-    One that was made for decades keeps a long life.
+    A certificate that was issued for decades keeps a long validity period.
     """
     life = certificate.not_valid_after_utc - certificate.not_valid_before_utc
     builder = (
@@ -44,7 +44,7 @@ def expired_copy(certificate: x509.Certificate, ca_key: object, ended: datetime)
 
 
 def expire_text(text: str, ca_keys: dict[str, bytes], ended: datetime) -> str:
-    """The same file (PEM, PEM with a key, or kubeconfig) with its client certificate expired."""
+    """Return the text of a PEM file or kubeconfig with its first (client) certificate expiring at `ended`."""
 
     def again(pem: str) -> str:
         certificate = x509.load_pem_x509_certificate(pem.encode())
@@ -65,9 +65,10 @@ def expire_text(text: str, ca_keys: dict[str, bytes], ended: datetime) -> str:
 
 
 def expire(lab: Lab, nodes: Sequence[Node], files: Iterable[str] | str, left: timedelta) -> None:
-    """Rewrite these files on these nodes with certificates that have so much time left; absent files stay absent.
+    """Re-sign the certificates in the nodes' files so that they expire after `left`. Skip missing files.
 
-    files: paths, "control-plane" for all that the installer makes for it and for etcd, or "kubelet" for its client certificate.
+    files is a list of paths, "control-plane" for all certificates of the control plane and etcd, or "kubelet" for the
+    kubelet's client certificate.
     """
     layout = layout_of(lab.layout)
     kinds = {"control-plane": layout.certificates, "kubelet": (layout.kubelet_credential,)}
@@ -85,7 +86,7 @@ def expire(lab: Lab, nodes: Sequence[Node], files: Iterable[str] | str, left: ti
 
 
 def _ca_keys(lab: Lab) -> dict[str, bytes]:
-    """By the common name of each CA."""
+    """Map each CA's common name to its private key."""
     found = {}
     for root in (disk_of(lab, node) for node in (lab.nodes[0], *lab.etcd_machines[:1])):
         for cert, key in ((inside(root, cert), inside(root, key)) for cert, key in layout_of(lab.layout).authorities):

@@ -16,7 +16,7 @@ from kr_lab.host import run
 __all__ = ["containers", "kill", "limits", "podman", "remove", "run_machine", "running", "stop"]
 
 LABEL = "kuberevive.lab"
-# What podman puts its containers into, by the first and the second version of control groups; a process has 1024, and 100.
+# CPU weights for podman's parent cgroup, in cgroup v1 and v2. A single process has 1024 and 100.
 _SHARES = {
     Path("/sys/fs/cgroup/cpu/libpod_parent/cpu.shares"): "20480",
     Path("/sys/fs/cgroup/libpod_parent/cpu.weight"): "2000",
@@ -26,7 +26,7 @@ _SHARES = {
 def podman(
     *arguments: str | Path, stdin: str | None = None, timeout: float = 120, check: bool = True
 ) -> subprocess.CompletedProcess[str]:
-    """One podman call; always with runc, because crun refuses the hybrid cgroup layout."""
+    """Run podman, always with runc, because crun refuses the hybrid cgroup layout."""
     return run(["podman", "--runtime", "runc", *arguments], stdin=stdin, timeout=timeout, check=check)
 
 
@@ -58,40 +58,40 @@ def run_machine(name: str, root: Path, *, hostname: str, lab: str, extra: Sequen
 
 
 def _coalesce_timers() -> None:
-    """Timers of what this thread starts may be 4 ms late. The runtime of Go naps for 20 µs, which causes most context switches here."""
+    """Allow this thread's children 4 ms of timer slack. Go's 20 µs sleeps cause most context switches otherwise."""
     with suppress(OSError):  # the lab is only slower without it
         Path(f"/proc/{threading.get_native_id()}/timerslack_ns").write_text("4000000", encoding="ascii")
 
 
 def _favour_nodes() -> None:
-    """All nodes together count as one process of this machine else: a few busy ones beside them, and etcd loses its leader."""
+    """Raise the nodes' CPU weight. By default all count as one process, and etcd loses its leader on a busy host."""
     for path, share in _SHARES.items():
         if path.exists():
             path.write_text(share, encoding="ascii")
 
 
 def containers(lab: str | None = None) -> list[str]:
-    """Names of the lab's containers, running or not; of all labs without a name."""
+    """Return the names of a lab's containers, running or not. The default is all labs."""
     wanted = f"label={LABEL}" if lab is None else f"label={LABEL}={lab}"
     found = json.loads(podman("ps", "-a", "--filter", wanted, "--format", "json").stdout or "[]")
     return sorted(entry["Names"][0] for entry in found)
 
 
 def running(name: str) -> bool:
-    """Whether the container exists and runs."""
+    """Return whether the container exists and runs."""
     done = podman("inspect", "-f", "{{.State.Running}}", name, check=False)
     return done.returncode == 0 and done.stdout.strip() == "true"
 
 
 def kill(name: str) -> None:
-    """The power goes: SIGKILL, nobody is asked."""
+    """Kill the container with SIGKILL, like a power cut, and remove it."""
     podman("exec", name, "sh", "-c", _THAW, check=False)
     podman("kill", "-s", "KILL", name, check=False)
     remove(name)
 
 
 def stop(name: str) -> None:
-    """An orderly shutdown."""
+    """Shut the container down cleanly, and remove it."""
     podman("stop", "-t", "60", name, check=False)
     remove(name)
 

@@ -1,4 +1,4 @@
-"""Power: on, and off as a cut is, with what was not written to disk lost."""
+"""Switches nodes on, and simulates power cuts that lose unwritten data."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def start(lab: Lab, nodes: Sequence[Node]) -> None:
 
 
 def cut(lab: Lab, nodes: Sequence[Node], *, torn: bool = False, keep_ssh: bool = False) -> None:
-    """The power of these nodes goes at the same moment.
+    """Cut the power of these nodes at the same moment.
 
     With ``torn`` the disk is one that lies about flushes: a copy taken while the node writes, its blocks
     from different moments, is what the node finds when the power is back.
@@ -54,7 +54,7 @@ def cut(lab: Lab, nodes: Sequence[Node], *, torn: bool = False, keep_ssh: bool =
 
 
 def fsck(lab: Lab, node: Node) -> None:
-    """A reboot with fsck.mode=force. A container has no initial ramdisk that would run it."""
+    """Reboot the node and check its disk, like fsck.mode=force. A container has no initramfs to run fsck."""
     close_ssh(lab)
     halt(lab, node)
     _release(lab, node)
@@ -83,10 +83,11 @@ def _forget_unwritten(lab: Lab, node: Node) -> None:
 
 
 def _release(lab: Lab, node: Node) -> None:
+    """Unmount the node's disk, and wait until its loop device is free."""
     root = lab.root(node)
     for _ in range(240):
-        # The last processes of the node are still being ended by the kernel. And any process with mounts of its own that began
-        # meanwhile keeps the disk as it was: mounted again before that has ended, it would answer with errors.
+        # The kernel may still be ending the node's last processes. Also, a process with its own mount namespace that
+        # started meanwhile keeps the old mount alive, and a new mount would return errors until that process ends.
         free = not is_mounted(root) or run(["umount", root], check=False).returncode == 0
         if free and not run(["losetup", "-j", lab.disk(node)], check=False).stdout.strip():
             return

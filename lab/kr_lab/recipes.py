@@ -52,7 +52,7 @@ class Recipe:
 
     @property
     def title(self) -> str:
-        """The component and its version, for messages."""
+        """Return the component and its version, for messages."""
         return f"{self.name} {self.version}"
 
 
@@ -71,7 +71,7 @@ class Plan:
 
     @property
     def kubernetes(self) -> str:
-        """The Kubernetes version of the profile."""
+        """Return the profile's Kubernetes version."""
         return next(recipe.version for recipe in self.components if recipe.name == "kubernetes")
 
 
@@ -94,7 +94,7 @@ def _pairs(value: Any) -> dict[str, str]:
 
 
 def _folder_key(folder: Path, data: Mapping[str, Any]) -> str:
-    """What is built, as a short hash: the pins byte by byte, of the recipe only what it says."""
+    """Return a recipe's cache key: a hash of its parsed data and of the bytes of the folder's other files."""
     digest = hashlib.sha256(f"{_BUILD}\0{json.dumps(data)}".encode())
     for path in sorted(folder.iterdir()):
         if path.name != _RECIPE:
@@ -130,7 +130,6 @@ def load_recipe(folder: Path) -> Recipe:
 
 
 def profile_names(recipes: Path = RECIPES) -> tuple[str, ...]:
-    """The profiles there are."""
     return tuple(sorted(path.stem for path in (recipes / "profiles").glob("*.yml")))
 
 

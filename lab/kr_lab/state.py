@@ -27,7 +27,7 @@ class Node:
 
 
 def node_names(masters: int, workers: int) -> list[tuple[str, str]]:
-    """Names and roles, masters first."""
+    """Return the name and role of each node, masters first."""
     return [(f"m{n + 1}", "master") for n in range(masters)] + [(f"w{n + 1}", "worker") for n in range(workers)]
 
 
@@ -43,13 +43,16 @@ class Lab:
     index: int
     masters: int
     workers: int
-    encryption: str = ""  # the provider that encrypts secrets at rest, or empty
-    control_plane: str = "pods"  # or units: what runs the control plane's components
-    layout: str = "kubeadm"  # which installer it looks like: see layouts/
+    # The provider that encrypts secrets at rest, or empty.
+    encryption: str = ""
+    # How the control plane runs: "pods" or "units".
+    control_plane: str = "pods"
+    # The installer that the lab imitates: see layouts/.
+    layout: str = "kubeadm"
 
     @property
     def nodes(self) -> tuple[Node, ...]:
-        """All machines that run Kubernetes, masters first."""
+        """Return the machines that run Kubernetes, masters first."""
         made = []
         for name, role in node_names(self.masters, self.workers):
             last = (10 if role == "master" else 20) + int(name[1:])
@@ -58,79 +61,78 @@ class Lab:
 
     @property
     def control_plane_nodes(self) -> tuple[Node, ...]:
-        """The masters."""
         return self.nodes[: self.masters]
 
     @property
     def etcd_machines(self) -> tuple[Node, ...]:
-        """Those that run etcd and belong to no Kubernetes."""
+        """Return the dedicated etcd machines, which are not Kubernetes nodes."""
         numbers = (1, 2, 3) if self.layout.startswith("etcd-") else ()
         return tuple(Node(f"e{n}", f"10.77.{self.index}.{40 + n}", "etcd") for n in numbers)
 
     @property
     def cluster(self) -> tuple[Node, ...]:
-        """All machines that the cluster needs."""
+        """Return the nodes and the dedicated etcd machines."""
         return (*self.nodes, *self.etcd_machines)
 
     @property
     def control(self) -> Node:
-        """The machine beside the cluster that jobs run on; whether there is one, its disk tells."""
+        """Return the control machine, on which jobs run. It exists only if its disk does."""
         return Node("c1", f"10.77.{self.index}.30", "control")
 
     @property
     def machines(self) -> tuple[Node, ...]:
-        """The nodes, and the control machine where there is one."""
+        """Return the cluster's machines, and the control machine if it exists."""
         return (*self.cluster, *((self.control,) if self.disk(self.control).exists() else ()))
 
     @property
     def balancer_ip(self) -> str:
-        """The address behind the control plane's endpoint."""
+        """Return the address behind the control plane endpoint."""
         return f"10.77.{self.index}.10"
 
     @property
     def endpoint(self) -> str:
-        """The control plane's name, as kubeadm's controlPlaneEndpoint has it."""
+        """Return the host name in kubeadm's controlPlaneEndpoint."""
         return f"api.{_DOMAIN}"
 
     @property
     def home(self) -> Path:
-        """Mounts, keys and state of the running lab."""
+        """Return the directory with the running lab's mounts, keys and state."""
         return RUN / "labs" / self.name
 
     @property
     def client(self) -> list[str]:
-        """kubectl as the cluster's first administrator. What it keeps of the API goes with the lab: the next one has the same address."""
+        """Return the administrator's kubectl command. Its cache is per lab, because the next lab reuses the address."""
         return [self.kubectl, "--kubeconfig", str(self.home / "kubeconfig"), "--cache-dir", str(self.home / "kubectl")]
 
     @property
     def disks(self) -> Path:
-        """The folder of the nodes' disks in the store."""
+        """Return the folder of the nodes' disks in the store."""
         return STORE / "labs" / self.name
 
     @property
     def network(self) -> str:
-        """The podman network."""
+        """Return the name of the podman network."""
         return f"kr-net{self.index}"
 
     def disk(self, node: Node) -> Path:
-        """The node's disk."""
+        """Return the path of the node's disk image."""
         return self.disks / f"{node.name}.ext4"
 
     def root(self, node: Node) -> Path:
-        """Where the node's disk is mounted on this machine."""
+        """Return the mount point of the node's disk on the host."""
         return self.home / "mnt" / node.name
 
     def container(self, node: Node) -> str:
-        """The node's container."""
+        """Return the name of the node's container."""
         return f"kr-{self.name}-{node.name}"
 
     @property
     def balancer(self) -> str:
-        """The load balancer's container."""
+        """Return the name of the load balancer's container."""
         return f"kr-{self.name}-lb"
 
     def pick(self, names: list[str] | tuple[str, ...] | None) -> tuple[Node, ...]:
-        """The nodes of these names; all of them when none is named."""
+        """Return the machines with these names, or the whole cluster if none is named."""
         if not names:
             return self.cluster
         known = {node.name: node for node in self.machines}
@@ -143,21 +145,21 @@ class Lab:
         """Write the state file."""
         self.home.mkdir(parents=True, exist_ok=True)
         reported = asdict(self)
-        # Every checkout on this machine reads every lab.json, older ones too, and they take no word they do not know.
+        # These fields get their own files: older checkouts read every lab.json, too, and reject unknown keys.
         for field, file in _OWN.items():
             (self.home / file).write_text(reported.pop(field) + "\n", encoding="utf-8")
         (self.home / "lab.json").write_text(json.dumps(reported, indent=1) + "\n", encoding="utf-8")
 
 
 def check_name(name: str) -> str:
-    """A lab's name becomes part of container names and paths."""
+    """Return the lab name if it can be part of container names and paths; else raise LabError."""
     if not _NAME.fullmatch(name):
         raise LabError(f"'{name}' is no lab name: small letters, digits and '-', a letter first, at most 20")
     return name
 
 
 def all_labs() -> list[Lab]:
-    """Every lab of this machine."""
+    """Load the state of every lab on this machine."""
     return [_read(path) for path in sorted((RUN / "labs").glob("*/lab.json"))]
 
 
@@ -170,7 +172,7 @@ def _read(path: Path) -> Lab:
 
 
 def load(name: str) -> Lab:
-    """The lab of that name."""
+    """Return the lab of that name, or raise LabError."""
     for lab in all_labs():
         if lab.name == check_name(name):
             return lab

@@ -30,7 +30,7 @@ _DISK_SIZE = 6 * 1024**3
 
 
 def is_mounted(place: Path) -> bool:
-    """Whether something is mounted exactly there."""
+    """Return whether the path is a mount point."""
     with open("/proc/self/mounts", encoding="utf-8") as mounts:
         return any(line.split()[1] == str(place) for line in mounts)
 
@@ -51,7 +51,7 @@ def open_store() -> Path:
             backing = _backing_file(STORE)
             if backing == str(image.resolve()):
                 return STORE
-            # Another cache's store that no lab stands on is only left over; one that is in use refuses to go.
+            # Unmount the store of another cache, unless a lab or process still uses it.
             if any((RUN / "labs").glob("*/lab.json")) or run(["umount", STORE], check=False).returncode != 0:
                 raise LabError(
                     f"the lab of another cache ({backing}) is in use on this machine: run its 'lab down --all' first"
@@ -84,7 +84,7 @@ def close_store() -> None:
 
 @contextmanager
 def new_disk(image: Path, place: Path) -> Iterator[None]:
-    """A new disk, empty and mounted, to be filled; it has its name only once that went well."""
+    """Mount a new, empty disk for the caller to fill. The image gets its final name only on success."""
     fresh = image.with_suffix(".new")
     detach(place)
     _make_disk(fresh)
@@ -98,7 +98,7 @@ def new_disk(image: Path, place: Path) -> Iterator[None]:
 
 
 def _make_disk(image: Path) -> None:
-    """Sparse, ext4 with the defaults a distribution's installer takes."""
+    """Create a sparse ext4 image with a distribution's usual defaults."""
     image.parent.mkdir(parents=True, exist_ok=True)
     with image.open("wb") as handle:
         handle.truncate(_DISK_SIZE)
@@ -123,7 +123,7 @@ def attach(image: Path, place: Path) -> None:
     if image.stat().st_size <= _DISK_SIZE:
         run(["mount", "-o", "loop,barrier=0", image, place])
         return
-    # With ballast: the node, the store and this machine would each cache its gigabytes. The store need not.
+    # Use direct I/O for a disk with ballast, or node, store and host would each cache its gigabytes.
     device = run(["losetup", "--find", "--show", "--sector-size=4096", "--direct-io=on", image]).stdout.strip()
     try:
         run(["mount", "-o", "barrier=0", device, place])
@@ -138,7 +138,7 @@ def detach(place: Path) -> None:
 
 
 def ssh_key() -> Path:
-    """The lab's own SSH key (its private half), made on first use."""
+    """Return the path of the lab's private SSH key, and create the key on first use."""
     key = CACHE / "ssh" / "id_ed25519"
     if not key.exists():
         key.parent.mkdir(parents=True, exist_ok=True, mode=0o700)

@@ -19,7 +19,7 @@ from kr_lab.state import Lab, Node
 __all__ = ["CONTROL_PLANES", "RECIPE", "check_control_plane", "convert", "flags_on_the_node", "unit_files"]
 
 CONTROL_PLANES = ("pods", "units")
-# Raise it when the code below makes other units than before.
+# Raise this number when the code below writes different units.
 RECIPE = "1"
 _MANIFESTS = "etc/kubernetes/manifests"
 _SYSTEM = "etc/systemd/system"
@@ -42,14 +42,14 @@ WantedBy=multi-user.target
 
 
 def check_control_plane(name: str) -> str:
-    """What runs the control plane."""
+    """Return the name if it is in CONTROL_PLANES; else raise LabError."""
     if name not in CONTROL_PLANES:
         raise LabError(f"no control plane as '{name}': {', '.join(CONTROL_PLANES)}")
     return name
 
 
 def flags_on_the_node(manifest: str) -> list[str]:
-    """The flags of a static pod, with the paths of its container as they are on the node."""
+    """Return a static pod's flags, with container paths translated into node paths."""
     spec = yaml.safe_load(manifest)["spec"]
     container = spec["containers"][0]
     places = {volume["name"]: volume["hostPath"]["path"] for volume in spec.get("volumes", ())}
@@ -71,7 +71,7 @@ def _at_home(flag: str, mounts: dict[str, str]) -> str:
 
 
 def unit_files(name: str, flags: list[str]) -> dict[str, str]:
-    """Path -> text. Each component has its flags where another kind of installer would have put them."""
+    """Return a component's unit files by path. Each component stores its flags in the style of another installer."""
     program, unit = f"/usr/local/bin/{name}", f"{_SYSTEM}/{name}.service"
     lines = f" \\\n  {(' ' + chr(92) + chr(10) + '  ').join(flags)}"
     if name == "kube-apiserver":
@@ -96,7 +96,7 @@ def unit_files(name: str, flags: list[str]) -> dict[str, str]:
 
 
 def convert(profile: Profile, lab: Lab) -> None:
-    """One master after the other, so that etcd keeps its quorum."""
+    """Turn the control plane's static pods into units, one master at a time, so that etcd keeps its quorum."""
     masters = [node for node in lab.nodes if node.role == "master"]
     for node in masters:
         with step(f"control plane of {node.name} as systemd units"):

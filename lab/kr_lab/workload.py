@@ -29,7 +29,7 @@ def apply_workload(lab: Lab) -> None:
 
 
 def fingerprint(item: dict[str, Any]) -> dict[str, str]:
-    """UID and a hash over what a person put into the object; the rest changes by itself."""
+    """Return an object's UID and a hash of the fields that a user sets. Other fields change by themselves."""
     if item["kind"] in ("Secret", "ConfigMap"):
         content = {"type": item.get("type"), "data": item.get("data"), "binaryData": item.get("binaryData")}
     else:
@@ -39,7 +39,7 @@ def fingerprint(item: dict[str, Any]) -> dict[str, str]:
 
 
 def snapshot_data(lab: Lab) -> dict[str, dict[str, str]]:
-    """``kind/namespace/name`` → UID and content hash, for everything in the workload's namespaces, and its roles and bindings."""
+    """Map ``kind/namespace/name`` to the fingerprint of each workload object, including its roles and bindings."""
     snapshot = {}
     for kinds, name, where in _RIGHTS:
         for kind in kinds.split(","):
@@ -53,7 +53,7 @@ def snapshot_data(lab: Lab) -> dict[str, dict[str, str]]:
 
 
 def _read(lab: Lab, *arguments: str, seconds: float = 60) -> Any:
-    """``kubectl get … -o json``; on a busy machine the load balancer may be without a ready apiserver for a moment."""
+    """Return parsed ``kubectl get`` output. Retry while the balancer has no ready apiserver, as on a busy host."""
     deadline = time.monotonic() + seconds
     while True:
         try:

@@ -1,4 +1,4 @@
-"""Layouts of other installers, reproduced from their templates. One more is a file here, and a line below."""
+"""Layouts of other installers, reproduced from their templates. To add one, add a file here and a line below."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ LAYOUTS = {
 
 
 def layout_of(name: str) -> Layout:
-    """Raises LabError."""
+    """Return the layout of that name, or raise LabError."""
     if name not in LAYOUTS:
         raise LabError(f"no layout '{name}': {', '.join(LAYOUTS)}")
     return LAYOUTS[name]

@@ -30,27 +30,27 @@ class Pair:
     key: str
 
     def write(self, disk: Disk, cert: str, key: str) -> None:
-        """The key only for its owner."""
+        """Write the certificate and key to these paths. Only the owner can read the key."""
         disk.write(cert, self.cert)
         disk.write(key, self.key, 0o600)
 
 
 class Authority(Pair):
-    """Its key is RSA."""
+    """A CA with an RSA key."""
 
     @classmethod
     def read(cls, disk: Disk, stem: str) -> Authority:
-        """One of kubeadm's."""
+        """Load a kubeadm CA from STEM.crt and STEM.key."""
         return cls(disk.read(f"{stem}.crt"), disk.read(f"{stem}.key"))
 
     def lasting(self, years: int) -> Authority:
-        """With the same name and key."""
+        """Return this CA with the same name and key, reissued for that many years."""
         old = x509.load_pem_x509_certificate(self.cert.encode())
         extensions = [(each.value, each.critical) for each in old.extensions]
         return Authority(self._signed(old.subject, old.public_key(), years, extensions), self.key)
 
     def issue(self, subject: str, years: int, hosts: Iterable[str] = ()) -> Pair:
-        """For servers and clients alike. subject: as in RFC 4514."""
+        """Issue a new key and certificate for both server and client use. subject is in RFC 4514 form."""
         key = rsa.generate_private_key(65537, 2048)
         extensions: list[tuple[Any, bool]] = [(x509.BasicConstraints(False, None), True), (_BOTH_WAYS, False)]
         if names := [x509.IPAddress(ip_address(h)) if h[0].isdigit() else x509.DNSName(h) for h in hosts]:
@@ -60,7 +60,7 @@ class Authority(Pair):
         return Pair(cert, key.private_bytes(_PEM, *plain).decode())
 
     def kubeconfig(self, user: Pair, server: str) -> dict[str, Any]:
-        """With all in it."""
+        """Return a kubeconfig with the CA and the user's certificate and key embedded."""
         ca, cert, key = (base64.b64encode(text.encode()).decode() for text in (self.cert, user.cert, user.key))
         return {
             "apiVersion": "v1",

@@ -1,4 +1,4 @@
-"""kubeadm with IPv6 besides IPv4, for nodes, pods and services. The addresses are unique local ones, on the lab's own bridge."""
+"""kubeadm with IPv4 and IPv6 for nodes, pods and services. Uses unique local addresses on the lab's own bridge."""
 
 from __future__ import annotations
 
@@ -33,7 +33,8 @@ def _reshape(profile: Profile, lab: Lab) -> None:
                 for other in lab.nodes
                 if other != node
             ),
-            "/sbin/ip -6 route replace default dev eth0",  # without a route, a packet to a service does not reach its rule
+            # Without a route, a packet to a service does not reach its rule.
+            "/sbin/ip -6 route replace default dev eth0",
         ]
         disk.unit("ipv6", *(f"ExecStartPre={each}" for each in commands), "ExecStart=/bin/sleep infinity")
         disk.write("/etc/systemd/system/kubelet.service.d/30-ipv6.conf", "[Unit]\nAfter=ipv6.service\n")

@@ -26,7 +26,7 @@ _Form = Callable[[Profile, Disk, dict[str, str], Disk], None]
 
 
 def _reshape(form: _Form, pki: str, profile: Profile, lab: Lab) -> None:
-    """The members begin with the database of the first control plane node."""
+    """Move etcd to its own machines. The members start from the database of the first control plane node."""
     first = Disk(lab, lab.nodes[0])
     ca = Authority.read(first, f"{_PKI}/ca")
     for node in lab.etcd_machines:
@@ -49,7 +49,7 @@ def _reshape(form: _Form, pki: str, profile: Profile, lab: Lab) -> None:
 
 
 def _restored(profile: Profile, disk: Disk, first: Disk) -> dict[str, str]:
-    """Gives it its data. Returns the settings that are its own."""
+    """Restore the first master's database on this disk, and return the member's own settings."""
     ip = disk.node.ip
     own = {
         "name": disk.node.name,
@@ -67,7 +67,7 @@ def _restored(profile: Profile, disk: Disk, first: Disk) -> dict[str, str]:
 
 
 def _as_unit(profile: Profile, disk: Disk, own: dict[str, str], first: Disk) -> None:
-    """Neither kubelet nor runtime, and all settings in a file, as guides for installing from binaries have it."""
+    """Set up etcd as a unit with a config file, without kubelet or runtime, as guides for binary installs do."""
     disk.sh("""
         systemctl -q disable kubelet containerd
         rm -rf /etc/containerd /opt/cni /var/lib/containerd /var/lib/kubelet /usr/lib/systemd/system/kubelet.service*
@@ -84,7 +84,7 @@ def _as_unit(profile: Profile, disk: Disk, own: dict[str, str], first: Disk) -> 
 
 
 def _as_pod(profile: Profile, disk: Disk, own: dict[str, str], first: Disk) -> None:
-    """kubeadm's way: a static pod of a kubelet that belongs to no cluster."""
+    """Set up etcd as kubeadm does: as a static pod of a standalone kubelet."""
     pod = first.document(f"{_MANIFESTS}/etcd.yaml")
     container = pod["spec"]["containers"][0]
     container["command"][1:] = with_flags(container["command"][1:], own)

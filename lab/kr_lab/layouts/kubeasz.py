@@ -1,4 +1,4 @@
-"""kubeasz: no kubeadm and no static pods. All is a unit, one CA signs everything, and each node has a load balancer."""
+"""kubeasz: systemd units instead of kubeadm and static pods, a single CA, and a load balancer on each node."""
 
 from __future__ import annotations
 
@@ -154,7 +154,7 @@ def _controllers(disk: Disk, ca: Authority, flags: Mapping[str, list[str]]) -> N
 
 
 def _store(lab: Lab) -> None:
-    """Nothing of kubeadm stays."""
+    """Delete kubeadm's objects from the cluster, and give the API server's user access to the kubelets."""
     kinds = "clusterroles,clusterrolebindings,roles,rolebindings,configmaps,daemonsets,serviceaccounts,secrets"
     own = (
         "kubeadm:",

@@ -32,7 +32,7 @@ def _reshape(profile: Profile, lab: Lab) -> None:
 
 
 def etcd_as_units(profile: Profile, lab: Lab) -> None:
-    """On the control plane nodes, with /etc/etcd.env and a PKI of its own. KubeKey has taken that over."""
+    """Turn the masters' etcd into units with /etc/etcd.env and a separate PKI. KubeKey does the same."""
     ca = Authority.read(Disk(lab, lab.nodes[0]), "/etc/kubernetes/pki/etcd/ca").lasting(100)
     hosts = ["localhost", "127.0.0.1", *(word for node in lab.control_plane_nodes for word in (node.name, node.ip))]
     names = [f"{use}-{node.name}" for use in ("member", "admin", "node") for node in lab.control_plane_nodes]
@@ -43,16 +43,17 @@ def etcd_as_units(profile: Profile, lab: Lab) -> None:
 
 
 def etcd_setting(lab: Lab) -> dict[str, Any]:
-    """That of kubeadm's configuration for these units."""
+    """Return ClusterConfiguration.etcd for the etcd units."""
     return stored.external_etcd(lab.control_plane_nodes, *_CLIENT)
 
 
 def _kubelet(disk: Disk) -> None:
-    """kubeadm's config.yaml and kubeadm-flags.env stay, and nothing reads them."""
+    """Set up the kubelet as Kubespray does. kubeadm's config.yaml and kubeadm-flags.env stay, unused."""
     disk.sh("""
         useradd -r -M kube
         cd /usr/bin && mv kubeadm kubelet kubectl /usr/local/bin
-        cd /etc/kubernetes && mv pki ssl && ln -s /etc/kubernetes/ssl pki && mkdir -p manifests && chown kube . manifests
+        cd /etc/kubernetes && mv pki ssl && ln -s /etc/kubernetes/ssl pki && mkdir -p manifests \
+&& chown kube . manifests
         systemctl -q disable kubelet
         rm -r /usr/lib/systemd/system/kubelet.service*
     """)
@@ -69,7 +70,7 @@ def _kubelet(disk: Disk) -> None:
 
 
 def _etcd(profile: Profile, disk: Disk, pairs: dict[str, Pair]) -> None:
-    """Every member has the files of all, and the key of the CA."""
+    """Set up one etcd unit. Every member gets the certificates and keys of all members, and the CA key."""
     name, ip = disk.node.name, disk.node.ip
     for stem, pair in pairs.items():
         pair.write(disk, f"{_ETCD}/{stem}.pem", f"{_ETCD}/{stem}-key.pem")

@@ -13,10 +13,12 @@ __all__ = ["KUBEADM", "Layout"]
 
 @dataclass(frozen=True)
 class Layout:
-    """The defaults are kubeadm's. Paths may contain wildcards, and need not exist on every machine."""
+    """An installer's layout; the defaults are kubeadm's. Paths may have wildcards, and need not exist everywhere."""
 
-    reshape: Callable[[Profile, Lab], None] | None = None  # on the disks, before the first boot
-    store: Callable[[Lab], None] | None = None  # through the API, after it
+    # Changes the disks before the first boot.
+    reshape: Callable[[Profile, Lab], None] | None = None
+    # Changes API objects after the first boot.
+    store: Callable[[Lab], None] | None = None
     # Group of the inventory -> the roles of its machines.
     groups: Mapping[str, tuple[str, ...]] = field(
         default_factory=lambda: {"masters": ("master",), "workers": ("worker",)}
@@ -25,7 +27,7 @@ class Layout:
         (f"/etc/kubernetes/pki/{name}.crt", f"/etc/kubernetes/pki/{name}.key")
         for name in ("ca", "etcd/ca", "front-proxy-ca")
     )
-    # Of the control plane and of etcd, without the CAs.
+    # The certificates of the control plane and etcd, without the CAs.
     certificates: tuple[str, ...] = (
         *(f"/etc/kubernetes/pki/{name}.crt" for name in ("apiserver*", "*-client", "etcd/[!c]*")),
         *(f"/etc/kubernetes/{name}.conf" for name in ("*admin", "controller-manager", "scheduler")),

@@ -1,4 +1,4 @@
-"""sealos: in /etc/hosts, each control plane node has its own address for the API server, and workers have a virtual one."""
+"""sealos: /etc/hosts maps the API endpoint to a master's own address, and on workers to a virtual address."""
 
 from __future__ import annotations
 

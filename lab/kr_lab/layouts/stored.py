@@ -16,7 +16,7 @@ __all__ = ["configure", "external_etcd", "substitute", "wait_for_pods"]
 
 
 def configure(lab: Lab, **settings: Any) -> None:
-    """They replace those of the ClusterConfiguration."""
+    """Replace top-level settings of the stored ClusterConfiguration."""
     stored = json.loads(kubectl(lab, "-n", "kube-system", "get", "configmap", "kubeadm-config", "-o", "json"))
     configuration = yaml.safe_load(stored["data"]["ClusterConfiguration"]) | settings
     stored["data"]["ClusterConfiguration"] = yaml.safe_dump(configuration)
@@ -24,19 +24,19 @@ def configure(lab: Lab, **settings: Any) -> None:
 
 
 def external_etcd(members: Sequence[Node], ca: str, cert: str, key: str) -> dict[str, Any]:
-    """The setting etcd."""
+    """Return ClusterConfiguration.etcd for these external members."""
     endpoints = [f"https://{node.ip}:2379" for node in members]
     return {"external": {"endpoints": endpoints, "caFile": ca, "certFile": cert, "keyFile": key}}
 
 
 def substitute(lab: Lab, namespace: str, name: str, pattern: str, replacement: str) -> None:
-    """In all values of a ConfigMap."""
+    """Replace all matches of a regular expression in the values of a ConfigMap."""
     stored = json.loads(kubectl(lab, "-n", namespace, "get", "configmap", name, "-o", "json"))
     stored["data"] = {key: re.sub(pattern, replacement, text) for key, text in stored["data"].items()}
     kubectl(lab, "replace", "-f", "-", stdin=json.dumps(stored))
 
 
 def wait_for_pods(lab: Lab) -> None:
-    """Until a new pod of the workload runs, on another network than before."""
+    """Recreate the pods of the namespace shop on the changed network, and wait until all deployments are available."""
     kubectl(lab, "-n", "shop", "delete", "pods", "--all", timeout=120)
     kubectl(lab, "wait", "deployment", "--all", "-A", "--for=condition=Available", "--timeout=180s", timeout=200)
