@@ -81,21 +81,21 @@ def _exec(options: _Options) -> int:
         raise LabError(f"{node.name} of lab '{lab.name}' is switched off: 'lab start {node.name}'")
     tty = ["-t"] if sys.stdin.isatty() and sys.stdout.isatty() else []
     arguments = options.command or ["/bin/bash", "-l"]
-    return _become(["podman", "--runtime", "runc", "exec", "-i", *tty, lab.container(node), *arguments])
+    return _run_attached(["podman", "--runtime", "runc", "exec", "-i", *tty, lab.container(node), *arguments])
 
 
 def _ssh(options: _Options) -> int:
     lab = load(options.name)
     (node,) = lab.pick([options.node])
-    return _become([*ssh_argv(lab, node, options.user), *options.command])
+    return _run_attached([*ssh_argv(lab, node, options.user), *options.command])
 
 
 def _kubectl(options: _Options) -> int:
     lab = load(options.name)
-    return _become([*lab.client, *options.command])
+    return _run_attached([*lab.client, *options.command])
 
 
-def _become(argv: list[str]) -> int:
+def _run_attached(argv: list[str]) -> int:
     return subprocess.run(argv, check=False).returncode
 
 

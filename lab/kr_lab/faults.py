@@ -88,7 +88,7 @@ def inject(lab: Lab, fault: Fault, names: Sequence[str] | None = None) -> None:
     live = [node for node in nodes if is_on(lab, node)]
     for step in fault.steps:
         there = lab.pick(_present(lab, step.on)) if step.on else nodes
-        _take(lab, step, there, [node for node in there if node in live])
+        _apply_step(lab, step, there, [node for node in there if node in live])
 
 
 def _present(lab: Lab, wanted: tuple[str, ...]) -> tuple[str, ...]:
@@ -102,7 +102,7 @@ def _present(lab: Lab, wanted: tuple[str, ...]) -> tuple[str, ...]:
     return found
 
 
-def _take(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node]) -> None:
+def _apply_step(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node]) -> None:
     if step.verb == "sh":
         _run_sh(lab, step, nodes)
     elif step.verb == "expire":

@@ -29,9 +29,9 @@ def default_objects(lab: Lab) -> dict[str, Any]:
     for item in json.loads(kubectl(lab, "get", ",".join(_KINDS), "-A", "-o", "json"))["items"]:
         labels = item["metadata"].get("labels", {})
         if labels.get(_BOOTSTRAP) == "rbac-defaults":
-            found["bootstrap"][item["kind"]][_name(item)] = _meaning(item)
+            found["bootstrap"][item["kind"]][_name(item)] = _compared_fields(item)
         elif item["metadata"]["name"].startswith("kubeadm:") and item["metadata"]["name"] != _PASSING:
-            found["kubeadm"][item["kind"]][_name(item)] = _meaning(item)
+            found["kubeadm"][item["kind"]][_name(item)] = _compared_fields(item)
     names = {_name(item) for item in json.loads(kubectl(lab, "get", "configmaps", "-A", "-o", "json"))["items"]}
     found["kubeadm"]["ConfigMap"] = {name: {} for name in sorted(names) if name.startswith(_CONFIG_MAPS)}
     if not all(found["bootstrap"].values()):
@@ -44,7 +44,7 @@ def _name(item: dict[str, Any]) -> str:
     return f"{meta['namespace']}/{meta['name']}" if "namespace" in meta else str(meta["name"])
 
 
-def _meaning(item: dict[str, Any]) -> dict[str, Any]:
+def _compared_fields(item: dict[str, Any]) -> dict[str, Any]:
     """Return the fields to compare. Omit an aggregated role's rules, which the controller manager fills in."""
     keys = ("aggregationRule",) if item.get("aggregationRule") else ("rules",)
     return {key: item[key] for key in (*keys, "roleRef", "subjects") if item.get(key)}

@@ -58,10 +58,10 @@ def flags_on_the_node(manifest: str) -> list[str]:
     for flag in flags:
         if not _PLAIN.fullmatch(flag):
             raise LabError(f"{container['name']} is told '{flag}', which would need quotes in a unit")
-    return [_at_home(flag, mounts) for flag in flags]
+    return [_with_node_path(flag, mounts) for flag in flags]
 
 
-def _at_home(flag: str, mounts: dict[str, str]) -> str:
+def _with_node_path(flag: str, mounts: dict[str, str]) -> str:
     name, _, value = flag.partition("=")
     inside = [place for place in mounts if value == place or value.startswith(place + "/")]
     if not inside:

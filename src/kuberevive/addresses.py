@@ -36,18 +36,18 @@ def _parts(address: str) -> tuple[str, str, str]:
     user, at, place = address.removeprefix("ssh://").rstrip(",").rpartition("@")
     if ":" in user:
         raise UsageError("an address cannot contain a password: leave it out, and use -k to be asked for it")
-    found = _FORM.fullmatch(f"[{place}]" if _is_six(place) else place)
+    found = _FORM.fullmatch(f"[{place}]" if _is_ipv6(place) else place)
     if (
         not found
         or (at and not re.fullmatch(r"\w[\w.@\\$-]*", user))
-        or (found["six"] and not _is_six(found["six"]))
+        or (found["six"] and not _is_ipv6(found["six"]))
         or not 0 < int(found["port"] or 22) < 65536
     ):
         raise UsageError(f"{address!r} is not an address: write root@192.0.2.11, ops@m1:2222 or root@[2001:db8::1]:22")
     return user, found["six"] or found["name"], found["port"] or ""
 
 
-def _is_six(text: str) -> bool:
+def _is_ipv6(text: str) -> bool:
     with suppress(ValueError):
         return bool(IPv6Address(text))
     return False

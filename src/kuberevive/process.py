@@ -13,7 +13,7 @@ from typing import IO
 __all__ = ["Interrupted", "run", "write"]
 
 _SIGNALS = (signal.SIGINT, signal.SIGTERM)
-_LAST_WORDS = 2  # seconds to wait for the child's remaining output; a process that it left may keep the pipe open
+_DRAIN_TIME = 2  # seconds to wait for the child's remaining output; a process that it left may keep the pipe open
 
 
 class Interrupted(Exception):
@@ -54,7 +54,7 @@ def run(argv: Sequence[str], environment: Mapping[str, str], output: int) -> int
     for number, handler in before.items():
         signal.signal(number, handler)
     for relay in relays:
-        relay.join(_LAST_WORDS if received or code < 0 else None)
+        relay.join(_DRAIN_TIME if received or code < 0 else None)
     if received or code < 0:
         raise Interrupted(received[0] if received else -code)
     return code

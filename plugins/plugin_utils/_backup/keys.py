@@ -54,7 +54,7 @@ def generate(private: Path, public: Path) -> None:
 
 def recipients(given: Iterable[str]) -> list[Any]:
     """Parse public keys, and files of them, into age recipients. An SSH key may be split over several items."""
-    text = " ".join(_lines(word) if os.path.isfile(os.path.expanduser(word)) else word for word in given)
+    text = " ".join(_key_text(word) if os.path.isfile(os.path.expanduser(word)) else word for word in given)
     if not text.strip():
         raise BackupError(NO_RECIPIENT)
     if _PRIVATE.search(text):
@@ -89,7 +89,7 @@ def identities(path: str) -> list[Any]:
         raise BackupError("a backup can only be opened with its key: add -e kuberevive_backup_key=FILE")
     if _PRIVATE.search(path):
         raise BackupError("kuberevive_backup_key must be the path of the file with the key, not the key itself")
-    library, text = age(), _lines(path)
+    library, text = age(), _key_text(path)
     try:
         if "PRIVATE KEY-" in text:
             return [library.ssh.Identity.from_buffer(f"{text}\n".encode())]
@@ -101,7 +101,7 @@ def identities(path: str) -> list[Any]:
     return found
 
 
-def _lines(path: str) -> str:
+def _key_text(path: str) -> str:
     """Return a key file's text without comments, blank lines, byte order mark or carriage returns."""
     try:
         with Path(path).expanduser().open(encoding="utf-8-sig", errors="replace") as file:

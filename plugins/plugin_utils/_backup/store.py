@@ -75,9 +75,9 @@ def receipts(store: Store) -> list[Receipt]:
 
 def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:
     """Return an archive's stored receipt, else a minimal one. Return None if the archive is gone or not ours."""
-    if _beside(name) in sizes:
+    if _receipt_name(name) in sizes:
         try:
-            with store.reading(_beside(name)) as file:
+            with store.reading(_receipt_name(name)) as file:
                 stored = receipt_of(file.read(CHUNK))
         except BackupError:
             if name in store.sizes():
@@ -97,7 +97,7 @@ def put_archive(store: Store, index: Index, write: Callable[[Writer, Index], Non
     """Store an archive and return its index. If a copy of the cluster has taken the name, use the next second."""
     for seconds in range(_ATTEMPTS):
         dated = replace(index, made=index.made + timedelta(seconds=seconds))
-        if not {dated.name, _beside(dated.name)} & store.sizes().keys():
+        if not {dated.name, _receipt_name(dated.name)} & store.sizes().keys():
             with suppress(NameTaken):
                 with store.writing(dated.name) as sink:
                     write(sink, dated)
@@ -110,7 +110,7 @@ def put_receipt(store: Store, index: Index, fingerprints: Collection[str] = ()) 
     size = store.sizes().get(index.name, 0)
     hosts = tuple(each.name for each in index.machines)
     receipt = Receipt(index.name, index.made, size, index.proof, hosts, fingerprints=tuple(sorted(fingerprints)))
-    with store.writing(_beside(index.name)) as file:
+    with store.writing(_receipt_name(index.name)) as file:
         file.write(as_json(receipt))
     return receipt
 
@@ -122,7 +122,7 @@ def prune(store: Store, outdated: Collection[Receipt]) -> list[str]:
         try:
             freed.append(store.remove(each.name))  # first, because an archive without a receipt is kept for ever
             with suppress(BackupError):  # a receipt without an archive is ignored
-                store.remove(_beside(each.name))
+                store.remove(_receipt_name(each.name))
         except BackupError as error:
             errors.append(error)
     lines = [f"Removed {counted(freed, 'older backup')}."] if freed else []
@@ -133,7 +133,7 @@ def prune(store: Store, outdated: Collection[Receipt]) -> list[str]:
     return lines
 
 
-def _beside(name: str) -> str:
+def _receipt_name(name: str) -> str:
     return name.removesuffix(".tar.age") + ".json"
 
 

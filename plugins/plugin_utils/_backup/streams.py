@@ -59,7 +59,7 @@ class _Watched:
 def encrypting(sink: Writer, recipients: list[Any]) -> Iterator[IO[bytes]]:
     """Yield a file whose data goes to the sink encrypted. Re-raise any error of the sink."""
     library, watched, (plain, source) = age(), _Watched(sink), _pipe()
-    with _beside(lambda: library.encrypt_io(source, watched, recipients), source) as errors:
+    with _in_thread(lambda: library.encrypt_io(source, watched, recipients), source) as errors:
         try:
             yield plain
             plain.flush()
@@ -76,7 +76,7 @@ def encrypting(sink: Writer, recipients: list[Any]) -> Iterator[IO[bytes]]:
 def decrypting(source: Reader, identities: list[Any], name: str) -> Iterator[Reader]:
     """Yield a reader of the decrypted source. Reading a missing or altered part raises BackupError."""
     library, watched, (sink, plain) = age(), _Watched(source), _pipe()
-    with _beside(lambda: library.decrypt_io(watched, sink, identities), sink) as errors, plain as opened:
+    with _in_thread(lambda: library.decrypt_io(watched, sink, identities), sink) as errors, plain as opened:
         yield _Checked(opened, lambda: (watched.error or _unreadable(name, errors[0])) if errors else None)
 
 
@@ -108,7 +108,7 @@ def _pipe() -> tuple[IO[bytes], IO[bytes]]:
 
 
 @contextmanager
-def _beside(work: Callable[[], None], its_end: IO[bytes]) -> Iterator[list[BaseException]]:
+def _in_thread(work: Callable[[], None], pipe_end: IO[bytes]) -> Iterator[list[BaseException]]:
     """Run work in a thread and yield a list for its error, which is added before the thread's pipe end closes."""
     errors: list[BaseException] = []
 
@@ -118,7 +118,7 @@ def _beside(work: Callable[[], None], its_end: IO[bytes]) -> Iterator[list[BaseE
         except BaseException as error:  # a panic of Rust is no Exception
             errors.append(error)
         with suppress(OSError):
-            its_end.close()
+            pipe_end.close()
 
     thread = threading.Thread(target=run, daemon=True)
     thread.start()

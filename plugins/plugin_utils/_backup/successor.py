@@ -181,12 +181,12 @@ def without_powers(files: Files, machine: Machine, keeps: Collection[str] = ()) 
     names its CA. Not even a worker's own backup brings back an administrator's key.
     """
     certificates = [each for __, data in files for each in certificates_in(data)[:1]]
-    mighty = {
+    privileged = {
         fingerprint(each.public_key())
         for each in certificates
         if is_authority(each) or any(part.value in _ADMINISTRATORS for part in each.subject)
     }
-    harmless = {fingerprint(each.public_key()) for each in certificates} - mighty
+    harmless = {fingerprint(each.public_key()) for each in certificates} - privileged
     own = {machine.resolved(pair.private) for pair in machine.pairs if pair.name in keeps}
     return [
         (entry, data)

@@ -146,19 +146,19 @@ def _document(content: bytes) -> Any:
 
 def printed_rules(document: Any) -> tuple[Rule, ...]:
     """Return a configuration's rules with fingerprints for keys, as the probe does. Raise ConfigRefused if invalid."""
-    return rules_of(_printed(document))
+    return rules_of(_fingerprinted(document))
 
 
-def _printed(value: Any) -> Any:
+def _fingerprinted(value: Any) -> Any:
     """Return the document with all secrets replaced by fingerprints, as the probe does."""
     if isinstance(value, dict):
-        return {k: _print(v) if k == "secret" else _printed(v) for k, v in value.items()}
+        return {k: _fingerprint(v) if k == "secret" else _fingerprinted(v) for k, v in value.items()}
     if isinstance(value, list):
-        return [_printed(v) for v in value]
+        return [_fingerprinted(v) for v in value]
     return value
 
 
-def _print(value: Any) -> str:
+def _fingerprint(value: Any) -> str:
     secret = _decoded(value)
     return f"sha256-{hashlib.sha256(secret).hexdigest()}-{len(secret)}" if secret else ""
 

@@ -60,7 +60,7 @@ def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> So
     """
     found: dict[str, Source] = {}
     for host in hosts:
-        source = _seen(work, path, host)
+        source = _source_on(work, path, host)
         if source is not None and machine in ("", source.machine):
             found.setdefault(source.sha256, source)
     if not found and (entry := archived_entry(work, work.host, path)):
@@ -72,7 +72,7 @@ def agreed(work: Work, path: str, hosts: Sequence[str], machine: str = "") -> So
     return next(iter(found.values()))
 
 
-def _seen(work: Work, path: str, host: str) -> Source | None:
+def _source_on(work: Work, path: str, host: str) -> Source | None:
     with suppress(AnsibleConnectionFailure, AnsibleError):  # another host may have the file
         answer = work.pipe(_SCRIPT, {"do": "seen", "path": path}, 60, at=host)
         size, mode, owner, machine = (answer.values.get("meta") or "0   ").split(" ", 3)
