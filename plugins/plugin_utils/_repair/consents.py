@@ -11,11 +11,15 @@ RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
 _REMOVAL = "backup.remove=RUN"
 
 CONSENTS: dict[str, str] = {
-    "addon.missing": "create CoreDNS or kube-proxy again with kubeadm, although somebody may have replaced it on purpose",
-    "addon.proxy_server_unreachable": "set the API server of the kubelets in the ConfigMap of kube-proxy, and replace its pods one by one",
+    "addon.missing": (
+        "create CoreDNS or kube-proxy again with kubeadm, although somebody may have replaced it on purpose"
+    ),
+    "addon.proxy_server_unreachable": (
+        "set the API server of the kubelets in the ConfigMap of kube-proxy, and replace its pods one by one"
+    ),
     "addon.repair_unfinished": (
-        "give CoreDNS or kube-proxy the settings that it had before an interrupted repair, even if somebody has edited them since, or "
-        "replace their pods that still have an earlier CA or address of the API server"
+        "give CoreDNS or kube-proxy the settings that it had before an interrupted repair, even if somebody has edited "
+        "them since, or replace their pods that still have an earlier CA or address of the API server"
     ),
     "addon.replace_pods": (
         "replace the listed pods, which started before the control plane got its CA or address, one by one and within "
@@ -23,59 +27,69 @@ CONSENTS: dict[str, str] = {
         "data are only named"
     ),
     "apiserver.encryption_config_not_loaded": (
-        "restart an API server although its encryption configuration, which was modified after it started, is proven to be "
-        "right and may be the same as before"
+        "restart an API server although its encryption configuration, which was modified after it started, is proven "
+        "to be right and may be the same as before"
     ),
     "apiserver.encryption_keys_lost": (
-        "restart an API server whose encryption configuration was replaced under it, although its process may have the only copy of a "
-        "key: what that key decrypts is lost"
+        "restart an API server whose encryption configuration was replaced under it, although its process may have the "
+        "only copy of a key: what that key decrypts is lost"
     ),
-    "apiserver.encryption_mixed_keys": "rewrite all records in etcd that use another key; two rolling restarts of the API servers",
+    "apiserver.encryption_mixed_keys": (
+        "rewrite all records in etcd that use another key; two rolling restarts of the API servers"
+    ),
     "apiserver.webhook_ignore": ("accept objects that an admission webhook would check, as long as it does not answer"),
     _REMOVAL: (
-        "delete all backups of that run if the cluster is healthy at the end, also those that cannot be recreated: etcd data and logs that "
-        "were moved away, mails, earlier encryption keys. The run can no longer be undone"
+        "delete all backups of that run if the cluster is healthy at the end, also those that cannot be recreated: "
+        "etcd data and logs that were moved away, mails, earlier encryption keys. The run can no longer be undone"
     ),
     "backup.restore=TIME": (
-        "return to the backup of that time, and to no other: blank machines of the control plane get their files, and etcd its data unless "
-        "a node has newer data. All later changes are lost, and pods that were created since are stopped"
+        "return to the backup of that time, and to no other: blank machines of the control plane get their files, and "
+        "etcd its data unless a node has newer data. All later changes are lost, and pods that were created since are "
+        "stopped"
     ),
     "config.revert": (
-        "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its component. What the edit "
-        "was meant to do may be lost; the file is backed up"
+        "change or replace a manifest, a unit or a configuration file that was edited by hand, and restart its "
+        "component. What the edit was meant to do may be lost; the file is backed up"
     ),
-    "etcd.data_corrupt": "replace an etcd member whose data differs from that of a majority of the members, which all have the same data",
-    "etcd.data_dir_empty": "replace the etcd member of a first control plane node that runs as a new, empty cluster next to the real one",
+    "etcd.data_corrupt": (
+        "replace an etcd member whose data differs from that of a majority of the members, which all have the same data"
+    ),
+    "etcd.data_dir_empty": (
+        "replace the etcd member of a first control plane node that runs as a new, empty cluster next to the real one"
+    ),
     "etcd.data_inconsistent=HOST": (
-        "treat the data of an etcd member as unusable that exits because it differs from that of a peer, although the peer's may be the "
-        "wrong one. Its data is kept"
+        "treat the data of an etcd member as unusable that exits because it differs from that of a peer, although the "
+        "peer's may be the wrong one. Its data is kept"
     ),
     "etcd.member_data_lost": (
-        "replace an etcd member whose unusable data may have changes that the other members lack, or whose data may be on a "
-        "disk that is not mounted"
+        "replace an etcd member whose unusable data may have changes that the other members lack, or whose data may be "
+        "on a disk that is not mounted"
     ),
     "etcd.quota_raise": (
-        "raise the quota of etcd, up to 8 GiB, if its current data fills it: the disk and the memory of all members must have room for that"
+        "raise the quota of etcd, up to 8 GiB, if its current data fills it: the disk and the memory of all members "
+        "must have room for that"
     ),
     "etcd.quorum_restore=HOST": (
-        "continue with the etcd data of that host alone, or with what can be salvaged of it; changes that only other members had stored, "
-        "or that are destroyed, are lost. If any are destroyed, all volumes get the reclaim policy Retain"
+        "continue with the etcd data of that host alone, or with what can be salvaged of it; changes that only other "
+        "members had stored, or that are destroyed, are lost. If any are destroyed, all volumes get the reclaim policy "
+        "Retain"
     ),
     "etcd.objects_unprotected": (
         "restore damaged or unchecked etcd data although Kubernetes may then delete workloads, and volumes with their "
         "data, whose owner, claim or node is lost. If a key or the KMS plugin is missing, bring that back instead"
     ),
     "etcd.snapshot_restore=HOST:PATH": (
-        "restore etcd from this snapshot on that host, and from no other, because no member has its data or the playbook "
-        "`restore-etcd.yml` asks for it; all later changes are lost"
+        "restore etcd from this snapshot on that host, and from no other, because no member has its data or the "
+        "playbook `restore-etcd.yml` asks for it; all later changes are lost"
     ),
     "etcd.snapshot_damaged": (
-        "restore what can be salvaged of a snapshot that is cut off or damaged, although objects are lost with the rest of it. If its "
-        "transfer was interrupted, copy it again instead"
+        "restore what can be salvaged of a snapshot that is cut off or damaged, although objects are lost with the "
+        "rest of it. If its transfer was interrupted, copy it again instead"
     ),
     "etcd.snapshot_foreign": (
-        "restore a snapshot although it has another CA or other etcd members than this cluster, for example because the cluster was "
-        "installed again. Its service account tokens and encrypted Secrets only work with the keys of that cluster"
+        "restore a snapshot although it has another CA or other etcd members than this cluster, for example because "
+        "the cluster was installed again. Its service account tokens and encrypted Secrets only work with the keys of "
+        "that cluster"
     ),
     "etcd.start_empty": (
         "give up all objects of the cluster, because no data of etcd is left, and make the empty cluster usable, with "
@@ -83,92 +97,102 @@ CONSENTS: dict[str, str] = {
         "nothing names it any more"
     ),
     "etcd.data_not_kept": (
-        "stop an etcd that has its data only inside its container, and start it with the data in its volume. What it has now is saved "
-        "as a snapshot"
+        "stop an etcd that has its data only inside its container, and start it with the data in its volume. What it "
+        "has now is saved as a snapshot"
     ),
     "etcd.member_stale_entry": "remove an etcd member that belongs to no host of the inventory",
     "host.gone=HOST": (
-        "continue without an unreachable node whose machine or data is lost for ever. A control plane node must never be started with its "
-        "old disks again: two like it would be a second, older cluster"
+        "continue without an unreachable node whose machine or data is lost for ever. A control plane node must never "
+        "be started with its old disks again: two like it would be a second, older cluster"
     ),
     "host.address_changed": (
-        "add the old IP address of a node to its interface until the next boot, if no other machine answers there. Make sure that a DHCP "
-        "server gives it to no other machine meanwhile"
+        "add the old IP address of a node to its interface until the next boot, if no other machine answers there. "
+        "Make sure that a DHCP server gives it to no other machine meanwhile"
     ),
     "host.address_move=HOST:ADDRESS": (
-        "move a node to its new IPv4 address: its etcd member, certificates and manifests, and the kubeconfigs of all nodes and the "
-        "ConfigMaps of kubeadm that have the old one. The pods of kube-proxy are replaced. Other objects with the old "
-        "address, as of Cilium or Calico, are only named. Make sure that the node keeps this address"
+        "move a node to its new IPv4 address: its etcd member, certificates and manifests, and the kubeconfigs of all "
+        "nodes and the ConfigMaps of kubeadm that have the old one. The pods of kube-proxy are replaced. Other objects "
+        "with the old address, as of Cilium or Calico, are only named. Make sure that the node keeps this address"
     ),
     "host.addresses_move": (
-        "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding names"
+        "the same as `host.address_move` for all nodes that have lost their address, each to the one that its finding "
+        "names"
     ),
     "node.gone=HOST": (
         "delete the Node object of a node that `host.gone=HOST` names, so that its pods are started elsewhere and its "
         "volumes are detached. If the machine still runs somewhere, two pods may write to the same volume"
     ),
     "node.rebuild=HOST": (
-        "make a machine that was reset or installed again a part of the cluster, although somebody may have taken it out on purpose. A "
-        "control plane node gets the keys of the cluster, and its etcd member is replaced"
+        "make a machine that was reset or installed again a part of the cluster, although somebody may have taken it "
+        "out on purpose. A control plane node gets the keys of the cluster, and its etcd member is replaced"
     ),
     "network.delete_pod": (
-        "evict the listed pod of the network plugin on a node where no pod gets a network. Running pods of that node may lose their "
-        "connections until the new one is ready, which may have to pull its image"
+        "evict the listed pod of the network plugin on a node where no pod gets a network. Running pods of that node "
+        "may lose their connections until the new one is ready, which may have to pull its image"
     ),
     "network.open_ports": (
-        "open the ports of etcd, kube-apiserver and the kubelet for the nodes of the cluster, if the firewall of a node blocks them"
+        "open the ports of etcd, kube-apiserver and the kubelet for the nodes of the cluster, if the firewall of a "
+        "node blocks them"
     ),
     "kubelet.manifest_missing": (
         "recreate missing static pod manifests, and so start components that somebody may have stopped on purpose"
     ),
     "kubelet.copy_secret_file": (
-        "copy a lost file that may contain a password or a token, such as the kubeconfig of an audit webhook or a drop-in in /etc, from "
-        "other nodes of the same role"
+        "copy a lost file that may contain a password or a token, such as the kubeconfig of an audit webhook or a "
+        "drop-in in /etc, from other nodes of the same role"
     ),
     "kubelet.manifest_generated": (
         "restore a lost manifest from a backup or from its mirror pod, or let kubeadm generate it. What was changed "
         "since the backup, or by hand, may not be in it"
     ),
     "kubelet.manifest_shadowed": (
-        "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take effect for the first time"
+        "restart a component that runs from a backup of its manifest with the manifest itself, whose changes take "
+        "effect for the first time"
     ),
     "kubelet.upgrade_undo": "restore the manifests from before a `kubeadm upgrade` if only its new images are missing",
     "kubelet.cgroup_outdated": (
-        "let a kubelet of version 1.35 or newer run on a machine with cgroup v1, which a future version will not support"
+        "let a kubelet of version 1.35 or newer run on a machine with cgroup v1, which a future version will not "
+        "support"
     ),
     "kubelet.checkpoint_broken": (
-        "move a damaged state file away in which the kubelet may have stored the devices, CPUs or memory of running pods"
+        "move a damaged state file away in which the kubelet may have stored the devices, CPUs or memory of running "
+        "pods"
     ),
-    "pki.admin_conf_missing": "create admin.conf again on a control plane node, although somebody may have removed it on purpose",
+    "pki.admin_conf_missing": (
+        "create admin.conf again on a control plane node, although somebody may have removed it on purpose"
+    ),
     "pki.ca_renew_same_key": (
-        "renew a CA with the same key, give its certificate to all nodes, and restart etcd, the control plane and the kubelets one "
-        "after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs elsewhere and running pods need the "
-        "certificate, too; if the old one has expired, the pods of kube-proxy and CoreDNS are replaced, and a "
-        "second question lists the others"
+        "renew a CA with the same key, give its certificate to all nodes, and restart etcd, the control plane and the "
+        "kubelets one after the other. With fewer than three etcd members, the API is down meanwhile. Kubeconfigs "
+        "elsewhere and running pods need the certificate, too; if the old one has expired, the pods of kube-proxy and "
+        "CoreDNS are replaced, and a second question lists the others"
     ),
     "pki.keys_from=HOST": (
-        "replace the CAs and service account keys that differ on other control plane nodes with those of this host, unless others are "
-        "proven to be right. What the replaced keys have signed is rejected afterwards"
+        "replace the CAs and service account keys that differ on other control plane nodes with those of this host, "
+        "unless others are proven to be right. What the replaced keys have signed is rejected afterwards"
     ),
     "pki.new_keys": (
-        "move all nodes of the inventory to the CAs and service account keys that the control plane has now, and make new ones for those "
-        "that are lost. All components restart, and the pods of kube-proxy and CoreDNS are replaced; a second "
-        "question lists the others. Kubeconfigs and tokens outside the nodes stop working"
+        "move all nodes of the inventory to the CAs and service account keys that the control plane has now, and make "
+        "new ones for those that are lost. All components restart, and the pods of kube-proxy and CoreDNS are "
+        "replaced; a second question lists the others. Kubeconfigs and tokens outside the nodes stop working"
     ),
     "pki.old_keys": (
-        "put back the CA and the service account key from before they were replaced, restart the control plane, and replace the "
-        "pods of kube-proxy and CoreDNS; a second question lists the others. "
-        "What the newer keys have signed is rejected afterwards; they are backed up"
+        "put back the CA and the service account key from before they were replaced, restart the control plane, and "
+        "replace the pods of kube-proxy and CoreDNS; a second question lists the others. What the newer keys have "
+        "signed is rejected afterwards; they are backed up"
     ),
     "pki.user_kubeconfig": (
-        "write the new administrator credentials to old copies of admin.conf that belong to users other than root: check "
-        "first whether these users should still have them"
+        "write the new administrator credentials to old copies of admin.conf that belong to users other than root: "
+        "check first whether these users should still have them"
     ),
     "runtime.database_corrupted": (
-        "start containerd or Docker without a corrupted database, although its images must then come from a registry, because no other "
-        "node of the same role has them, or although it has containers that are not those of Kubernetes"
+        "start containerd or Docker without a corrupted database, although its images must then come from a registry, "
+        "because no other node of the same role has them, or although it has containers that are not those of "
+        "Kubernetes"
     ),
-    "rbac.autoupdate_off": 'remove the annotation `autoupdate: "false"` from incomplete roles, so that kube-apiserver repairs them',
+    "rbac.autoupdate_off": (
+        'remove the annotation `autoupdate: "false"` from incomplete roles, so that kube-apiserver repairs them'
+    ),
     "rbac.join_access": (
         "recreate the objects that kubeadm created for joining nodes, although they let anonymous requests read "
         "`cluster-info`, or approve the certificates of new nodes automatically"
@@ -177,21 +201,21 @@ CONSENTS: dict[str, str] = {
 
 
 def meaning(name: str) -> str:
-    """What saying yes to it means, also if it has a value; empty: there is no such consent."""
+    """Return what a consent allows, ignoring any "=VALUE", or "" for an unknown name."""
     return next((text for known, text in CONSENTS.items() if known.partition("=")[0] == name.partition("=")[0]), "")
 
 
 def names_in(consent: str) -> list[str]:
-    """A refusal may need several consents, with spaces between them. A path in one of them may contain spaces, too."""
+    """Split space-separated consents into names, keeping a path that contains spaces whole."""
     known = "|".join(re.escape(name.partition("=")[0]) for name in CONSENTS)
     return re.split(rf" (?=(?:{known})(?:[= ]|$))", consent) if consent else []
 
 
 def removal_consent(run: str) -> str:
-    """The name that allows to delete the backups of that run."""
+    """Return the consent that allows deleting this run's backups."""
     return _REMOVAL.replace("RUN", run)
 
 
 def removals(allow: Collection[str]) -> list[str]:
-    """The runs whose backups the operator allows to delete."""
+    """Return the ids of the runs whose backups the operator allows to be deleted."""
     return [run for name in allow for run in re.findall(RUN_ID, str(name)) if name == removal_consent(run)]

@@ -10,7 +10,7 @@ __all__ = ["need_lists"]
 
 
 def need_lists(cluster: Cluster, *names: str) -> None:
-    """Refuses if an API server works, and has not sent one of them in full."""
+    """Raise Refuse if an API server works but one of the named lists could not be read in full."""
     for name in names:
         if why := why_unlisted(cluster, name):
             raise Refuse(f"{why}: run again")

@@ -1,4 +1,4 @@
-"""Turns findings into ordered steps and refusals. Pure."""
+"""Turn findings into ordered steps and refusals. Pure."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ _OF_KUBELETS = ("kubelet", "controllers", "kubelet_serving")  # phases whose ste
 
 
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
-    """Steps in the order in which they are applied (phase, order in the phase, host), and the refusals."""
+    """Plan the repairs of the findings. Return the steps in run order (phase, order, host), and the refusals."""
     registry.load()
     wanted = _by_step(findings)
     steps, refusals = _decide_all(cluster, wanted)
-    # They have the codes of the steps before them, whose consent was checked with those.
+    # Follow-up steps (StepKind.then) inherit the findings of the step before them, whose consent is already checked.
     following = tuple(
         replace(finding, repair=then, consent="")
         for step in steps
@@ -41,7 +41,7 @@ def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, .
 
 
 def rounds(steps: Iterable[Step]) -> list[list[str]]:
-    """The kinds of these planned steps, in groups that run at the same time. A node has at most one step in each."""
+    """Group the kinds of these steps into rounds that can run at once. A node has at most one step per round."""
     hosts: dict[str, set[str]] = {}
     for step in steps:
         hosts.setdefault(step.kind, set()).add(step.host)
@@ -77,7 +77,7 @@ def _decide_all(
 
 
 def if_allowed(refusal: Refusal, cluster: Cluster, findings: tuple[Finding, ...]) -> Step | None:
-    """The step that the consent of this refusal would lead to; None: that is only known later."""
+    """Return the step that would be planned if the refusal's consent were given, or None if that is not known yet."""
     own = tuple(f for f in findings if (f.host, f.repair) == (refusal.host, refusal.kind))
     no = Refuse(refusal.reason, refusal.consent)
     return _with_consent(no, registry.KINDS[refusal.kind], cluster.node(refusal.host), cluster, own)[1]
@@ -86,9 +86,10 @@ def if_allowed(refusal: Refusal, cluster: Cluster, findings: tuple[Finding, ...]
 def _with_consent(
     no: Refuse, kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]
 ) -> tuple[Refuse, Step | None]:
-    """Plans the repair as if the consent was given. Returns the refusal to report, and the step if there would be one.
+    """Plan the repair as if its consent were given. Return the refusal to report, and the step or None.
 
-    Nobody is asked for a consent that only leads to another refusal. If it leads to a second question, both are asked at once.
+    Nobody is asked for a consent that only leads to another refusal. If it leads to a second question, both are asked
+    at once.
     """
     names = frozenset(names_in(no.consent))
     if not names or names <= cluster.allow or any(name.startswith(_OF_THE_CLUSTER) for name in names):
@@ -110,6 +111,7 @@ def _allowing(cluster: Cluster, names: frozenset[str]) -> Cluster:
 
 
 def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Step:
+    """Plan one kind of repair on one node and return its step, or raise Refuse."""
     _check_allowed(kind, node, cluster)
     try:
         planned = kind.plan(node, cluster, findings)
@@ -127,7 +129,7 @@ def _decide(kind: registry.StepKind, node: Node, cluster: Cluster, findings: tup
 
 
 def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> None:
-    """Refuses if no step of that kind may be applied to this node, independent of its findings."""
+    """Raise Refuse if no step of this kind may run on the node, whatever its findings are."""
     if not node.reachable and not node.is_bare:
         raise Refuse(f"this node is unreachable: {node.why}")
     other = _foreign_node(cluster)
@@ -147,7 +149,10 @@ def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> Non
 
 
 def _runs_etcd(kind: registry.StepKind, node: Node) -> bool:
-    """The restore needs the kubelets of the control plane, but no restart of one that works."""
+    """Tell whether the step may run before etcd is restored.
+
+    The restore needs the masters' kubelets, but no restart of one that works.
+    """
     return node.is_master and not (kind.phase != "controllers" and node.kubelet is not None and node.kubelet.healthy)
 
 
@@ -157,11 +162,12 @@ def _codes(findings: tuple[Finding, ...]) -> tuple[str, ...]:
 
 @once
 def _foreign_node(cluster: Cluster) -> Node | None:
-    """The first node of another Kubernetes distribution."""
+    """Return the first node of another Kubernetes distribution, or None."""
     return next((n for n in cluster.nodes if n.distribution), None)
 
 
 def _by_step(findings: tuple[Finding, ...]) -> dict[tuple[str, str], tuple[Finding, ...]]:
+    """Group the findings that have a repair by (host, kind of repair)."""
     groups: dict[tuple[str, str], list[Finding]] = {}
     for finding in findings:
         if finding.repair:

@@ -1,8 +1,9 @@
 """What --check predicts of the cluster after steps that were only recorded. Pure.
 
-A predicted step repairs its findings. Its kind has an effect only if that is not enough: if later plans depend on the change, or if a part
-of a finding may remain. An effect sets what the step itself writes or verifies, and clears what it makes obsolete. It never invents what
-only the real step would show, such as a fingerprint, a revision or a member ID: a view that needs those asks Cluster.would.
+A predicted step repairs its findings. Its kind has an effect only if that is not enough: if later plans depend on the
+change, or if a part of a finding may remain. An effect sets what the step itself writes or verifies, and clears what it
+makes obsolete. It never invents what only the real step would show, such as a fingerprint, a revision or a member ID: a
+view that needs those asks Cluster.would.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ __all__ = ["predict", "would_be_repaired"]
 
 
 def predict(cluster: Cluster, steps: Iterable[Step]) -> Cluster:
-    """The cluster after these steps, which it names in predicted."""
+    """Return the cluster as these steps would leave it, with the steps added to Cluster.predicted."""
     registry.load()
     nodes, predicted = {node.name: node for node in cluster.hosts}, set(cluster.predicted)
     for step in steps:
@@ -29,5 +30,8 @@ def predict(cluster: Cluster, steps: Iterable[Step]) -> Cluster:
 
 
 def would_be_repaired(finding: Finding, cluster: Cluster) -> bool:
-    """Whether its repair was predicted. What is still found after an effect is the part that would remain."""
+    """Tell whether a predicted step repairs the finding.
+
+    A kind with an effect never counts: what is still found after its effect is the part that would remain.
+    """
     return cluster.would(finding.repair, finding.host) and registry.KINDS[finding.repair].effect is None

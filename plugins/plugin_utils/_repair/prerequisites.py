@@ -51,7 +51,10 @@ def _without_prerequisite(
     planned: Collection[tuple[str, str]],
     refused: dict[tuple[str, str], Refusal],
 ) -> Refusal | None:
-    """A step that leaves something stopped has the prerequisites of the step that starts it again."""
+    """Return a refusal if the step needs another repair that has failed or is refused, else None.
+
+    A step that leaves something stopped also has the prerequisites of the step that starts it again.
+    """
     kind = registry.KINDS[step.kind]
     for code in (*kind.needs, *(registry.KINDS[kind.then].needs if kind.then else ())):
         repairs = [(f.repair, f.host) for f in _with_causes(known.get(f"{code}@{step.host}"), known) if f.repair]
@@ -67,7 +70,7 @@ def _without_prerequisite(
 
 
 def _in_vain(step: Step, cluster: Cluster) -> Refusal | None:
-    """One more start adds nothing to those that systemd makes."""
+    """Return a refusal if the step only starts a unit that systemd already keeps restarting in vain, else None."""
     node, component = cluster.node(step.host), registry.KINDS[step.kind].starts
     failure = exits(cluster, node, component) if component and is_restarted_in_vain(node, component) else None
     if failure is None:

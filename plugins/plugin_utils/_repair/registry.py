@@ -1,4 +1,4 @@
-"""The kinds of repair: their requirements, what they would change, and the phase of a run in which they are applied."""
+"""The kinds of repair: their requirements, what they would change, and the phase in which they run."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ __all__ = [
     "register",
 ]
 
-# The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is started
-# again, lost etcd members must be kept from starting.
+# The order of the repair plays. A phase is a layer, or a part of a layer that must come earlier: before anything is
+# started again, lost etcd members must be kept from starting.
 PHASES = (
     *("rebuild", "etcd_hold", "host", "runtime", "pki_identity", "pki_trust", "pki", "kubelet", "etcd"),
     *("apiserver_encryption", "apiserver", "rbac", "controllers", "kubelet_serving"),
@@ -45,8 +45,10 @@ class Planned:
 
     title: str
     args: dict[str, Any] = field(default_factory=dict)
-    consent: str = ""  # the name in kuberevive_allow that the plan depended on, if it was not its findings'
-    phase: str = ""  # a later one than that of its kind, for a repair that serves several layers
+    # The consent that the plan relied on, if it is not that of the findings.
+    consent: str = ""
+    # A later phase than the kind's own, for a repair that serves several layers.
+    phase: str = ""
 
     def __post_init__(self) -> None:
         """Refuse a step that would write the redactor's placeholder to a node."""
@@ -60,10 +62,7 @@ class Refuse(Exception):
     def __init__(
         self, reason: str, consent: str = "", *, later: bool = False, diff: tuple[str, ...] = (), is_final: bool = False
     ) -> None:
-        """consent: the name that allows it, or several with spaces between them; empty: it cannot be allowed.
-
-        later: an earlier repair of the same run may remove the reason. diff, is_final: as of Refusal.
-        """
+        """Store the fields of a model.Refusal. `consent` may hold several names, separated by spaces."""
         super().__init__(reason)
         self.reason = reason
         self.consent = consent
@@ -72,7 +71,7 @@ class Refuse(Exception):
         self.is_final = is_final
 
     def after(self, words: str) -> Refuse:
-        """The same refusal of a repair that depends on this one, with these words before the reason."""
+        """Return a copy with these words before the reason, for a repair that depends on the refused one."""
         return Refuse(f"{words}: {self.reason}", self.consent, later=self.later, diff=self.diff, is_final=self.is_final)
 
 
@@ -88,7 +87,7 @@ def _always(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def critical(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """For codes whose findings only need a repair if they are critical."""
+    """Tell whether the finding is critical. Used as Case.when where only critical findings need the repair."""
     return finding.severity == "critical"
 
 
@@ -97,34 +96,43 @@ class Case:
     """A finding code that a repair is for. when and asks are pure."""
 
     code: str
-    when: When = _always  # whether it is the repair for this finding; otherwise another one is, or none
-    consent: str = ""  # the name that must be in kuberevive_allow
-    asks: When = _always  # whether this finding needs that consent
+    # Whether this repair applies to the finding; otherwise another one does, or none.
+    when: When = _always
+    # The name that must be in kuberevive_allow.
+    consent: str = ""
+    # Whether this finding needs that consent.
+    asks: When = _always
 
 
 @dataclass(frozen=True)
 class Option:
     """An option of a repair's module."""
 
-    variable: str  # the playbook variable with the same meaning
-    kind: str  # Ansible's name of the type
+    # The playbook variable with the same meaning.
+    variable: str
+    # Ansible's name of the type.
+    kind: str
     doc: str
 
 
 @dataclass(frozen=True)
 class Undoing:
-    """Whether rollback.yml undoes a repair, by its journal.
+    """Whether rollback.yml undoes a repair from its journal.
 
-    if_named: only on request, because the node would lack something. needless: nothing lasts, it only starts or stops something.
+    "if_named" means only on request, because the node would then lack something. "needless" means that the repair
+    leaves nothing to undo: it only starts or stops something.
     """
 
     when: Literal["always", "if_named", "never", "needless"]
-    why: str = ""  # for if_named and never
-    stops: bool = False  # the undo may stop the etcd member of its node, so the others must have a quorum without it
-    unless: Callable[[Mapping[str, Any]], bool] | None = None  # by the args of a step: its undo is going to be refused
+    # The reason for if_named or never.
+    why: str = ""
+    # The undo may stop the etcd member of its node, so the others must have a quorum without it.
+    stops: bool = False
+    # Tells from a step's args that its undo would be refused.
+    unless: Callable[[Mapping[str, Any]], bool] | None = None
 
     def is_due(self, args: Mapping[str, Any]) -> bool:
-        """Whether rollback.yml would undo a step with these args right afterwards, without being asked for it by name."""
+        """Tell whether rollback.yml would undo a step with these args without being asked for it by name."""
         return self.when == "always" and not (self.unless and self.unless(args))
 
 
@@ -132,55 +140,68 @@ class Undoing:
 class StepKind:
     """One kind of repair."""
 
-    kind: str  # also the module kuberevive.cluster.<kind>
-    phase: str  # one of PHASES
-    order: int  # within the phase, on one host
-    plan: Plan  # the consent that its findings need is checked afterwards
-    # Only if --check needs more than that its findings are repaired: see predict.py.
+    # The repair's name, which is also that of the module kuberevive.cluster.<kind>.
+    kind: str
+    # One of PHASES.
+    phase: str
+    # The position within the phase, on one host.
+    order: int
+    # Plans the step. The consent that its findings need is checked afterwards.
+    plan: Plan
+    # Predicts the node after a step. Needed only if dropping the findings is not enough for --check: see predict.py.
     effect: Callable[[Node, Mapping[str, Any]], Node] | None = None
-    answers: tuple[
-        str | Case, ...
-    ] = ()  # codes of the findings that it repairs; if several repairs match, the first in the order of a run is used
-    scripts: str = (
-        ""  # names of sh files, separated by blanks; empty: <kind>_apply.py runs them, on several nodes or in parts
-    )
-    limit: int = 600  # seconds that one of them may take on a node
-    alone: bool | Callable[[Mapping[str, Any]], bool] = (
-        False  # applied to one node at a time, always or with these args
-    )
-    # The layers of its own node that it can change, if it neither needs nor changes another node, and starts nothing. Such repairs
-    # run side by side, and only these layers are inspected again. Empty: it may change anything on any node.
+    # The codes of the findings that this kind repairs. If several kinds match, the first in run order is used.
+    answers: tuple[str | Case, ...] = ()
+    # Names of sh files, separated by spaces. If empty, <kind>_apply.py runs the scripts, on several nodes or in parts.
+    scripts: str = ""
+    # Seconds that one script may take on a node.
+    limit: int = 600
+    # Whether steps run on one node at a time; a function decides that from a step's args.
+    alone: bool | Callable[[Mapping[str, Any]], bool] = False
+    # The layers that the repair can change on its own node. Set only if it starts nothing and neither needs nor changes
+    # another node: such repairs run side by side, and only these layers are inspected again. If empty, the repair may
+    # change anything on any node.
     touches: tuple[str, ...] = ()
-    signs: bool = False  # issues certificates: refused while this node's clock is wrong
-    holds: bool = False  # only keeps something from starting: allowed even if the mount of the data is missing
-    # It begins without a majority for the lock. always: it makes space for the lock. after_change: if the run has changed its node,
-    # for it starts what that may have stopped.
+    # Issues certificates: refused while this node's clock is wrong.
+    signs: bool = False
+    # Only keeps something from starting: allowed even if the mount of the data is missing.
+    holds: bool = False
+    # When a step may begin without a majority for the lock: "always" if it frees space for the lock; "after_change"
+    # once the run has changed its node, because it starts what that change may have stopped.
     urgent: Literal["", "always", "after_change"] = ""
-    then: str = ""  # the kind that must follow on the same host, because this one leaves something stopped
-    needs: tuple[str, ...] = ()  # it is skipped while one of these findings is left on its node, and not being repaired
-    starts: str = ""  # the component whose unit it only starts (see failure.py): skipped if that keeps exiting
-    # Scripts that only read until they call kr_no_obstacle. They run before a consent is asked for, which is needless if they refuse.
+    # The kind that must follow on the same host, because this one leaves something stopped.
+    then: str = ""
+    # The step is skipped while a finding with one of these codes is left on its node and is not being repaired.
+    needs: tuple[str, ...] = ()
+    # The component whose unit the step merely starts (see failure.py). Skipped if that component keeps exiting.
+    starts: str = ""
+    # Scripts that only read until they call kr_no_obstacle. They run first, so that nobody is asked to consent to a
+    # repair that the node would refuse.
     precheck: str = ""
-    precheck_at: str = ""  # the argument that names the host on which they run; empty: that of the step
-    leads_to: tuple[str, ...] = ()  # later phases in which the host may need something because of it
-    # (node, args) -> files that it moves, empties or overwrites: refused if another component uses one of them.
+    # The argument that names the host for the precheck; if empty, the step's host.
+    precheck_at: str = ""
+    # Later phases in which the host may need a repair because of this one.
+    leads_to: tuple[str, ...] = ()
+    # (node, args) -> files that the step moves, empties or overwrites. Refused if another component uses one.
     moves: Callable[[Node, Mapping[str, Any]], Iterable[str]] | None = None
     undo: Undoing = field(kw_only=True)
 
-    options: Mapping[str, Option] = field(default_factory=dict)  # of the module, if it is called without a plan
-    doc: str = ""  # the module's documentation: a line, and paragraphs in Ansible's markup (tests/generated.py)
+    # The module's options, for a call without a plan.
+    options: Mapping[str, Option] = field(default_factory=dict)
+    # The module's documentation: a line, and paragraphs in Ansible's markup (tests/generated.py).
+    doc: str = ""
 
     @property
     def cases(self) -> tuple[Case, ...]:
-        """The findings that it is for."""
+        """Return `answers` with every plain code turned into a Case."""
         return tuple(Case(each) if isinstance(each, str) else each for each in self.answers)
 
     def after(self, node: Node, args: Mapping[str, Any]) -> Node:
-        """The node with the effect of a step, if it has one."""
+        """Return the node as a step with these args would leave it; unchanged if the kind has no effect."""
         return self.effect(node, args) if self.effect else node
 
     def is_alone(self, args: Mapping[str, Any]) -> bool:
-        """Whether a step with these args is applied to one node at a time."""
+        """Tell whether a step with these args runs on one node at a time."""
         return self.alone(args) if callable(self.alone) else self.alone
 
 
@@ -198,7 +219,7 @@ def register(kind: StepKind) -> StepKind:
 
 
 def guarded(plan: Plan, moves: Callable[[Node, Mapping[str, Any]], Iterable[str]]) -> Plan:
-    """The same plan, refused if another component of the node uses a file that it would move."""
+    """Wrap a plan function so that it refuses to move a file that another component of the node uses."""
 
     def decide(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
         decided = plan(node, cluster, findings)
@@ -211,7 +232,7 @@ def guarded(plan: Plan, moves: Callable[[Node, Mapping[str, Any]], Iterable[str]
 
 
 def answered(cluster: Cluster, findings: Iterable[Finding]) -> tuple[Finding, ...]:
-    """The findings, each with its repair and the consent that this repair needs."""
+    """Return the findings with their repair, and the consent that it needs, filled in."""
     load()
     cases: dict[str, list[tuple[str, Case]]] = {}
     for kind in sorted(KINDS.values(), key=lambda k: (PHASES.index(k.phase), k.order)):

@@ -1,4 +1,4 @@
-"""Keeps every repair from stopping a running component that could not start again. Pure."""
+"""Keep every repair from stopping a running component that could not start again. Pure."""
 
 from __future__ import annotations
 
@@ -75,6 +75,7 @@ def secured(step: Step, cluster: Cluster, before: Sequence[Step], after: Sequenc
 
 
 def _lacks(step: Step, cluster: Cluster) -> Iterator[tuple[Node, str, Lack]]:
+    """Yield (node, component, lack) for each reason why a component that the step may stop could not start again."""
     for component in RESTARTS[step.kind](step.args) if step.kind in RESTARTS else ():
         for node in cluster.control_plane if step.kind in _EVERYWHERE else (cluster.node(step.host),):
             for lack in lacks(node, cluster, component) if is_running(node, component) else ():
@@ -83,6 +84,7 @@ def _lacks(step: Step, cluster: Cluster) -> Iterator[tuple[Node, str, Lack]]:
 
 
 def _repairs(step: Step, lack: Lack) -> bool:
+    """Tell whether the step repairs this lack."""
     if step.kind == "config_revert" and lack.path:
         lines = (line for each in step.args["components"] for line in each["ways"][0]["diff"])
         return any(lack.path in line for line in lines)

@@ -1,4 +1,4 @@
-"""What a step has done: of each of its parts, and of the whole as the report has it. Pure."""
+"""The results of a step: that of each part, and the step's entry in the report. Pure."""
 
 from __future__ import annotations
 
@@ -19,14 +19,19 @@ class Part:
     """What a part of a step has done."""
 
     changed: bool = False
-    lines: tuple[str, ...] = ()  # one sentence for each thing
-    backup: str = ""  # the directory on the node that keeps what was there before
-    failed: str = ""  # why it did not finish, or empty
-    diff: tuple[str, ...] = ()  # "PATH" and the lines of it that differ, with - or + before them; never a secret
-    consent: str = ""  # the name in kuberevive_allow with which it would not have failed
+    # One sentence for each thing that was done.
+    lines: tuple[str, ...] = ()
+    # The directory on the node that keeps what was there before.
+    backup: str = ""
+    # Why the part did not finish, or empty.
+    failed: str = ""
+    # A file's path, then its changed lines marked with - or +; never a secret.
+    diff: tuple[str, ...] = ()
+    # The consent with which the part would not have failed.
+    consent: str = ""
 
     def then(self, part: Part) -> Part:
-        """Both together."""
+        """Combine this result with that of the next part."""
         changed, lines = self.changed or part.changed, (*self.lines, *part.lines)
         diff = (*self.diff, *part.diff)
         return Part(changed, lines, part.backup or self.backup, part.failed or self.failed, diff, part.consent)
@@ -39,20 +44,26 @@ class StepReport:
     kind: str
     host: str
     title: str
-    codes: tuple[str, ...]  # the findings it was for
+    # The codes of the findings that the step was to repair.
+    codes: tuple[str, ...]
     state: StepState
     lines: tuple[str, ...] = ()
     backup: str = ""
-    msg: str = ""  # one sentence
-    began: datetime | None = None  # UTC
+    # The result in one sentence.
+    msg: str = ""
+    # Both times are in UTC.
+    began: datetime | None = None
     ended: datetime | None = None
-    diff: tuple[str, ...] = ()  # as in Part
-    consent: str = ""  # as in Part
-    undoable: bool = False  # rollback.yml would undo it without being asked for it by name
+    # As in Part.
+    diff: tuple[str, ...] = ()
+    # As in Part.
+    consent: str = ""
+    # Whether rollback.yml would undo the step without being asked for it by name.
+    undoable: bool = False
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
-        """That of a planned step, from all that its parts have done."""
+        """Build a step's report from the combined result of its parts."""
         msg = done.failed or "; ".join(done.lines) or f"{step.title}: no change was needed"
         if state == "would":
             msg = f"would {step.title}"
@@ -62,12 +73,12 @@ class StepReport:
 
     @property
     def why(self) -> str:
-        """Why it is undone, for a place that has its title and state already."""
+        """Return why the step failed or was refused, without the title and state that begin `msg`."""
         return self.msg.removeprefix(f"{self.title}: ").removeprefix("refused: ")
 
     @property
     def undone(self) -> bool:
-        """Whether it did not run, or did not finish."""
+        """Tell whether the step failed or was refused. This does not mean that it was rolled back."""
         return self.state in ("failed", "refused")
 
 
@@ -76,6 +87,7 @@ class Wait:
     """What a run has waited for on one node."""
 
     host: str
-    began: datetime  # UTC
+    # UTC.
+    began: datetime
     ended: datetime
     text: str

@@ -1,4 +1,4 @@
-"""Finds out whether a change that was made on a suspicion has helped, by the checks that found the problem."""
+"""Find out whether a change made on suspicion has helped, by rerunning the checks that found the problem."""
 
 from __future__ import annotations
 

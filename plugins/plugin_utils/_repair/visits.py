@@ -22,7 +22,8 @@ _CODES_OF = {
     "controllers": ("controllers.", "node."),
 }
 
-# Phases that visit all their hosts after such a step: kubelets may wait for changes that are lost, or have what old keys signed.
+# Kind of step -> the phases that then visit all their hosts: kubelets may wait for changes that are lost, or hold
+# credentials that old keys signed.
 _AFTER_KEYS = ("pki_trust", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers")
 _ALL_AFTER = {
     "etcd_quorum_restore": ("controllers",),
@@ -34,6 +35,7 @@ _ALL_AFTER = {
     "address_members": ("apiserver", "controllers"),
     "etcd_volume": ("controllers",),
 }
+# The phases that visit all their hosts after a rebuild from a backup.
 _AFTER_RESTORE = (
     "kubelet",
     "etcd",
@@ -41,18 +43,19 @@ _AFTER_RESTORE = (
     "rbac",
     "controllers",
     "kubelet_serving",
-)  # which may follow a rebuild from a backup
+)
 _OF_MASTERS = ("pki", "etcd", "apiserver", "rbac")  # phases to which no step leads a worker
 
 _NOT_VISITED = ("host.unreachable", "host.distribution")  # hosts that no repair ever visits
 
 
 def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collection[str] = ()) -> dict[str, list[str]]:
-    """Phase -> hosts its play is to visit, in the plan's order.
+    """Map each phase to the hosts that its play must visit, in the plan's order.
 
     Hosts with a step come first, then those that a step leads there, then hosts with another finding of the layer or a
-    check that could not tell: a repair before may uncover what is hidden now, and the role judges afresh when it gets
-    there. leaders: hosts whose controllers are restarted last, so that they lead as long as they can. workers: their names.
+    check that could not tell: an earlier repair may uncover what is hidden now, and the role judges afresh when it gets
+    there. The controllers of `leaders` are restarted last, so that they lead as long as they can. `workers` holds the
+    workers' names.
     """
     visits: dict[str, list[str]] = {}
     for phase in registry.PHASES:
@@ -72,7 +75,8 @@ def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collecti
         hosts += [o.host for o in judgement.unknown if o.code.startswith(codes)]
         visits[phase] = list(dict.fromkeys(hosts))
     visits["controllers"].sort(key=lambda host: host in leaders)
-    # A lost member is replaced through the others, whose own repair comes first. The source of a restore comes before all.
+    # A lost member is replaced through the others, whose own repair comes first. The source of a restore comes before
+    # all.
     lost = {f.host for f in judgement.findings if f.repair == "etcd_member_replace"}
     sources = {f.host for f in judgement.findings if f.repair == "etcd_quorum_restore"}
     visits["etcd"].sort(key=lambda host: (host not in sources, host in lost))
@@ -80,5 +84,5 @@ def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collecti
 
 
 def _left_behind(step: Step) -> Collection[str]:
-    """Hosts whose etcd members have to be added again after that step."""
+    """Return the hosts whose etcd members must be added again after this step."""
     return step.args["others"] if step.kind == "etcd_quorum_restore" else ()

@@ -18,7 +18,7 @@ class StepStopped(Exception):
     """Ends a step, even a step that could do without a refused part."""
 
     def __init__(self, code: str, reason: str, consent: str = "") -> None:
-        """`consent` is the name with which the operator can allow the step, if there is such a name."""
+        """Store the reason, its code, and the consent that would allow the step, if there is one."""
         super().__init__(reason)
         self.code = code
         self.consent = consent

@@ -1,4 +1,4 @@
-"""What an operator does about a finding that no repair takes care of: an instruction, and a command for its node. Pure."""
+"""Advice for a finding that no repair handles: an instruction, and a command to run on its node. Pure."""
 
 from __future__ import annotations
 
@@ -14,14 +14,16 @@ __all__ = ["Advice", "advice_for"]
 
 
 class Advice(NamedTuple):
-    """Imperative, in lower case."""
+    """An instruction (imperative, in lower case) and a command to begin with."""
 
     text: str
-    command: str = ""  # empty in the table: the one that shows the log of the finding's component
-    is_exact: bool = False  # it names the line to correct, or the remedy: waiting does not help
+    # If this is empty in _ADVICE, advice_for fills in the command that shows the component's log.
+    command: str = ""
+    # The text names the line to correct or the remedy, so waiting does not help.
+    is_exact: bool = False
 
 
-# By the first word of a code.
+# The first word of a code -> the components that the finding concerns.
 _COMPONENTS = {
     "runtime": (RUNTIME,),
     "kubelet": ("kubelet",),
@@ -40,7 +42,7 @@ _WEBHOOKS = Advice(
 _SLOW = Advice("find what else keeps its disk or processors busy, and stop that", "vmstat 1 10")
 _CERTIFICATES = "openssl x509 -noout -subject -issuer -dates -in FILE"
 
-# By the beginning of a code; the longest that matches counts.
+# Code prefix -> advice. The longest matching prefix wins.
 _ADVICE = {
     "": Advice("remove the cause of the errors in its journal", "journalctl -b -p err -n 40 --no-pager"),
     "host.unreachable": Advice("check from its console that it runs and accepts SSH", "systemctl status sshd"),
@@ -101,7 +103,7 @@ _ADVICE = {
 
 
 def advice_for(finding: Finding, cluster: Cluster) -> Advice:
-    """The line to correct if a component names one, else what is usual for its kind of finding."""
+    """Return advice for a finding: the line to correct if a component names one, else the usual for its code."""
     usual = _ADVICE[max((start for start in _ADVICE if finding.code.startswith(start)), key=len)]
     node = next((each for each in cluster.hosts if each.name == finding.host), None)
     if finding.code == "kubelet.pods_stuck" and node is not None:
@@ -123,7 +125,7 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
 
 
 def _log(node: Node | None, component: str) -> str:
-    """The command that shows the end of its log."""
+    """Return the command that shows the end of the component's log."""
     unit = unit_of(node, component) if node is not None else ""
     if unit or component in (RUNTIME, "kubelet"):
         name = unit or ("containerd" if component == RUNTIME else component)

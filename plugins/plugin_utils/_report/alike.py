@@ -1,4 +1,4 @@
-"""Groups messages about several nodes. Each text that it returns is one that a node really has. Pure."""
+"""Group similar messages about several nodes. Every text returned is one that a node really has. Pure."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ __all__ = ["Alike", "NodeMessage", "Wording"]
 T = TypeVar("T")
 _NUMBER = re.compile(r"\d+")
 _MARKS = ".,:;()'\""
-_FEW = 5  # so many texts that differ only in names and numbers are all shown: each control plane node gets its own
+_FEW = 5  # Up to this many variants of a text are all shown, so that each control plane node gets its own
 
 
 @dataclass(frozen=True)
@@ -32,8 +32,10 @@ class Alike(Generic[T]):
 
     text: str
     hosts: tuple[str, ...]
-    items: tuple[T, ...]  # also those of the others
-    others: tuple[str, ...] = ()  # nodes that have it with other names and numbers
+    # The objects of the messages, including those of `others`.
+    items: tuple[T, ...]
+    # Nodes whose text differs only in names and numbers.
+    others: tuple[str, ...] = ()
 
 
 class Wording:
@@ -43,14 +45,14 @@ class Wording:
         self._names = {node.name for node in cluster.hosts}
 
     def grouped(self, reported: Iterable[NodeMessage[T]]) -> list[Alike[T]]:
-        """One entry for each text. Of many that differ only in names and numbers, those of one node stand for all."""
+        """Group messages by text. Where many differ only in names and numbers, one node's texts stand for all."""
         outlines: dict[str, dict[str, list[NodeMessage[T]]]] = {}
         for each in reported:
             outlines.setdefault(self.outline(each.host, each.text), {}).setdefault(each.text, []).append(each)
         return [alike for variants in outlines.values() for alike in _few(list(variants.values()))]
 
     def outline(self, host: str, text: str) -> str:
-        """The text without what can differ between nodes that have the same problem: numbers and names of nodes."""
+        """Replace numbers and node names with "0", so that the same problem reads the same on every node."""
         words = re.sub(rf"(?<![^\W_]){re.escape(host)}(?![^\W_])", "0", text).split() if host in text else text.split()
         return _NUMBER.sub("0", " ".join(_unnamed(word, self._names) for word in words))
 
@@ -61,6 +63,7 @@ def _unnamed(word: str, names: set[str]) -> str:
 
 
 def _few(variants: list[list[NodeMessage[T]]]) -> list[Alike[T]]:
+    """Return an entry per variant of a text or, if there are too many, only those of one example node."""
     example = max(variants, key=len)[0].host
     shown = [same for same in variants if len(variants) <= _FEW or example in _hosts(same)]
     rest = [each for same in variants if len(variants) > _FEW and example not in _hosts(same) for each in same]

@@ -1,4 +1,4 @@
-"""Backups in words. Pure."""
+"""Describe backups for the terminal. Pure."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _LIMITS = 10
 
 
 def last_line(cluster: Cluster) -> str:
-    """For a diagnosis."""
+    """Return the "Last backup:" line of a diagnosis."""
     last = last_backup(cluster)
     return f"Last backup: {age(last[0], cluster.now)}, in {last[1]}" if last else "Last backup: none is known."
 
@@ -31,7 +31,7 @@ def note_lines(limits: Sequence[str]) -> list[str]:
 
 
 def proof_lines(proof: Proof) -> list[str]:
-    """What its trial has shown, and what a restore needs besides it."""
+    """Return lines on what a successful trial proved, and on what a restore needs besides the backup."""
     notes = note_lines(proof.limits)
     if proof.problems:
         return notes

@@ -17,7 +17,7 @@ _DIFFERENCES = 8  # of one file in a terminal
 
 
 def diff_of(file: ChangedFile, most: int | None = None) -> tuple[str, ...]:
-    """Each line after its sign and its number in the file as it is now."""
+    """Format up to `most` differences of a file, each with - or + and its current line number."""
     shown = file.differences[:most]
     if len(shown) < len(file.differences) and all(each.new is None for each in file.differences):
         return (f"{counted(file.differences, 'line')} are missing",)
@@ -33,7 +33,7 @@ def diff_of(file: ChangedFile, most: int | None = None) -> tuple[str, ...]:
 
 
 def as_section(nodes: Iterable[NodeChanges], names: NodeNames, is_brief: bool = True) -> Section | None:
-    """One entry for a change, however many nodes have it. A boot alone is not worth a section."""
+    """Return the "What changed" section, one entry per change across nodes, or None. A boot alone is not listed."""
     alike: dict[tuple[object, ...], tuple[Entry, list[str]]] = {}
     for node in nodes:
         for what, entry in _entries(node, _DIFFERENCES if is_brief else None):
@@ -46,11 +46,11 @@ def as_section(nodes: Iterable[NodeChanges], names: NodeNames, is_brief: bool = 
 
 
 def _entries(node: NodeChanges, most: int | None) -> Iterator[tuple[tuple[object, ...], Entry]]:
-    """Each after what makes it the same as that of another node."""
+    """Yield (key, entry) for each change on the node. The same change has the same key on every node."""
     if node.unread:
         yield (node.unread,), Entry(f"its configuration could not be read: {node.unread}")
     said = {event.subject: event.text for event in node.events if event.kind == "file"}
-    # A file that was only written again goes with those of which only the time is known.
+    # A file rewritten without a difference is listed with those of which only the time of change is known.
     files = [file for file in node.files if file.differences or not file.source]
     for file in files:
         what = (

@@ -12,7 +12,7 @@ __all__ = ["colour_of"]
 
 
 def colour_of(tone: Tone) -> str | None:
-    """None: no colour. Ansible ignores NO_COLOR if its value is not a boolean."""
+    """Return Ansible's colour for a tone, or None. Honours any NO_COLOR: Ansible ignores a non-boolean one."""
     if os.environ.get("NO_COLOR") and not C.ANSIBLE_FORCE_COLOR:
         return None
     colours = {"critical": C.COLOR_ERROR, "warning": C.COLOR_WARN, "healthy": C.COLOR_OK, "command": C.COLOR_SKIP}

@@ -10,9 +10,9 @@ __all__ = ["walk", "with_consequences"]
 
 
 def walk(findings: Collection[Finding]) -> Iterator[tuple[int, Finding]]:
-    """Every finding once, after the one that caused it, with the number of its causes: 0 is a root cause.
+    """Yield (depth, finding) once for every finding, each after its cause. Depth 0 is a root cause.
 
-    A finding whose cause is not among them counts as a root cause, and so does one of several that name each other.
+    A finding whose cause is not in `findings` counts as a root cause, and so does one finding of each cycle.
     """
     following: dict[str, list[Finding]] = {}
     for finding in findings:
@@ -30,7 +30,7 @@ def walk(findings: Collection[Finding]) -> Iterator[tuple[int, Finding]]:
 
 
 def with_consequences(findings: Collection[Finding]) -> list[tuple[Finding, tuple[Finding, ...]]]:
-    """Each root cause with everything that follows from it, directly or not."""
+    """Return each root cause with all its direct and indirect consequences."""
     roots: list[tuple[Finding, list[Finding]]] = []
     for depth, finding in walk(findings):
         if depth:

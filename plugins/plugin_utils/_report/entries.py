@@ -21,8 +21,8 @@ from .terminal import Tone, has_command
 __all__ = ["PLAN", "Entry", "Section", "Writer", "by_kind"]
 
 PLAN = "Plan (each node is inspected again first):"
-_FEW = 3  # so many nodes are named in a list of findings; and of more lines that are alike, two are shown
-_MOST = 40  # lines that are alike, even where all are wanted
+_FEW = 3  # the threshold above which nodes are only counted, and similar lines are cut to two
+_MOST = 40  # the same threshold for similar lines where full detail is wanted
 _SEVERITIES = ("critical", "warning", "info")
 _SUBJECT = re.compile(r"^\S+: |/\S+|subject=.*")  # what a line is about: a name at its start, a path, a certificate
 
@@ -31,14 +31,18 @@ class Entry(NamedTuple):
     """A problem, a step or a reason, on however many nodes."""
 
     text: str
-    mark: str = ""  # in the margin
+    # A number or sign for the margin.
+    mark: str = ""
     tone: Tone = ""
     details: tuple[str, ...] = ()
     follows: str = ""
     command: tuple[str, ...] = ()
-    also: tuple[str, ...] = ()  # the same as text, of the nodes on which it reads differently
-    refs: tuple[str, ...] = ()  # pages of the manual
-    diff: tuple[str, ...] = ()  # shown as it is: indentation may be all that differs
+    # The variants of `text` on other nodes.
+    also: tuple[str, ...] = ()
+    # Pages of the manual.
+    refs: tuple[str, ...] = ()
+    # Shown verbatim, because indentation may be all that differs.
+    diff: tuple[str, ...] = ()
 
 
 class Section(NamedTuple):
@@ -49,7 +53,7 @@ class Section(NamedTuple):
 
 
 def by_kind(steps: Iterable[Step]) -> list[list[Step]]:
-    """The steps of each entry of a plan, in the order of their numbers."""
+    """Group steps by kind: one group for each numbered entry of a plan."""
     kinds: dict[str, list[Step]] = {}
     for step in steps:
         kinds.setdefault(step.kind, []).append(step)
@@ -57,17 +61,17 @@ def by_kind(steps: Iterable[Step]) -> list[list[Step]]:
 
 
 class Writer:
-    """Finds out what is the same on several nodes."""
+    """Builds the sections of a report, merging what is the same on several nodes."""
 
     def __init__(self, cluster: Cluster, is_brief: bool = False) -> None:
-        """is_brief: for a terminal, which cannot fold details away."""
+        """Prepare for one cluster. Set is_brief for a terminal, which cannot fold details away."""
         self.names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
         self.wording = Wording(cluster)
         self.allowed = cluster.allow
         self.is_brief = is_brief
 
     def _sentences(self, said: Iterable[tuple[str, str]]) -> list[str]:
-        """Each text after the nodes that have it. said: host and text."""
+        """Turn (host, text) pairs into one "nodes: text" sentence per distinct text."""
         found = []
         for each in self.wording.grouped(NodeMessage(host, tidy(text), None) for host, text in said):
             found.append(f"{self.names.short(each.hosts)}: {each.text}")
@@ -80,7 +84,7 @@ class Writer:
         return Entry(f"{before}{first}", mark, tone, also=tuple(others))
 
     def listed(self, found: Iterable[tuple[str, str]]) -> str:
-        """Each code with its nodes. found: code and host."""
+        """Format (code, host) pairs as "code on nodes; code on nodes"."""
         hosts: dict[str, dict[str, None]] = {}
         for code, host in found:
             hosts.setdefault(code, {})[host] = None
@@ -90,11 +94,11 @@ class Writer:
         )
 
     def codes(self, findings: Iterable[Finding]) -> str:
-        """The same of findings, the worst first."""
+        """List the findings' codes with their nodes, the most severe first."""
         return self.listed((f.code, f.host) for f in sorted(findings, key=lambda f: _SEVERITIES.index(f.severity)))
 
     def problems(self, judgement: Judgement) -> Section:
-        """One entry for a root cause, however many nodes have it."""
+        """Return the section of problems, with one entry per root cause however many nodes have it."""
         if not judgement.findings:
             if judgement.forecast:
                 return Section("No problem is expected to be left.", [])
@@ -123,7 +127,10 @@ class Writer:
         )
 
     def _evidence(self, findings: Collection[Finding], is_by_hand: bool) -> tuple[str, ...]:
-        """That of the first node, and what others have that is of another kind. is_by_hand: the operator decides by it."""
+        """Return the first node's evidence, plus other nodes' lines that say something new or hold a command.
+
+        With is_by_hand the operator has to decide from the evidence, so less of it is cut.
+        """
         said = [(each.host, dict.fromkeys(map(tidy, each.evidence))) for each in findings]
         hosts: dict[str, list[str]] = {}
         for host, lines in said:
@@ -140,9 +147,9 @@ class Writer:
     def _details(
         self, lines: dict[str, list[str]], every: Collection[str] = (), is_whole: bool = False
     ) -> tuple[str, ...]:
-        """lines: with the nodes that have each. In brief, two stand for many that differ only in what they are about.
+        """Format detail lines, cutting many that differ only in their subject to two and a count.
 
-        every: the nodes of the entry; a line that all of them have needs no names.
+        `lines` maps each line to its nodes. `every` holds the entry's nodes: a line that all have needs no names.
         """
         shapes = {line: _SUBJECT.sub("", self.wording.outline(on[0], line)) for line, on in lines.items()}
         alike: dict[str, list[str]] = {}
@@ -161,7 +168,7 @@ class Writer:
         return tuple(found)
 
     def could_not_tell(self, judgement: Judgement) -> Section | None:
-        """One entry for a reason, however many checks had no result because of it; one for all that problems explain."""
+        """Return the section of checks without a result: an entry per reason, and one for all that findings explain."""
         reported = {finding.id for finding in judgement.findings}
         own = [each for each in judgement.unknown if each.cause not in reported]
         said = [NodeMessage(host, o.lacks or tidy(o.why), o) for o in own for host in (o.on or (o.host,))]
@@ -183,7 +190,7 @@ class Writer:
         return Section(f"Could not tell{what}:", entries) if entries else None
 
     def plan(self, title: str, steps: Iterable[Step], inside: Collection[str]) -> Section | None:
-        """One entry for a repair, in the order in which they are made."""
+        """Return a section with one entry per kind of repair, in run order, or None if there are no steps."""
 
         def words(step: Step) -> str:
             consent = f" [consent given: {step.consent}]" if step.consent else ""
@@ -196,7 +203,7 @@ class Writer:
         return Section(title, entries) if entries else None
 
     def refused(self, refusals: Collection[Refusal], again: Collection[str]) -> Section | None:
-        """One entry for a repair, with what a consent to it means and the command that gives it, if there is one."""
+        """Return the section of refused repairs, each with the meaning of its consent and the command to give it."""
         entries = []
         for same in _by_repair(refusals):
             entry = self._entry(_codes(same), ((each.host, each.reason) for each in same), tone="warning")
@@ -204,7 +211,7 @@ class Writer:
         return Section("Refused:", entries) if entries else None
 
     def _diffs(self, refusals: Collection[Refusal]) -> tuple[str, ...]:
-        """Each once, below the nodes that have it if they differ."""
+        """Return the refusals' distinct diffs, each headed by its nodes if there are several."""
         hosts: dict[tuple[str, ...], list[str]] = {}
         for each in (each for each in refusals if each.diff):
             hosts.setdefault(each.diff, []).append(each.host)
@@ -214,6 +221,7 @@ class Writer:
         return (*lines, "those of the other nodes are in report.json") if len(hosts) > _FEW else tuple(lines)
 
     def _asking(self, entry: Entry, consents: Collection[str], again: Collection[str]) -> Entry:
+        """Add to the entry what the consents mean and the command that gives them."""
         if not consents:
             return entry
         means = " ".join(f"The consent {name} means: {what}." for name in consents if (what := meaning(name)))
@@ -221,14 +229,14 @@ class Writer:
         return entry._replace(follows=f"{means} To allow it:".lstrip(), command=words)
 
     def undecided(self, refusals: Collection[Refusal]) -> Section | None:
-        """Repairs that are not possible now, and may be after the steps before them."""
+        """Return the section of repairs that are not possible now, but may be after earlier steps."""
         entries = [
             self._entry(_codes(same), ((each.host, each.reason) for each in same)) for same in _by_repair(refusals)
         ]
         return Section("Not possible yet; the run decides after the steps before them:", entries) if entries else None
 
     def forecast(self, expected: Forecast) -> list[Section]:
-        """What --check expects the steps to clear, and what it cannot know."""
+        """Return the sections on what --check expects the steps to clear, and on what only a run can show."""
         found = []
         if expected.cleared:
             found.append(Section("Expected to be cleared:", [Entry(self.codes(expected.cleared))]))
@@ -238,7 +246,7 @@ class Writer:
         return [*found, Section("Only the run can show:", entries)] if entries else found
 
     def done(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
-        """One entry for a repair, however many nodes it was made on; if it was not made, the reason, and the command that allows it."""
+        """Return an entry per kind of repair and result, with the reason and any consent if it did not succeed."""
         kinds: dict[tuple[str, str], list[StepReport]] = {}
         for each in done:
             kinds.setdefault((each.kind, each.state), []).append(each)
@@ -252,7 +260,7 @@ class Writer:
         return entries
 
     def changes(self, done: Iterable[StepReport]) -> tuple[str, ...]:
-        """What these steps say that they have changed."""
+        """Return the lines in which these steps report their changes."""
         lines: dict[str, list[str]] = {}
         for each in done:
             for line in (*each.lines, *(() if self.is_brief else each.diff)):
@@ -260,7 +268,7 @@ class Writer:
         return self._details(lines)
 
     def backups(self, done: Collection[StepReport], again: Collection[str]) -> list[Entry]:
-        """Where they are, and the command that undoes the run if it would undo anything."""
+        """Return entries for the run's backup directories and, if anything can be undone, the rollback command."""
         backups: dict[str, list[str]] = {}
         for each in done:
             if each.backup:
@@ -283,7 +291,7 @@ def _because(unknown: Collection[Outcome]) -> str:
 
 
 def _by_repair(refusals: Collection[Refusal]) -> list[list[Refusal]]:
-    """Those of one kind, or with one reason, together; without the reasons that only lead to another one of the same node."""
+    """Group refusals by kind or shared reason, dropping those that only repeat another one of the same node."""
     reasons: dict[tuple[str, str], list[str]] = {}
     for each in refusals:
         reasons.setdefault((each.host, each.consent), []).append(each.reason)

@@ -1,7 +1,7 @@
 """Leftovers of runs that were killed on this machine, reported once by the next run.
 
-Ansible removes its temporary directory when it ends, also after Ctrl-C. If it is still there and its process is not, the run was
-killed: the terminal was closed, or the machine went down.
+Ansible removes its temporary directory when it ends, also after Ctrl-C. If it is still there and its process is not,
+the run was killed: the terminal was closed, or the machine went down.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ __all__ = ["left_behind"]
 
 
 def left_behind() -> list[Line]:
-    """What the operator should know of runs that were killed. Removes their notes."""
+    """Return lines that describe earlier runs that were killed, and delete those runs' notes."""
     lines: list[Line] = []
     own = Path(constants.DEFAULT_LOCAL_TMP)
     for directory in sorted(own.parent.glob("ansible-local-*/kuberevive")):
@@ -38,7 +38,7 @@ def _was_killed(directory: Path) -> bool:
     try:
         machine = (directory / "machine").read_text(encoding="utf-8")
     except OSError:
-        return False  # it has repaired nothing, or is another user's
+        return False  # the run repaired nothing, or is another user's
     process = RunStore(directory).process
     if machine.partition("/")[0] != platform.node() or not process:
         return False
@@ -46,7 +46,7 @@ def _was_killed(directory: Path) -> bool:
 
 
 def _recap(store: RunStore) -> Iterator[Line]:
-    """Empty if it was killed before its first repair."""
+    """Yield lines on what a killed run did; none if it was killed before its first repair."""
     done, unfinished = [s for s in store.steps() if s.state != "would"], list(store.unfinished())
     if not done and not unfinished:
         return

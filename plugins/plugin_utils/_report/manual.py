@@ -11,7 +11,7 @@ _COLLECTION = Path(__file__).resolve().parents[3]
 
 
 def see(refs: Iterable[str]) -> str:
-    """The sentence that names these pages, by paths that can be opened from the current directory."""
+    """Return "see PATH and PATH" for these manual pages, with paths that work from the current directory."""
     here = Path.cwd()
     folder = _COLLECTION.relative_to(here) if _COLLECTION.is_relative_to(here) else _COLLECTION
     return "see " + " and ".join(str(folder / ref) for ref in refs)

@@ -10,21 +10,22 @@ __all__ = ["Meter"]
 
 _FIRST = 2  # seconds before the first line: what is quick needs none
 _BETWEEN = 10  # seconds between two lines
-_SMALLEST = 64 << 20  # bytes; the time for less is not that of moving them
+_SMALLEST = 64 << 20  # bytes; below this, the transfer is not what takes the time
 
 
 @dataclass
 class Meter:
-    """One piece of work at a time."""
+    """A progress meter that follows one piece of work at a time."""
 
     _work: str = ""
     _began: float = 0
-    _first: int = 0  # bytes at that time
+    # The bytes already done at _began.
+    _first: int = 0
     _last: int = 0
     _due: float = 0
 
     def line(self, work: str, done: int, total: int, now: float) -> str:
-        """The line to show at that second; empty: none."""
+        """Record the progress, and return a line if one is due at `now`, else ""."""
         if work != self._work or done < self._last:
             self._work, self._began, self._first, self._due = work, now, done, now + _FIRST
         self._last = done

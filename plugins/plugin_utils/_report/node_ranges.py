@@ -9,12 +9,12 @@ __all__ = ["NodeNames"]
 
 _ADDRESS = re.compile(r"((?:\d+\.){3})(\d+)()")
 _NUMBERED = re.compile(r"([^.]*?)(\d+)([^.\d]*(?:\..*)?)")  # the last number of the host name, before its domain
-_FEW = 3  # so many neighbours are named one by one
-_MOST = 6  # names and ranges at once
+_FEW = 3  # up to this many consecutive nodes are named one by one
+_MOST = 6  # the most names and ranges in one text
 
 
 class NodeNames:
-    """The nodes of one cluster. A range contains every node between its ends, and no number that is not in the inventory."""
+    """Abbreviates lists of a cluster's nodes. A range stands for the inventory's nodes between its ends."""
 
     def __init__(self, names: Iterable[str]) -> None:
         self._series: dict[str, tuple[str, str]] = {}
@@ -31,7 +31,7 @@ class NodeNames:
             members.sort(key=lambda name: (numbers[name], name))
 
     def short(self, names: Collection[str]) -> str:
-        """These nodes, in ranges if that is shorter, and at most six names and ranges."""
+        """Format these nodes as at most six names and ranges, such as "m1, w1 to w97 except w12"."""
         chosen = set(names)
         parts: list[tuple[str, int]] = []  # a name or a range, and how many nodes it is
         missing: list[str] = []
@@ -50,13 +50,13 @@ class NodeNames:
         return f"{text} except {few}" if missing else text
 
     def example(self, names: Collection[str]) -> str:
-        """Up to six of these nodes, else the first one and how many more there are."""
+        """Name these nodes if there are at most six, else the first one and a count of the rest."""
         listed = list(dict.fromkeys(names))
         return self.short(listed) if len(listed) <= _MOST else f"{listed[0]} and {len(listed) - 1} more"
 
 
 def _runs(members: list[str], chosen: set[str]) -> tuple[list[list[str]], list[list[str]]]:
-    """The members that are chosen, as runs of neighbours, and the runs of others between them."""
+    """Return the runs of consecutive chosen members, and the gaps between those runs."""
     runs: list[list[str]] = []
     gaps: list[list[str]] = []
     gap: list[str] = []
@@ -74,6 +74,7 @@ def _runs(members: list[str], chosen: set[str]) -> tuple[list[list[str]], list[l
 
 
 def _counted(runs: list[list[str]]) -> list[tuple[str, int]]:
+    """Return (text, number of nodes) pairs: a range for each long run, single names for a short one."""
     counted: list[tuple[str, int]] = []
     for run in runs:
         counted += [(f"{run[0]} to {run[-1]}", len(run))] if len(run) > _FEW else [(name, 1) for name in run]
@@ -81,6 +82,7 @@ def _counted(runs: list[list[str]]) -> list[tuple[str, int]]:
 
 
 def _cut(parts: list[tuple[str, int]]) -> str:
+    """Join names and ranges, ending with "and N more" if there are too many."""
     if len(parts) <= _MOST:
         return ", ".join(text for text, __ in parts)
     kept, rest = parts[: _MOST - 1], parts[_MOST - 1 :]

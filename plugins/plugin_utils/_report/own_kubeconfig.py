@@ -17,11 +17,12 @@ __all__ = ["expired_kubeconfigs"]
 
 
 def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str]) -> list[str]:
-    """One sentence for each context whose client certificate for this cluster has expired. Other clusters are not inspected."""
+    """Return a warning for each local kubeconfig context whose client certificate for this cluster has expired."""
     authorities = {ca.sha256 for node in cluster.masters if node.pki and (ca := node.pki.cert("ca"))}
     paths = (environment.get("KUBECONFIG") or "~/.kube/config").split(os.pathsep)
     return [
-        f"{path} on this machine: the certificate of context {name} for this cluster expired at {ended:%Y-%m-%d %H:%M} UTC. "
+        f"{path} on this machine: the certificate of context {name} for this cluster "
+        f"expired at {ended:%Y-%m-%d %H:%M} UTC. "
         f"{mention('fetch-kubeconfig')} writes a new kubeconfig."
         for path in paths
         if path
@@ -31,7 +32,7 @@ def expired_kubeconfigs(cluster: Cluster, environment: Mapping[str, str]) -> lis
 
 
 def _contexts(path: Path) -> Iterator[tuple[str, str, Any]]:
-    """Name, SHA-256 of the CA, and expiry of the client certificate; only if both are in the file."""
+    """Yield (name, CA's SHA-256, client certificate's expiry) for each context that embeds both certificates."""
     try:
         file = FileFact(str(path), "ok", content=path.read_text(encoding="utf-8"))
     except (OSError, ValueError):

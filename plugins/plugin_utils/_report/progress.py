@@ -11,14 +11,14 @@ _MARGIN = 13  # the longest layer, and a space
 
 
 def layer_of(kind: str) -> str:
-    """The layer that a kind of repair belongs to."""
+    """Return the layer under which a kind of repair is shown, or "" for an unknown kind."""
     if kind == "config_revert":  # it runs in the phase of whichever component it repairs
         return "config"
     return KINDS[kind].phase.partition("_")[0] if kind in KINDS else ""
 
 
 def event(layer: str, host: str, text: str, seconds: float = 0, tone: Tone = "") -> list[Line]:
-    """What happened, on which node and how long it took. layer, host: empty if it concerns none."""
+    """Format a progress message with its layer, host and duration. Layer and host may be empty."""
     took = f" ({seconds:.1f} s)" if seconds >= 1 else ""
     first, rest = (layer.ljust(_MARGIN), " " * (_MARGIN + 2)) if layer else ("", "  ")
     lines = filled(f"{host}: {text}{took}" if host else f"{text}{took}", width(), first, rest)

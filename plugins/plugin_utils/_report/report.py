@@ -43,11 +43,11 @@ __all__ = [
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
 SKIPPED = "Skipped, because another repair of their node did not succeed:"
 _NOT_PROVEN = "not proven healthy"
-_NAMED = 5  # so many are named in one sentence
+_NAMED = 5  # the most items to name in one sentence
 
 
 def cannot_settle(judgement: Judgement) -> bool:
-    """Whether waiting is futile: a critical finding neither resolves by itself nor is caused by one that does."""
+    """Tell whether waiting is futile: a critical finding neither resolves by itself nor has a cause that does."""
     settling = {f.id for f in judgement.findings if f.settling}
     return any(
         f.severity == "critical" and not f.settling and f.cause not in settling and f.code not in NO_OBSTACLE
@@ -56,9 +56,10 @@ def cannot_settle(judgement: Judgement) -> bool:
 
 
 def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), repairs: bool = False) -> tuple[str, str]:
-    """The cluster's final state (see docs/report.md), and in one sentence why rc is 2; no sentence: rc 0.
+    """Return the cluster's final state (docs/report.md), and why the exit code is 2, or "" if it is 0.
 
-    would: steps that --check predicted; done: what steps did; repairs: at the end of a run that repairs what it can.
+    `would` counts the steps that --check predicted, and `done` holds the step reports. Set `repairs` at the end of a
+    run that repairs what it can.
     """
     state, sentence = _end(judgement, would, done, repairs)
     return state, plain(sentence)
@@ -87,14 +88,15 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
         )
         return "undone", f"{what} still there: {steps}"
     unrenewed = [r for r in judgement.refusals if repairs and _is_renewal(r)]
-    if unrenewed:  # otherwise a job would stay silent until they expire
+    if unrenewed:  # otherwise a scheduled job would stay silent until the certificates expire
         reasons = _some([f"{r.host}: {r.reason}" for r in unrenewed])
         return "undone", f"certificates that expire soon could not be renewed: {reasons}"
     if judgement.unproven:
         what = counted(judgement.unproven, "vital check")
         return (
             "not_proven",
-            f"{_NOT_PROVEN}: {what} without a result{_briefly(judgement.unproven)}. The report above gives the reasons.",
+            f"{_NOT_PROVEN}: {what} without a result{_briefly(judgement.unproven)}. "
+            "The report above gives the reasons.",
         )
     return "healthy", ""
 
@@ -104,16 +106,17 @@ def _is_renewal(refusal: Refusal) -> bool:
 
 
 def not_attempted(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
-    """What is still planned at the end of a run: its node was unreachable at its turn, it was found too late, or the playbook lacks it.
+    """Return the planned steps that the run never tried, except on nodes where a repair failed or was refused.
 
-    Not on a node where a repair has failed or was refused: that has to be resolved first.
+    The node was unreachable at the step's turn, the step was planned too late, or the playbook lacks its phase. A
+    failure or refusal has to be resolved first: see skipped.
     """
     stopped = {step.host for step in done if step.undone}
     return [step for step in _untried(judgement, done) if step.host not in stopped]
 
 
 def skipped(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
-    """What is still planned on the nodes where a repair has failed or was refused."""
+    """Return the untried steps on nodes where a repair has failed or was refused."""
     stopped = {step.host for step in done if step.undone}
     return [step for step in _untried(judgement, done) if step.host in stopped]
 
@@ -124,7 +127,7 @@ def _untried(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
 
 
 def ending(judgement: Judgement, would: int, done: Collection[StepReport] = ()) -> str:
-    """Why the run ends with rc 2, in one sentence; empty: rc 0."""
+    """Return why the run ends with exit code 2, or "" for exit code 0."""
     return end(judgement, would, done)[1]
 
 
@@ -170,7 +173,7 @@ def _means(consent: str) -> str:
 
 
 def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:
-    """How the look at each node went, for a report in JSON."""
+    """Describe how each node's inspection went, for a JSON report."""
     return [
         {"name": n.name, "groups": list(n.groups), "reachable": n.reachable, "why": n.why, "sections": n.sections}
         for n in looked_at
@@ -199,12 +202,12 @@ _PACKAGES = {
 
 
 def packages(tools: str) -> str:
-    """The packages that have these tools ("a and b")."""
+    """Translate tool names, joined as "a and b", into the packages that provide them."""
     return " and ".join(_PACKAGES.get(tool, tool) for tool in tools.split(" and "))
 
 
 def grouped(outcomes: Collection[Outcome], key: Callable[[Outcome], str]) -> list[list[Outcome]]:
-    """Those with the same key together."""
+    """Group outcomes by a key, in order of first appearance."""
     groups: dict[str, list[Outcome]] = {}
     for outcome in outcomes:
         groups.setdefault(key(outcome), []).append(outcome)
@@ -212,7 +215,7 @@ def grouped(outcomes: Collection[Outcome], key: Callable[[Outcome], str]) -> lis
 
 
 def _briefly(unproven: Collection[Outcome]) -> str:
-    """Which tools are missing, and where."""
+    """Return " (no TOOL on HOSTS)" for the tools that these checks lacked, or ""."""
     tools = [
         f"no {group[0].lacks} on {_some([host for o in group for host in o.on], ', ')}"
         for group in grouped([o for o in unproven if o.lacks], lambda o: o.lacks)
@@ -221,7 +224,7 @@ def _briefly(unproven: Collection[Outcome]) -> str:
 
 
 def _root_causes(judgement: Judgement) -> str:
-    """The codes of what is critical or has critical consequences, and on which nodes."""
+    """List the root causes that are critical or have critical consequences, as "code on nodes"."""
     hosts: dict[str, list[str]] = {}
     for root, consequences in with_consequences(judgement.findings):
         if any(finding.severity == "critical" for finding in (root, *consequences)):
@@ -230,28 +233,28 @@ def _root_causes(judgement: Judgement) -> str:
 
 
 def _some(group: Iterable[str], between: str = "; ") -> str:
-    """The first ones, and how many more there are."""
+    """Join the first few distinct items, and count the rest."""
     each = list(dict.fromkeys(group))
     rest = f"{between}and {len(each) - _NAMED} more" if len(each) > _NAMED else ""
     return between.join(each[:_NAMED]) + rest
 
 
 def repairs_title(done: Collection[StepReport]) -> str:
-    """The heading above what the steps of a run did."""
+    """Return the heading for the list of a run's repairs."""
     if not done:
         return "No repair was made."
     return "A run would make these repairs:" if all(step.state == "would" for step in done) else "Repairs in this run:"
 
 
 def tone(judgement: Judgement) -> Tone:
-    """That of the verdict."""
+    """Return the tone, and so the colour, of the verdict."""
     if judgement.critical:
         return "critical"
     return "warning" if judgement.findings or judgement.unproven or judgement.forecast else "healthy"
 
 
 def verdict(judgement: Judgement, cluster: Cluster) -> str:
-    """The last line of the report."""
+    """Return the "Verdict:" line that sums up the report."""
     return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}"
 
 
@@ -263,7 +266,10 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
     vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
     if judgement.forecast:
         left = f"{critical} critical, {warnings}" if judgement.findings else "no problem"
-        return f"{left} left after a run{f', and {vital}' if vital and not critical else ''} ({seen}; nothing was changed)."
+        return (
+            f"{left} left after a run{f', and {vital}' if vital and not critical else ''} "
+            f"({seen}; nothing was changed)."
+        )
     if not judgement.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
@@ -274,7 +280,7 @@ def _verdict(judgement: Judgement, cluster: Cluster) -> str:
 
 
 def _seen(cluster: Cluster) -> str:
-    """How many of the cluster's nodes were inspected, and which were not."""
+    """Say how many of the cluster's nodes were inspected, and which were not."""
     count, down = coverage(cluster), expected_down(cluster.settings)
     parts = [f"{count.inspected} of {count.total} nodes inspected"]
     if skipped := [name for name in count.skipped if name not in down]:
@@ -288,7 +294,7 @@ def _seen(cluster: Cluster) -> str:
 
 
 def _untested(cluster: Cluster) -> str:
-    """What only canary pods show, unless all of them did."""
+    """Return the verdict's remark on what the canary pods did not test, or "" if they tested everything."""
     canaries = cluster.pod_canaries.values()
     if not canaries or any(each.untried for each in canaries):
         return "; new pods and DNS not tested"

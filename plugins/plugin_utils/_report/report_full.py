@@ -29,7 +29,10 @@ def in_full(
     inside: Collection[str],
     again: Collection[str],
 ) -> Iterator[Line]:
-    """done: what the steps of a run did, at its end; None: before it, when the plan is shown. The rest: see as_text."""
+    """Yield the lines of the full report.
+
+    `done` holds the step reports at the end of a run, and is None when the plan is shown. For the rest, see as_text.
+    """
     yield Line("")
     if done is not None:
         yield from _done(done, cluster, again)
@@ -74,7 +77,7 @@ def _findings(judgement: Judgement, again: Collection[str]) -> Iterator[Line]:
 
 
 def _unproven(unproven: Collection[Outcome]) -> Iterator[Line]:
-    """What must be known and is not: by the tool that is missing, else by the reason; what depends on it; what to do."""
+    """Yield the vital checks without a result, grouped by missing tool or reason, with what to do."""
     if unproven:
         yield from (
             Line(""),
@@ -97,7 +100,7 @@ def _reason(group: list[Outcome]) -> str:
 
 
 def _unknown_lines(unknown: Collection[Outcome], title: str = "Other checks without a result:") -> Iterator[Line]:
-    """What could not be determined and is not vital; reported once if several nodes have the same."""
+    """Yield the non-vital checks without a result, merging nodes that have the same ones."""
     codes: dict[tuple[str, str], list[str]] = {}
     for outcome in unknown:
         if not outcome.vital:
@@ -130,6 +133,7 @@ def _refused(refusals: Collection[Refusal], cluster: Cluster, again: Collection[
 
 
 def _allowing(consent: str, cluster: Cluster, again: Collection[str]) -> Iterator[Line]:
+    """Yield what a consent means, and the command that gives it."""
     if consent:
         yield from (Line(f"      {name} means: {meaning(name)}") for name in names_in(consent) if meaning(name))
         yield Line("      to allow it:")

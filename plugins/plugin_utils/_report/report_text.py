@@ -38,8 +38,9 @@ def as_text(
     told: Told | None = None,
     is_last: bool = True,
 ) -> str:
-    """show: plan (findings and steps) | diagnosis (the same, and the command that repairs it) | end (what was done and what is left).
+    """Render the report for a terminal.
 
+    show: "plan" (findings and steps), "diagnosis" (also the repair command) or "end" (what was done and what is left).
     inside: the hosts of --limit.
     again: the command that repairs this cluster (see rerun), shown with the consent that a refused repair needs.
     full: every finding of every node, with all its evidence.
@@ -79,6 +80,7 @@ def as_text(
 def _before(
     writer: Writer, judgement: Judgement, changes: list[NodeChanges], inside: Collection[str], again: Collection[str]
 ) -> Iterator[Section | None]:
+    """Yield the sections of a plan or a diagnosis."""
     yield writer.problems(judgement)
     yield as_section(changes, writer.names)
     yield writer.could_not_tell(judgement)
@@ -95,6 +97,7 @@ def _at_the_end(
     again: Collection[str],
     told: Told | None,
 ) -> Iterator[Section | None]:
+    """Yield the sections of a run's final report, only referring to what its plan has already printed."""
     earlier = told or Told()
     yield from _repairs(writer, done, again, earlier)
     if judgement.forecast:
@@ -122,7 +125,7 @@ def _at_the_end(
 
 
 def _repairs(writer: Writer, done: Collection[StepReport], again: Collection[str], told: Told) -> Iterator[Section]:
-    """A step of the plan that went well is not named again: only what it has changed."""
+    """Yield the section on the run's repairs. A planned step that succeeded shows its changes, not its title."""
     title = repairs_title(done)
     if not done:
         yield Section(title, [])

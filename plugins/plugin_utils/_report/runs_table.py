@@ -18,7 +18,7 @@ _NARROWEST = 30  # columns for the repair; with fewer, it gets lines of its own
 
 
 def runs_table(by_host: Mapping[str, Sequence[Mapping[str, Any]]], columns: int) -> list[Line]:
-    """The oldest run first, with a row for each of its repairs. by_host: what run_info returns as runs."""
+    """Render a table of repairs for each run, the oldest first. by_host holds the `runs` that run_info returns."""
     names = NodeNames(by_host)
     runs: dict[str, dict[str, Mapping[str, Any]]] = {}
     for host, found in by_host.items():

@@ -1,4 +1,4 @@
-"""Lines for a terminal. What was read on a node cannot control it. Pure but for width()."""
+"""Format lines for a terminal, so that text from a node cannot control it. Pure except for width()."""
 
 from __future__ import annotations
 
@@ -28,37 +28,37 @@ Paint = Callable[[str, Tone], str]
 
 
 class Line(NamedTuple):
-    """One line, and what it is, for its colour."""
+    """One line of output, with the tone that decides its colour."""
 
     text: str
     tone: Tone = ""
 
 
 def width() -> int:
-    """Columns: COLUMNS if it is set, else those of the terminal."""
+    """Return the output width: COLUMNS if it is set, else the terminal's, and at least 40."""
     named = os.environ.get("COLUMNS", "")
     return max(_NARROWEST, (int(named) if named.isdecimal() else 0) or _AT_START)
 
 
 def plain(text: str) -> str:
-    """The text with ? in place of each control character, line breaks included."""
+    """Replace each unprintable character, including line breaks, with "?"."""
     return text if text.isprintable() else "".join(c if c.isprintable() else "?" for c in text)
 
 
 def printed(lines: Iterable[Line], paint: Paint | None = None) -> str:
-    """The lines as one text. paint: gives a line the colour of its tone."""
+    """Join the lines into one printable text, coloured by `paint` if given."""
     return "\n".join(paint(plain(text), tone) if paint and tone else plain(text) for text, tone in lines)
 
 
 def has_command(text: str) -> bool:
-    """Whether the operator may want to copy a part of it."""
+    """Tell whether the text contains a shell command that the operator may want to copy."""
     return _COMMAND.search(text) is not None
 
 
 def filled(text: str, columns: int, first: str = "", rest: str = "  ") -> list[str]:
-    """All of the text, within the columns if its words allow it. A command in it stays in one line, so that it can be copied.
+    """Tidy the text and wrap it to the columns, keeping each command on one line so that it can be copied.
 
-    first, rest: what stands before the first line, and before the others.
+    `first` is the prefix of the first line, and `rest` that of the others.
     """
     glued = _COMMAND.sub(lambda found: found[0].replace(" ", "\0"), plain(tidy(text)))
     lines = textwrap.wrap(
@@ -68,12 +68,12 @@ def filled(text: str, columns: int, first: str = "", rest: str = "  ") -> list[s
 
 
 def wrapped(text: str, tone: Tone = "", *, first: str = "", columns: int = WIDTH) -> list[Line]:
-    """The text as a part of a section. first: stands in the margin of the first line."""
+    """Wrap and indent the text as an entry of a section, with `first` in the margin of its first line."""
     return [Line(line, tone) for line in filled(text, columns, first.ljust(_MARGIN - 1) + " ", " " * (_MARGIN + 2))]
 
 
 def command(words: Iterable[str], columns: int = WIDTH) -> list[Line]:
-    """A command of the shell that can be copied as is, within the columns if its words allow it."""
+    """Wrap a shell command with backslashes, so that it can be copied as it is."""
     lines: list[str] = []
     for word in words:
         if lines and len(lines[-1]) + len(word) + 3 <= columns:  # a space, and " \" at the end

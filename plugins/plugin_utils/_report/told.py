@@ -15,15 +15,17 @@ __all__ = ["Told"]
 
 @dataclass(frozen=True)
 class Told:
-    """Small enough to keep in the run's store: no evidence, and no arguments of steps."""
+    """A record of the printed plan. It omits evidence and step arguments, to stay small for the run store."""
 
     sentences: frozenset[tuple[str, ...]] = frozenset()
-    plan: tuple[frozenset[tuple[str, ...]], ...] = ()  # the steps of each number
-    ids: frozenset[str] = frozenset()  # of the findings: consequences are only named
+    # The steps of each numbered entry.
+    plan: tuple[frozenset[tuple[str, ...]], ...] = ()
+    # The ids of all findings, since consequences are printed only by name.
+    ids: frozenset[str] = frozenset()
 
     @classmethod
     def of(cls, judgement: Judgement) -> Told:
-        """After its report was printed."""
+        """Record what the plan of this judgement prints."""
         said: tuple[Finding | Refusal | Outcome, ...] = (*judgement.findings, *judgement.refusals, *judgement.unknown)
         plan = tuple(frozenset(map(_key, same)) for same in by_kind(judgement.steps))
         return cls(
@@ -31,11 +33,11 @@ class Told:
         )
 
     def has(self, item: Finding | Refusal | Outcome | Step | StepReport) -> bool:
-        """Whether it was printed in the same words."""
+        """Tell whether the plan printed this item in the same words."""
         return _key(item) in self.sentences
 
     def numbers(self, steps: Collection[Step | StepReport], names: NodeNames) -> str:
-        """Those of the steps that the plan has, by their numbers there; empty: it has none of them."""
+        """Refer to these steps by number, as in "steps 1, 3 of the plan above", or return "" if the plan has none."""
         keys = set(map(_key, steps))
         if self.plan and all(same <= keys for same in self.plan):
             return "all steps of the plan above"

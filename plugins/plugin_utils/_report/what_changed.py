@@ -1,4 +1,4 @@
-"""What changed on the nodes with a problem, as report.json has it: the events of each node, and the lines that differ. Pure."""
+"""What changed on the nodes with a problem, for report.json: each node's events, and the lines that differ. Pure."""
 
 from __future__ import annotations
 
@@ -26,9 +26,10 @@ _SOURCES = {
 
 @dataclass(frozen=True)
 class Happening:
-    """An Event as reports have it."""
+    """An Event in the form that reports use."""
 
-    at: datetime  # UTC, by the clock of the node
+    # UTC, by the clock of the node.
+    at: datetime
     kind: str
     subject: str
     text: str
@@ -40,14 +41,16 @@ class ChangedFile:
 
     component: str
     path: str
-    changed: datetime | None  # None: not recently
-    source: str  # of the Reference; empty: there is none
+    # None if the file did not change recently.
+    changed: datetime | None
+    # The source of the Reference that the file was compared with; empty if there is none.
+    source: str
     where: str
     differences: tuple[Difference, ...]
 
     @property
     def comparison(self) -> str:
-        """What it was compared with, and the result."""
+        """Say what the file was compared with, and whether it differs."""
         if not self.source:
             return "no earlier version was found"
         against = _SOURCES[self.source].format(self.where)
@@ -56,16 +59,19 @@ class ChangedFile:
 
 @dataclass(frozen=True)
 class NodeChanges:
-    """All of one node."""
+    """The recent events and changed files of one node."""
 
     host: str
-    events: tuple[Happening, ...]  # the oldest first
-    files: tuple[ChangedFile, ...]  # the newest first
-    unread: str = ""  # why nothing is known, or empty
+    # The oldest first.
+    events: tuple[Happening, ...]
+    # The newest first.
+    files: tuple[ChangedFile, ...]
+    # Why nothing is known, or empty.
+    unread: str = ""
 
 
 def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
-    """Of the nodes that have a problem now and had the second look."""
+    """Return the recent changes of each node that has a problem now and had the second look."""
     nodes = map(cluster.node, troubled(cluster, judgement.findings))
     return [_of_node(cluster, node, node.history) for node in nodes if node.history]
 
@@ -73,7 +79,7 @@ def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
 def _of_node(cluster: Cluster, node: Node, history: History) -> NodeChanges:
     down = broken(cluster, node)
     every = {name: changes_of(cluster, node, name) for name in history.files}
-    # When a component that works last started is no news.
+    # Leave out the starts and stops of components that work.
     events = {e: None for name, each in every.items() for e in each.events if name in down or e.subject != name}
     files = {f.path: f for name, each in every.items() for f in _files(name, each, name in down)}
     return NodeChanges(
@@ -85,6 +91,7 @@ def _of_node(cluster: Cluster, node: Node, history: History) -> NodeChanges:
 
 
 def _files(component: str, changes: Changes, is_broken: bool) -> Iterator[ChangedFile]:
+    """Yield the component's recently changed files and, if it is broken, older ones that differ from a reference."""
     for file in (each for each in changes.files if each.form != "other"):
         by = changes.best(file.path) or Reference("peer", "", (), ())
         found = tuple(each for each in by.differences if each.file == file.path)

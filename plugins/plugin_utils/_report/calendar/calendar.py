@@ -21,7 +21,7 @@ Kind = Literal["serving", "client", "ca", "kubeconfig", "user_copy"]
 State = Literal["ok", "near", "expired", "not_yet_valid", "unreadable"]
 
 LAYERS_READ = ("pki", "kubelet")
-_Place = tuple[Cert, Owner, bool]  # and whether the cluster relies on it
+_Place = tuple[Cert, Owner, bool]  # a certificate, who renews it, and whether the cluster relies on it
 _WHAT = {"pki": "control plane certificates and kubeconfigs", "kubelet": "kubelet certificates"}
 _SERVING = ("apiserver", "etcd-server", "etcd-peer", "kubelet-serving")
 
@@ -31,22 +31,33 @@ class Row:
     """One certificate in one place."""
 
     node: str
-    path: str  # its file; ip:port if it is only seen in a handshake
-    name: str  # kubeadm's name, kubelet-client, kubelet-serving, "<component> <flag>", or the path
-    subject: str  # RFC 4514; empty if nothing could be read
+    # The certificate's file, or ip:port if it was seen only in a handshake.
+    path: str
+    # kubeadm's name, kubelet-client, kubelet-serving, "<component> <flag>", or the path.
+    name: str
+    # RFC 4514; empty if nothing could be read.
+    subject: str
     kind: Kind
-    issuer: str  # RFC 4514
-    signed_by: str  # name of the CA of this node that signed it, or empty
+    # RFC 4514.
+    issuer: str
+    # The name of the node's CA that signed the certificate, or empty.
+    signed_by: str
     not_before: datetime | None
     not_after: datetime | None
     days_left: int | None
     state: State
-    reason: str  # why it cannot be used or read; empty: it can
-    renewed_by: str  # renew-certificates.yml | repair-kubelet.yml | kubelet | operator
-    because: str  # why them
-    critical: bool  # the cluster relies on it, and it is expired, not valid yet, or cannot be used or read
-    sha256: str  # of the DER certificate, hex
-    relied_on: bool  # whether anything in the cluster fails when it expires
+    # Why the certificate cannot be used or read, or empty.
+    reason: str
+    # renew-certificates.yml | repair-kubelet.yml | kubelet | operator.
+    renewed_by: str
+    # Why the renewal falls to renewed_by.
+    because: str
+    # The cluster relies on the certificate, and it is expired, not valid yet, unusable or unreadable.
+    critical: bool
+    # The hash of the DER certificate, in hex.
+    sha256: str
+    # Whether anything in the cluster fails when the certificate expires.
+    relied_on: bool
 
 
 @dataclass(frozen=True)
@@ -56,12 +67,13 @@ class Unknown:
     node: str
     what: str
     why: str
-    critical: bool  # false if the operator left it out (--limit)
+    # False if the gap does not fail the run, as for a node that --limit excludes.
+    critical: bool
 
 
 @dataclass(frozen=True)
 class Calendar:
-    """All of it at one moment."""
+    """All certificates of a cluster at one moment, and what could not be inspected."""
 
     now: datetime
     within: timedelta
@@ -71,7 +83,7 @@ class Calendar:
 
 
 def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
-    """Rows of every node that was inspected; what could not be inspected by name. inventory: all of its hosts."""
+    """Build the certificate calendar. Hosts of `inventory` that were not inspected are listed as unknown."""
     within = renew_within(cluster)
     rows: dict[tuple[str, str, str], Row] = {}
     for node in cluster.hosts:
@@ -89,12 +101,12 @@ def calendar(cluster: Cluster, inventory: Iterable[str]) -> Calendar:
 
 
 def days_left(ends: datetime, now: datetime) -> int:
-    """Whole days, rounded down: -1 means expired less than a day ago."""
+    """Return the whole days until `ends`, rounded down: -1 means expired less than a day ago."""
     return math.floor((ends - now) / timedelta(days=1))
 
 
 def _when(row: Row) -> tuple[str, str, str]:
-    """Unknown expiry dates come first: they may have passed."""
+    """Return the key that sorts rows by expiry. Unknown dates come first: they may have passed."""
     return (row.not_after.isoformat() if row.not_after else "", row.node, row.path)
 
 
@@ -140,7 +152,7 @@ def _rows(node: Node, cluster: Cluster, within: timedelta) -> Iterator[Row]:
 
 
 def _control_plane(node: Node, cluster: Cluster) -> Iterator[_Place]:
-    """What layer pki knows: also the kubeconfigs in home directories, on workers too."""
+    """Yield the certificates of the node's pki layer, including kubeconfigs in home directories, even on workers."""
     if node.pki is None:
         return
     for cert in filter(_is_one, node.pki.certs):
@@ -156,10 +168,11 @@ def _control_plane(node: Node, cluster: Cluster) -> Iterator[_Place]:
 
 
 def _kubelet(node: Node, cluster: Cluster) -> Iterator[_Place]:
+    """Yield the kubelet's client, serving and CA certificates."""
     kubelet = node.kubelet
     if kubelet is None or kubelet.load == "not-found":
         return
-    # Without a client certificate it logs in by token or plugin.
+    # A kubelet without a client certificate logs in by token or plugin.
     if kubelet.client is not None and (kubelet.kubeconfig_problem or kubelet.kubeconfig_cert):
         yield replace(kubelet.client, name="kubelet-client"), of_client(kubelet.client, kubelet, cluster), True
     if kubelet.serving is not None:
@@ -171,12 +184,12 @@ def _kubelet(node: Node, cluster: Cluster) -> Iterator[_Place]:
 
 
 def _is_one(cert: Cert) -> bool:
-    """A kubeconfig that logs in by token or plugin has no certificate."""
+    """Tell whether the entry is, or should be, a certificate. A kubeconfig with a token or plugin has none."""
     return cert.state != "ok" or bool(cert.sha256)
 
 
 def _shown(facts: PkiFacts) -> Iterator[_Place]:
-    """Certificates that processes still serve although the file has changed."""
+    """Yield the certificates that processes still serve although their files have changed."""
     for served in facts.served:
         file = facts.cert(served.file)
         if file is None or not served.sha256 or not file.sha256 or served.sha256 == file.sha256:

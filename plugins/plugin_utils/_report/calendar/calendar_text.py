@@ -1,4 +1,4 @@
-"""The calendar in words: for a terminal, as JSON, as CSV. Pure."""
+"""Render the certificate calendar for a terminal, as JSON and as CSV. Pure."""
 
 from __future__ import annotations
 
@@ -16,22 +16,22 @@ from .calendar import Calendar, Row, Unknown
 
 __all__ = ["SCHEMA", "as_csv", "as_json", "as_text", "counts", "ending"]
 
-SCHEMA = 1  # grows when a field goes away or changes its meaning; a new field leaves it
+SCHEMA = 1  # raise this when a field is removed or changes its meaning, but not for a new field
 _STATES = ("expired", "near", "not_yet_valid", "unreadable", "ok")
 _HEADS = ("EXPIRES (UTC)", "DAYS", "STATE", "NODE", "KIND", "FILE", "SUBJECT", "SIGNED BY", "RENEWED BY")
-_RIGHT = 1  # the column of numbers
-_NAMED = 5  # so many are named in one sentence
+_RIGHT = 1  # the index of the right-aligned column
+_NAMED = 5  # the most items to name in one sentence
 _NEXT = "Next step: run diagnose.yml, which names the cause and the command that repairs it."
 _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 
 def counts(calendar: Calendar) -> dict[str, int]:
-    """How many certificates are in each state."""
+    """Count the certificates in each state."""
     return {state: sum(row.state == state for row in calendar.rows) for state in _STATES}
 
 
 def ending(calendar: Calendar) -> str:
-    """Why the run ends with rc 2, in one sentence; empty: rc 0."""
+    """Return why the run ends with exit code 2, or "" for exit code 0."""
     bad = [f"{row.node}:{row.path} ({_label(row.state)})" for row in calendar.rows if row.critical]
     unknown = list(dict.fromkeys(each.node for each in calendar.unknown if each.critical))
     parts = []
@@ -43,7 +43,7 @@ def ending(calendar: Calendar) -> str:
 
 
 def as_text(calendar: Calendar) -> str:
-    """A table, what could not be inspected, and one line that sums it up."""
+    """Render the calendar as a table, followed by what could not be inspected and a summary line."""
     cells = [_HEADS, *(_cells(row) for row in calendar.rows)]
     widths = [max(len(line[i]) for line in cells) for i in range(len(_HEADS))]
     lines = ["", _line(_HEADS, widths)]
@@ -58,7 +58,7 @@ def as_text(calendar: Calendar) -> str:
 
 
 def as_json(calendar: Calendar, run_id: str) -> str:
-    """See docs/certificate-report.md."""
+    """Render the calendar as the JSON that docs/certificate-report.md describes."""
     data = {
         "schema": SCHEMA,
         "run": run_id,
@@ -74,7 +74,7 @@ def as_json(calendar: Calendar, run_id: str) -> str:
 
 
 def as_csv(calendar: Calendar) -> str:
-    """The rows, then a line for each thing that could not be inspected, with state could_not_tell."""
+    """Render the calendar as CSV, with a could_not_tell row for each thing that was not inspected."""
     names = [field.name for field in fields(Row)]
     text = io.StringIO()
     writer = csv.DictWriter(text, names, restval="")
@@ -91,7 +91,7 @@ def _unknown_row(each: Unknown) -> dict[str, Any]:
 
 
 def _harmless(value: Any) -> Any:
-    """Text that a spreadsheet would compute is shown as text. A number of days is a number, even if negative."""
+    """Format a CSV cell, escaping text that a spreadsheet would run as a formula. Negative numbers stay numbers."""
     if isinstance(value, bool):
         return str(value).lower()
     return f"'{value}" if isinstance(value, str) and value.startswith(_FORMULA) else value
@@ -139,5 +139,6 @@ def _label(name: str) -> str:
 
 
 def _some(names: Sequence[str]) -> str:
+    """Join the first few names, and count the rest."""
     rest = f" and {len(names) - _NAMED} more" if len(names) > _NAMED else ""
     return ", ".join(plain(name) for name in names[:_NAMED]) + rest

@@ -51,14 +51,15 @@ _UNSEEN = {
 
 @dataclass(frozen=True)
 class Owner:
-    """Who renews it, and why it is them."""
+    """Who renews a certificate, and why."""
 
-    who: str  # RENEW | REPAIR | KUBELET | OPERATOR
+    # RENEW | REPAIR | KUBELET | OPERATOR.
+    who: str
     why: str = ""
 
 
 def unusable(cert: Cert) -> str:
-    """Why it cannot be used or checked, in a few words; empty: it can. An absent key of a CA is no fault of the CA."""
+    """Return why the certificate cannot be used or checked, or "". A CA without its key is still usable."""
     if cert.state in _UNSEEN:
         return f"{cert.path} {_UNSEEN[cert.state]}"
     if cert.kind == "ca" and cert.key_state != "mismatch":
@@ -67,14 +68,14 @@ def unusable(cert: Cert) -> str:
 
 
 def of_ca(first: bool) -> Owner:
-    """A CA's own certificate, or another one in its file."""
+    """Return who renews a CA certificate. `first` is false for an additional CA in the same file."""
     if not first:
         return Owner(OPERATOR, "it is an additional CA in its file")
     return Owner(OPERATOR, "a CA is never replaced automatically")
 
 
 def of_managed(cert: Cert, node: Node, cluster: Cluster) -> Owner:
-    """What kubeadm's standard set has: the components' pairs and kubeconfigs."""
+    """Return who renews one of kubeadm's standard certificates or kubeconfigs."""
     if not node.is_master and not cluster.is_etcd_host(node):
         return Owner(OPERATOR, "it is a control plane certificate, but this node is in the group workers")
     if cert.state == "withheld":
@@ -93,12 +94,13 @@ def of_managed(cert: Cert, node: Node, cluster: Cluster) -> Owner:
 
 
 def _as_long_as_its_ca(cert: Cert, facts: PkiFacts, now: datetime) -> str:
+    """Return why a renewal is useless if the certificate's CA expires no later, else ""."""
     ca = None if cert.expired(now) else expires_with_its_ca(cert, facts)
     return f"its CA {ca.path} does not expire later" if ca else ""
 
 
 def of_copy(cert: Cert, node: Node, cluster: Cluster) -> Owner:
-    """A kubeconfig in a home directory."""
+    """Return who renews a kubeconfig in a home directory."""
     if cert.state == "withheld":
         return Owner(OPERATOR, f"it {_UNSEEN[cert.state]}")
     if not node.is_master:
@@ -117,13 +119,13 @@ def of_copy(cert: Cert, node: Node, cluster: Cluster) -> Owner:
 
 
 def of_other(cert: Cert) -> Owner:
-    """Named by a flag, outside the standard set; its name is the component and the flag."""
+    """Return who renews a non-standard certificate that a flag names. Its name is "<component> <flag>"."""
     component, __, flag = cert.name.partition(" ")
     return Owner(OPERATOR, f"it is used by {flag} of {component}, but is not one of kubeadm's certificates")
 
 
 def of_shown(served: Served) -> Owner:
-    """What a process still serves although the file has changed."""
+    """Return who replaces a certificate that a process still serves although its file has changed."""
     still = f"{served.component} still serves it, although its file is newer"
     if served.component == "kube-apiserver":
         return Owner(RENEW, f"{still}: restart needed")
@@ -131,7 +133,7 @@ def of_shown(served: Served) -> Owner:
 
 
 def of_client(cert: Cert, kubelet: KubeletFacts, cluster: Cluster) -> Owner:
-    """The kubelet's own client certificate."""
+    """Return who renews the kubelet's client certificate."""
     keyless = _no_signer(cluster)
     if unusable(cert) or cert.expired(cluster.now) or future(cert, cluster.now):
         return Owner(OPERATOR, keyless) if keyless else Owner(REPAIR)
@@ -143,7 +145,7 @@ def of_client(cert: Cert, kubelet: KubeletFacts, cluster: Cluster) -> Owner:
 
 
 def of_serving(kubelet: KubeletFacts, cluster: Cluster) -> Owner:
-    """What the kubelet serves to API servers and to metrics-server."""
+    """Return who renews the certificate that the kubelet serves to API servers and metrics-server."""
     if kubelet.serving_by == "rotation":
         keyless = _no_signer(cluster)
         if keyless:
@@ -159,7 +161,7 @@ def of_serving(kubelet: KubeletFacts, cluster: Cluster) -> Owner:
 
 
 def _no_signer(cluster: Cluster) -> str:
-    """Why no request of a kubelet will be signed; empty: it will be, or that is unknown."""
+    """Return why no kubelet's signing request can be signed, or "" if one can or that is unknown."""
     cas = [m.pki.cert("ca") if m.pki else None for m in cluster.masters]
     if not cas or any(ca is None or ca.key_state in ("ok", "unknown") for ca in cas):
         return ""

@@ -11,14 +11,15 @@ from ..what_changed import NodeChanges
 
 __all__ = ["Moment", "Past", "pasts"]
 
-_DIFFERENCES = 60  # of one file
+_DIFFERENCES = 60  # the most differences to show for one file
 
 
 class Moment(NamedTuple):
     """One point of a timeline."""
 
     when: str
-    kind: str  # as of an Event; empty: it has no time
+    # See Event.kind; empty if the moment has no time.
+    kind: str
     text: str
     diff: tuple[str, ...] = ()
 
@@ -31,7 +32,7 @@ class Past(NamedTuple):
 
 
 def pasts(nodes: Iterable[NodeChanges], names: NodeNames) -> list[Past]:
-    """Without nodes of which there is nothing to say."""
+    """Return one timeline per group of nodes with the same changes, leaving out nodes without any."""
     alike: dict[tuple[object, ...], tuple[list[Moment], list[str]]] = {}
     for node in nodes:
         if moments := list(_moments(node)):

@@ -11,32 +11,34 @@ from ..node_ranges import NodeNames
 
 __all__ = ["Column", "Expiries", "expiries"]
 
-# Up to so many days, and how that is called.
+# Each column's upper limit in days, and its label.
 _COLUMNS = ((-1, "expired"), (7, "7 days"), (30, "30 days"), (90, "90 days"), (180, "180 days"), (366, "1 year"))
 _LATER = "later"
-_FIRST = 12  # rows
+_FIRST = 12  # rows in the table of the next expiries
 
 
 @dataclass(frozen=True)
 class Column:
-    """Certificates that expire within that time, and not before."""
+    """A bar of the chart: the certificates that expire within its period, and not in an earlier one."""
 
     label: str
     count: int
-    height: float  # percent of the highest
+    # Percent of the highest.
+    height: float
 
 
 @dataclass(frozen=True)
 class Expiries:
-    """Those that the cluster relies on."""
+    """The expiry chart and table of the certificates that the cluster relies on."""
 
     columns: tuple[Column, ...]
-    first: tuple[tuple[str, str, str, str], ...]  # name, nodes, when, who renews it
+    # name, nodes, when, who renews it.
+    first: tuple[tuple[str, str, str, str], ...]
     unreadable: int
 
 
 def expiries(rows: Collection[Row], now: datetime, names: NodeNames) -> Expiries:
-    """rows: of the calendar."""
+    """Summarise the calendar's rows that the cluster relies on: counts per period, and the first to expire."""
     known = [row for row in rows if row.relied_on and row.days_left is not None]
     counts = dict.fromkeys([label for __, label in _COLUMNS] + [_LATER], 0)
     for row in known:

@@ -1,4 +1,4 @@
-"""The report as a page (report.html) and as Markdown (report.md), for those who were not there. Pure but for the templates."""
+"""Render report.html and report.md, for readers who did not see the run. Pure except for reading the templates."""
 
 from __future__ import annotations
 
@@ -44,36 +44,46 @@ class Effect:
     code: str
     severity: str
     hosts: list[str] = field(default_factory=list)
-    nodes: str = ""  # the same in short
+    # `hosts`, abbreviated for display.
+    nodes: str = ""
     effects: dict[str, Effect] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
 class Page:
-    """Everything that both forms show."""
+    """Everything that the HTML and Markdown reports show."""
 
     run: str
-    made: str  # time, UTC
-    tone: str  # critical | warning | healthy
+    # The time of the report, in UTC.
+    made: str
+    # critical | warning | healthy.
+    tone: str
     verdict: str
-    ending: str  # why the exit code is 2, or empty
-    to_do: list[tuple[str, str]]  # a sentence, and a command or nothing
+    # Why the exit code is 2, or empty.
+    ending: str
+    # A sentence, and a command or nothing.
+    to_do: list[tuple[str, str]]
     cluster: Overview
     problems: Section
     changes: list[Past]
-    forecast: list[Section]  # at the end of --check
+    # At the end of --check.
+    forecast: list[Section]
     unknown: Section | None
     plan: Section | None
     undecided: Section | None
     refused: Section | None
-    done: Section | None  # None: the run has only inspected the nodes
+    # None if the run has only inspected the nodes.
+    done: Section | None
     causes: list[Effect]
     findings: list[Finding]
-    playbooks: dict[str, str]  # kind of repair -> how the operator calls the playbook that has it
-    left_out: int  # findings that are not listed
+    # Kind of repair -> how the operator calls the playbook that has it.
+    playbooks: dict[str, str]
+    # The number of findings that are not listed.
+    left_out: int
     timeline: Timeline | None
     certificates: Expiries | None
-    logs: str  # the file beside the page with the logs from before the first repair, or empty
+    # The file beside the page with the logs from before the first repair, or empty.
+    logs: str
 
 
 def page_of(
@@ -89,9 +99,10 @@ def page_of(
     logs: str = "",
     observed: tuple[Judgement, Cluster] | None = None,
 ) -> Page:
-    """done: what the steps of a run did, at its end; None: before it. The rest: see report_text.as_text.
+    """Collect everything that the report shows.
 
-    observed: the cluster as it is, if the first two are a prediction.
+    `done` holds the step reports at the end of a run, and is None before it. `observed` is the real state if
+    `judgement` and `cluster` are a prediction. For the other arguments, see report_text.as_text.
     """
     writer = Writer(cluster)
     refused = writer.refused(judgement.refusals, again)
@@ -135,7 +146,7 @@ def page_of(
 
 
 def _causes(findings: Collection[Finding], writer: Writer) -> list[Effect]:
-    """Findings of one code with the same cause are one entry."""
+    """Build the tree of causes and effects, merging findings that have the same code and parent."""
     roots: dict[str, Effect] = {}
     levels: list[Effect] = []
     entries: list[Effect] = []
@@ -157,7 +168,7 @@ def _shell(words: Iterable[str]) -> str:
 
 
 def as_html(page: Page) -> str:
-    """One file without any reference to another: text from the nodes is never markup, and nothing but our own script runs."""
+    """Render the page as one self-contained HTML file. Text from nodes is escaped, and only our script may run."""
     script = (_TEMPLATES / "report.js").read_text(encoding="utf-8")
     digest = base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()
     return (
@@ -168,7 +179,7 @@ def as_html(page: Page) -> str:
 
 
 def as_markdown(page: Page) -> str:
-    """For a ticket or a chat: the first entries of each section."""
+    """Render the first entries of each section as Markdown, for a ticket or a chat."""
     return _environment(False).get_template("report.md.j2").render(page=page).strip() + "\n"
 
 
@@ -187,13 +198,13 @@ def _environment(is_html: bool) -> Environment:
 
 
 def _printable(value: Any) -> Any:
-    """Control characters and those that turn the direction of a text are none of ours."""
+    """Replace control and text-direction characters in a template value with "?", keeping newlines."""
     if not isinstance(value, str) or isinstance(value, Markup) or value.isprintable():
         return value
     return "\n".join(plain(line) for line in value.split("\n"))
 
 
 def _code(text: str) -> str:
-    """Markdown in which no character has a meaning: a code span in one line."""
+    """Wrap the text in a one-line Markdown code span, so that none of it is read as markup."""
     inner = plain(text).replace("`", "'")
     return f"`{inner}`"

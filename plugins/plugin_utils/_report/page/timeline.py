@@ -1,4 +1,4 @@
-"""When each step ran on which node, and what was waited for, as places in a drawing. Pure."""
+"""Lay out the chart that shows when each step ran on which node, and what was waited for. Pure."""
 
 from __future__ import annotations
 
@@ -12,16 +12,17 @@ from ..progress import layer_of
 __all__ = ["Bar", "Row", "Timeline", "timeline"]
 
 _MOST = 60  # nodes in the drawing: those of the longest steps
-_MARKS = (1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600)  # seconds between two marks of the time
+_MARKS = (1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600)  # possible seconds between two axis ticks
 
 
 @dataclass(frozen=True)
 class Bar:
-    """One step or wait. Places are percent of the width."""
+    """One step or wait. `left` and `width` are percentages of the chart's width."""
 
     left: float
     width: float
-    layer: str  # or "wait"
+    # The step's layer, or "wait".
+    layer: str
     text: str
     seconds: float
     failed: bool = False
@@ -29,7 +30,7 @@ class Bar:
 
 @dataclass(frozen=True)
 class Row:
-    """One node."""
+    """The bars of one node."""
 
     host: str
     bars: tuple[Bar, ...]
@@ -37,21 +38,23 @@ class Row:
 
 @dataclass(frozen=True)
 class Timeline:
-    """All of it."""
+    """The chart of a whole run."""
 
     seconds: float
-    marks: tuple[tuple[float, str], ...]  # place and time since the first step
+    # The axis ticks: position, and time since the first step.
+    marks: tuple[tuple[float, str], ...]
     rows: tuple[Row, ...]
-    left_out: int  # nodes that are not in the drawing
+    # The number of nodes that are not in the chart.
+    left_out: int
 
     @property
     def layers(self) -> tuple[str, ...]:
-        """What the colours mean."""
+        """Return the layers that appear in the chart, for its legend."""
         return tuple(dict.fromkeys(each.layer for row in self.rows for each in row.bars if each.layer))
 
 
 def timeline(done: Collection[StepReport], waits: Collection[Wait]) -> Timeline | None:
-    """None where nothing was done that has a time."""
+    """Lay out the steps and waits as a chart, or return None if no timed step ran."""
     events = [
         (step.host, step.began, step.ended, layer_of(step.kind), f"{step.state}: {step.title}", step.undone)
         for step in done
