@@ -1,4 +1,4 @@
-"""Why nothing is known of an etcd that runs. Pure."""
+"""Explains why a running etcd could not be queried. Pure."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ __all__ = ["closed", "no_reference"]
 
 
 def closed(cluster: Cluster) -> str:
-    """Why members that answer cannot be queried, or empty."""
+    """Return why members that answer cannot be queried, or ""."""
     return next((node.etcd.closed for node in cluster.etcd_hosts if node.etcd is not None and node.etcd.closed), "")
 
 
 def no_reference(cluster: Cluster) -> str:
-    """Why no member was seen to read with a quorum: one that cannot be asked may well have it."""
+    """Return why no member was seen to read with a quorum. A member that cannot be queried may well have one."""
     return closed(cluster) or "no etcd member reaches a quorum"

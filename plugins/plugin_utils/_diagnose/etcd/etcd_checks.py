@@ -22,12 +22,13 @@ __all__: list[str] = []
 
 _REPLACE = "etcd_member_replace"
 _ENOUGH = 5000  # fsyncs; the boot of a node makes many slow ones
-_HARMFUL = 0.01  # of them
+# The share of slow fsyncs above which a disk is reported.
+_HARMFUL = 0.01
 _MANY = 10  # changes of leader; a reboot or an upgrade of all members makes a few
 
 
 def _was_kubeadms(node: Node) -> bool:
-    """Whether kubeadm has made certificates for a local etcd, and an API server that is down names no other."""
+    """Return whether kubeadm has made certificates for a local etcd, and an API server that is down names no other."""
     api = node.apiserver
     is_local = (
         api is not None and not api.serves and set(api.etcd_servers) <= {"https://127.0.0.1:2379", "https://[::1]:2379"}
@@ -96,8 +97,8 @@ def _unit_damaged(node: Node, cluster: Cluster) -> Verdict:
     also={"etcd.data_dir_empty": ("kubelet.node_reset", "host.mount_missing@mount"), "etcd.member_removed": ()},
 )
 def member_data(node: Node, cluster: Cluster) -> Verdict:
-    """The data directory of an etcd member is empty or unusable, or was rolled back: its disk was restored from a snapshot or backup.
-    Also if that happened to the other members, so that this one has changes that the quorum lacks.
+    """The data directory of an etcd member is empty or unusable, or was rolled back: its disk was restored from a
+    snapshot or backup. Also if that happened to the other members, so that this one has changes that the quorum lacks.
 
     Repair: `etcd_member_replace`: verifies the quorum, then removes the member and adds it again; with consent if it
     may have changes that the others lack.
@@ -132,7 +133,10 @@ def member_data(node: Node, cluster: Cluster) -> Verdict:
         )
     if seen.has_more:
         text = f"the etcd quorum was rolled back: {node.name} has changes that the other members lack"
-        keep = f"to continue with its data instead, copy {facts.data_dir}/member/snap/db to another place, and use restore-etcd.yml"
+        keep = (
+            f"to continue with its data instead, copy {facts.data_dir}/member/snap/db to another place, "
+            "and use restore-etcd.yml"
+        )
         return _found("etcd.member_data_lost", text, replace(seen, evidence=(*seen.evidence, keep)), first)
     if seen.state == "unusable" and seen.is_rolled_back:
         text = f"the etcd data of {node.name} was rolled back: it lacks changes that this member had stored"
@@ -150,7 +154,8 @@ def member_data(node: Node, cluster: Cluster) -> Verdict:
 def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
     facts = facts_of(seen.node, EtcdFacts)
     manifest = (
-        f"--initial-cluster={','.join(facts.initial_cluster)} --initial-cluster-state={facts.initial_state or '(absent)'}",
+        f"--initial-cluster={','.join(facts.initial_cluster)} "
+        f"--initial-cluster-state={facts.initial_state or '(absent)'}",
     )
     return Found("critical", summary, seen.evidence + (manifest if first else ()), code=code)
 
@@ -162,11 +167,11 @@ def _found(code: str, summary: str, seen: view.Condition, first: bool) -> Found:
     explained_by=("kubelet.node_reset", "etcd.member_data_lost", "etcd.data_dir_empty", "etcd.member_removed"),
 )
 def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet would start etcd with such a data directory before the member is replaced: as a new cluster, or filled by a
-    surviving member that would then form a quorum with it.
+    """The kubelet would start etcd with such a data directory before the member is replaced: as a new cluster, or
+    filled by a surviving member that would then form a quorum with it.
 
-    Repair: `etcd_hold`, even if the member cannot be replaced yet: moves the manifest away until then; for a systemd unit,
-    a drop-in prevents the start.
+    Repair: `etcd_hold`, even if the member cannot be replaced yet: moves the manifest away until then; for a systemd
+    unit, a drop-in prevents the start.
     """
     facts = facts_of(node, EtcdFacts)
     seen = view.condition(node, cluster)
@@ -174,7 +179,8 @@ def start_unsafe(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("its etcd can be started safely")
     api = f"unit {facts.apiserver_unit}" if facts.apiserver_unit else facts.apiserver_manifest
     if asks_others_too(node):
-        api = ""  # it is as healthy as they are
+        # The API server stays as healthy as the other members.
+        api = ""
     if facts.manifest_held and (facts.apiserver_held or not api):
         return NotApplicable("it is already kept from starting")
     who = "systemd" if facts.unit else "the kubelet"
@@ -202,14 +208,18 @@ def replacement_unfinished(node: Node, cluster: Cluster) -> Verdict:
     if facts.readd or not facts.manifest_held:
         summary = f"the replacement of the etcd member of {node.name} was started, but not finished"
     else:
-        summary = f"an earlier run keeps etcd on {node.name} from starting until its member is replaced, which is not done yet"
+        summary = (
+            f"an earlier run keeps etcd on {node.name} from starting until its member is replaced, "
+            "which is not done yet"
+        )
     evidence = (*held, *((f"new member {facts.readd}",) if facts.readd else ()))
     return Found("critical", summary, evidence)
 
 
 @check("etcd.data_owner_wrong", on="control_plane", needs=("etcd",), explained_by=("kubelet.node_reset",))
 def data_owner(node: Node, cluster: Cluster) -> Verdict:
-    """etcd does not start, because its data belongs to another user than the one it runs as, for example after a backup was copied back.
+    """etcd does not start, because its data belongs to another user than the one it runs as, for example after a backup
+    was copied back.
 
     Repair: `etcd_data_owner`: gives the data directory back to that user, with the mode 0700.
     """
@@ -219,7 +229,10 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
     said = obstacle(facts)
     if not is_denied(said) or not facts.blocked.data:
         return Ok()
-    summary = f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, who does not own all of {facts.data_dir}"
+    summary = (
+        f"etcd on {node.name} cannot access its own data: it runs as {facts.blocked.user}, "
+        f"who does not own all of {facts.data_dir}"
+    )
     return Found("critical", summary, (said, *facts.blocked.data[:5]))
 
 
@@ -288,7 +301,8 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(f"{facts.endpoint} answers, but {facts.closed}")
     if facts.status is None and "unable to get issuer certificate" in facts.ask_error:
         return CouldNotTell(
-            f"{facts.endpoint}: its CA is an intermediate CA, which curl on this node does not trust without the root CA"
+            f"{facts.endpoint}: its CA is an intermediate CA, "
+            "which curl on this node does not trust without the root CA"
         )
     evidence = tuple(line for line in (f"{facts.endpoint}: {facts.ask_error}", *seen.evidence) if line)
     voters = sum(not each.learner for each in facts.known_members)
@@ -306,7 +320,7 @@ def member_unreachable(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
-    """Of a member that could not be queried. One that exits because of its own configuration needs no query."""
+    """Judge a member that could not be queried. One that exits because of its own configuration needs no query."""
     silent = Found("critical", f"etcd on {node.name} does not answer, although it has its data")
     if (found := with_reason(silent, node, cluster, "etcd", only_own=True)) is not silent:
         return found
@@ -317,8 +331,8 @@ def _not_asked(node: Node, cluster: Cluster, facts: EtcdFacts) -> Verdict:
 
 @check("etcd.start_overdue", on="control_plane", needs=("etcd",))
 def start_overdue(node: Node, cluster: Cluster) -> Verdict:
-    """A running kubelet has not started etcd, because a kube-apiserver that kept running without etcd does not answer the
-    kubelet's requests.
+    """A running kubelet has not started etcd, because a kube-apiserver that kept running without etcd does not answer
+    the kubelet's requests.
 
     Repair: `kubelet_start`: stops that kube-apiserver, so that the kubelet starts both.
     """
@@ -334,7 +348,8 @@ def start_overdue(node: Node, cluster: Cluster) -> Verdict:
     since = api.now - api.kubelet_started
     return Found(
         "warning",
-        f"the kubelet has not started etcd for {since} s: kube-apiserver still runs without etcd and does not answer the kubelet",
+        f"the kubelet has not started etcd for {since} s: "
+        "kube-apiserver still runs without etcd and does not answer the kubelet",
         (
             f"the kubelet started {since} s ago, kube-apiserver {api.now - api.started} s ago",
             f"{facts_of(node, EtcdFacts).endpoint}: {facts_of(node, EtcdFacts).ask_error}",
@@ -345,8 +360,8 @@ def start_overdue(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.disk_slow", on="control_plane", needs=("etcd",))
 def disk_slow(node: Node, cluster: Cluster) -> Verdict:
-    """The disk of an etcd member is too slow: more than 1 % of the writes to its log (WAL) or its database took longer than half a
-    second. Leaders change, requests time out, and controllers lose their leader election.
+    """The disk of an etcd member is too slow: more than 1 % of the writes to its log (WAL) or its database took longer
+    than half a second. Leaders change, requests time out, and controllers lose their leader election.
 
     Repair: reported only. etcd needs a fast disk (SSD) that it shares with nothing else.
     """
@@ -362,7 +377,8 @@ def disk_slow(node: Node, cluster: Cluster) -> Verdict:
         "warning",
         f"the disk of etcd on {node.name} is too slow: {share:.0%} of its writes took longer than half a second",
         (
-            f"{facts.wal_dir}: {seen.slow} of {seen.count} fsyncs took longer than 0.512 s (99th percentile: {seen.p99} s)",
+            f"{facts.wal_dir}: {seen.slow} of {seen.count} fsyncs took longer than 0.512 s (99th percentile: "
+            f"{seen.p99} s)",
             f"{facts.data_dir}: {seen.slow_commits} of {seen.commits} commits of the database took that long",
             f"leader changes since etcd started: {seen.leader_changes}",
         ),
@@ -370,7 +386,7 @@ def disk_slow(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _least_stable(cluster: Cluster) -> Node | None:
-    """The master whose etcd has seen the most leader changes per hour: each member counts them since its own start."""
+    """Return the master whose etcd has seen the most leader changes per hour since its own start."""
     rates = {n.name: rate for n in cluster.etcd_hosts if (rate := _changes_an_hour(n, cluster)) is not None}
     return cluster.node(max(rates, key=lambda name: rates[name])) if rates else None
 
@@ -390,8 +406,8 @@ def _changes_an_hour(node: Node, cluster: Cluster) -> float | None:
     explained_by=("etcd.disk_slow@any",),
 )
 def leader_unstable(node: Node, cluster: Cluster) -> Verdict:
-    """The etcd members elect a new leader too often: more than once an hour since etcd was started, and at least ten times.
-    Requests time out meanwhile. Usually a disk or the network is too slow, or a member has too little CPU.
+    """The etcd members elect a new leader too often: more than once an hour since etcd was started, and at least ten
+    times. Requests time out meanwhile. Usually a disk or the network is too slow, or a member has too little CPU.
 
     Repair: reported only.
     """

@@ -32,23 +32,26 @@ _CHOOSE = "each API server shows other objects"
 
 
 def _witness(cluster: Cluster, alarm: str) -> Node | None:
-    """The first master whose member reports the alarm, else the first that answers."""
+    """Return the first master whose member reports the alarm, else the first that answers."""
     return alarmed(cluster, alarm) or _first_that_answers(cluster)
 
 
 def _unasked(node: Node) -> Verdict:
-    """Of a member without a status. That it does not answer is a finding of its own; one that answers may have any problem."""
+    """Return the verdict for a member without a status.
+
+    A silent member has a finding of its own; one that answers but rejects queries may have any problem.
+    """
     why = facts_of(node, EtcdFacts).closed
     return CouldNotTell(why) if why else NotApplicable("this etcd member does not answer")
 
 
 @check("etcd.no_space", on="control_plane", needs=("etcd",), reported_by=partial(_witness, alarm="NOSPACE"))
 def no_space(node: Node, cluster: Cluster) -> Verdict:
-    """etcd has raised the NOSPACE alarm: it rejects all writes, leases expire, and all nodes become NotReady. A warning before that, if its
-    data takes more than 80% of the quota.
+    """etcd has raised the NOSPACE alarm: it rejects all writes, leases expire, and all nodes become NotReady. A warning
+    before that, if its data takes more than 80% of the quota.
 
-    Repair: `etcd_defragment`: compacts etcd, defragments one member at a time, disarms the alarm and verifies a write. With consent, the
-    quota is raised.
+    Repair: `etcd_defragment`: compacts etcd, defragments one member at a time, disarms the alarm and verifies a write.
+    With consent, the quota is raised.
     """
     if facts_of(node, EtcdFacts).status is None:
         return _unasked(node)
@@ -58,8 +61,8 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
     if cluster.would("etcd_defragment") or not (is_alarmed or full > NEARLY_FULL):
         return Ok()
     evidence = tuple(
-        f"{name}: database of {human(status.db_size)}, {human(status.in_use or facts.db_used)} in use, quota {human(facts.quota)}; "
-        f"{'; '.join(status.errors) or 'no alarm'}"
+        f"{name}: database of {human(status.db_size)}, {human(status.in_use or facts.db_used)} in use, "
+        f"quota {human(facts.quota)}; {'; '.join(status.errors) or 'no alarm'}"
         for name, facts, status in members
         if status is not None
     )
@@ -75,12 +78,12 @@ def no_space(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.data_corrupt", on="control_plane", needs=("etcd",), reported_by=partial(_witness, alarm="CORRUPT"))
 def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
-    """The data of the etcd members differs. Once etcd notices it, it raises the CORRUPT alarm, and rejects all requests, reads too.
-    Before that, it is found by comparing members of the same version: from 256 MiB of data on, only in `recover-power-loss.yml`, within a
-    day after a member has started, or with `kuberevive_etcd_compare`.
+    """The data of the etcd members differs. Once etcd notices it, it raises the CORRUPT alarm, and rejects all
+    requests, reads too. Before that, it is found by comparing members of the same version: from 256 MiB of data on,
+    only in `recover-power-loss.yml`, within a day after a member has started, or with `kuberevive_etcd_compare`.
 
-    Repair: `etcd_alarm_disarm`, if a majority of the members has the same data; a member whose data differs is stopped first and then
-    replaced, with consent.
+    Repair: `etcd_alarm_disarm`, if a majority of the members has the same data; a member whose data differs is stopped
+    first and then replaced, with consent.
     """
     if facts_of(node, EtcdFacts).status is None:
         return _unasked(node)
@@ -109,7 +112,7 @@ def data_corrupt(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _most_advanced(cluster: Cluster) -> Node | None:
-    """The master with the best data; None: no data could be inspected, and each reports why."""
+    """Return the master with the best data, or None if no data could be inspected: then each master reports why."""
     count = view.quorum(cluster)
     if not count.good and len(count.unknown) == count.voters:
         return None
@@ -128,8 +131,9 @@ def _most_advanced(cluster: Cluster) -> Node | None:
 def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     """Fewer etcd members are usable than a quorum needs.
 
-    Repair: `etcd_quorum_restore`, with consent that names the member, snapshot or backup whose data is used; a damaged database is
-    [salvaged](runbooks/etcd-database-is-damaged.md). Until then, the lost members are kept from starting, so that no survivor fills them.
+    Repair: `etcd_quorum_restore`, with consent that names the member, snapshot or backup whose data is used; a damaged
+    database is [salvaged](runbooks/etcd-database-is-damaged.md). Until then, the lost members are kept from starting,
+    so that no survivor fills them.
     """
     count = view.quorum(cluster)
     if count.voters == 0:
@@ -142,7 +146,8 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
     joining = [url for each in view.never_started(cluster) for url in each.peer_urls[:1]]
     if not (count.gone or joining) or (count.hangs_on and not answers):
         return CouldNotTell(
-            f"{len(count.good)} of {count.voters} etcd members are known to be usable; unknown: {', '.join(count.unknown)}"
+            f"{len(count.good)} of {count.voters} etcd members are known to be usable; unknown: "
+            f"{', '.join(count.unknown)}"
         )
     summary = (
         f"etcd has lost its quorum: {len(count.good)} of {count.voters} members are usable, needed: {count.needed}"
@@ -160,7 +165,8 @@ def quorum_lost(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.data_inconsistent", on="control_plane", needs=("etcd",), explained_by=("etcd.data_corrupt@any",))
 def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
-    """An etcd member exits at its start, because its data differs from that of a peer. Either of them can be the wrong one.
+    """An etcd member exits at its start, because its data differs from that of a peer. Either of them can be the wrong
+    one.
 
     Repair: `etcd_hold`, with consent that names the member: then it counts as lost, and is replaced.
     """
@@ -172,7 +178,7 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _named_backup(cluster: Cluster) -> Node | None:
-    """The master with the snapshot that the operator named, else the first that answers."""
+    """Return the master with the named snapshot, else with the best snapshot, else the first that answers."""
     named = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
     best = (each.node for each in sources(cluster, snapshot_only=True))
     return next(named, None) or next(best, None) or _first_that_answers(cluster)
@@ -188,8 +194,9 @@ def _named_backup(cluster: Cluster) -> Node | None:
 def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
     """etcd was started without its data, and became a new cluster: the API server answers, but all objects are gone.
 
-    Repair: `etcd_quorum_restore`, with consent that names one of the [copies of the data](runbooks/etcd-lost-its-quorum.md#what-happens).
-    If none is left, `etcd.start_empty` makes the empty cluster usable.
+    Repair: `etcd_quorum_restore`, with consent that names one of the [copies of the
+    data](runbooks/etcd-lost-its-quorum.md#what-happens). If none is left, `etcd.start_empty` makes the empty cluster
+    usable.
     """
     if isinstance(roles := role_view(cluster), str):
         return NotApplicable(roles)  # reported by the checks of layer rbac
@@ -212,8 +219,8 @@ def cluster_empty(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.restore_asked", on="control_plane", needs=("etcd",), reported_by=_named_backup)
 def restore_asked(node: Node, cluster: Cluster) -> Verdict:
-    """The playbook `restore-etcd.yml` was run: etcd is to be restored from the snapshot that `kuberevive_etcd_snapshot` names, although
-    it has its data.
+    """The playbook `restore-etcd.yml` was run: etcd is to be restored from the snapshot that `kuberevive_etcd_snapshot`
+    names, although it has its data.
 
     Repair: `etcd_quorum_restore`, with consent: all later changes are lost. The snapshot of another cluster also needs
     `etcd.snapshot_foreign`.
@@ -232,7 +239,7 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _has_allowed(node: Node, cluster: Cluster) -> bool:
-    """Whether its data was already restored from the source that the consent names."""
+    """Return whether the node's data was already restored from the source that the consent names."""
     path = "?".join(node.etcd.restored.split()[3:]) if node.etcd else ""
     if cluster.backup is not None and path.endswith(
         f"/{cluster.backup.name.removesuffix('.tar.age').replace(' ', '?')}.db"
@@ -244,6 +251,7 @@ def _has_allowed(node: Node, cluster: Cluster) -> bool:
 
 
 def _survivor(node: Node) -> str:
+    """Describe a usable member in one line of evidence."""
     facts = facts_of(node, EtcdFacts)
     known = "does not answer" + (f"; revision {facts.db_revision} in its database" if facts.db_revision else "")
     if facts.status:
@@ -258,7 +266,7 @@ def _first_that_answers(cluster: Cluster) -> Node | None:
 
 
 def _to_continue_with(cluster: Cluster) -> Node | None:
-    """Of several clusters without a majority, the host that the consent names, else the first."""
+    """Return the host whose cluster continues after a split: the one in the consent, else the first that answers."""
     answering = [n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.status is not None]
     return next(
         (n for n in answering if f"etcd.quorum_restore={n.name}" in cluster.allow), _first_that_answers(cluster)
@@ -267,11 +275,11 @@ def _to_continue_with(cluster: Cluster) -> Node | None:
 
 @check("etcd.members_disagree", on="control_plane", needs=("etcd",), reported_by=_to_continue_with)
 def members_disagree(node: Node, cluster: Cluster) -> Verdict:
-    """The etcd members of the control plane nodes belong to different clusters, for example because a snapshot was restored on one of them,
-    or on each without `--name` and `--initial-cluster`. The evidence shows how they differ.
+    """The etcd members of the control plane nodes belong to different clusters, for example because a snapshot was
+    restored on one of them, or on each without `--name` and `--initial-cluster`. The evidence shows how they differ.
 
-    Repair: `etcd_alarm_disarm`: one that differs from a majority is stopped and then replaced, with consent. Without a majority,
-    `etcd_quorum_restore`, with consent that names the host whose cluster continues.
+    Repair: `etcd_alarm_disarm`: one that differs from a majority is stopped and then replaced, with consent. Without a
+    majority, `etcd_quorum_restore`, with consent that names the host whose cluster continues.
     """
     facts = facts_of(node, EtcdFacts)
     if facts.status is None:
@@ -290,8 +298,8 @@ def members_disagree(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.data_not_kept", on="control_plane", needs=("etcd",))
 def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
-    """A running etcd would lose its data at its next start: `--data-dir` is in none of the volumes of its pod, or the files were deleted
-    while it was running.
+    """A running etcd would lose its data at its next start: `--data-dir` is in none of the volumes of its pod, or the
+    files were deleted while it was running.
 
     Repair: `etcd_volume`, with consent: the flag names the volume again. Deleted files are reported only.
     """
@@ -313,7 +321,10 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
     # A unit may run it in a container, where its paths mean something else.
     is_known = facts.manifest is not None and facts.parses and facts.data_flag and not facts.data_unreadable
     if facts.status is not None and is_known and not facts.wal_files and not facts.manifest_held:
-        summary = f"etcd on {node.name} is running, but its files are not in {facts.data_dir}: it would start without its data"
+        summary = (
+            f"etcd on {node.name} is running, but its files are not in {facts.data_dir}: "
+            "it would start without its data"
+        )
         return Found("critical", summary, (f"{facts.wal_dir} has no *.wal file", save))
     return Ok()
 
@@ -326,8 +337,8 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
     explained_by=("kubelet.node_reset@master",),
 )
 def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """The etcd member list has an entry that belongs to no control plane node of the inventory, or to one that will not come back
-    according to the consent `host.gone=HOST`.
+    """The etcd member list has an entry that belongs to no control plane node of the inventory, or to one that will not
+    come back according to the consent `host.gone=HOST`.
 
     Repair: `etcd_stale_remove`, with consent.
     """
@@ -341,7 +352,10 @@ def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
     for entry in entries:
         urls = ", ".join(entry.peer_urls)
-        summary = f"the etcd member list has an entry of no control plane node in the inventory: {entry.name or '(no name)'} at {urls}"
+        summary = (
+            "the etcd member list has an entry of no control plane node in the inventory: "
+            f"{entry.name or '(no name)'} at {urls}"
+        )
         if name := gone.get(entry.id):
             summary = f"the etcd member list still has {name}, which will not come back: {urls}"
         evidence = (f"member {entry.id}, {'learner' if entry.learner else 'voter: it counts for the quorum'}",)

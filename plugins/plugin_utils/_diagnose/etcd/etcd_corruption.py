@@ -1,7 +1,7 @@
 """Which etcd members have the same data. Pure.
 
-The leader collected a hash of each member's data at one revision. Under the CORRUPT alarm, etcd rejects all requests, so that nothing
-changes, and each member's own hash is compared.
+The leader collected a hash of each member's data at one revision. Under the CORRUPT alarm, etcd rejects all requests,
+so that nothing changes, and each member's own hash is compared.
 """
 
 from __future__ import annotations
@@ -34,22 +34,25 @@ _VARIABLE = "kuberevive_etcd_compare"
 
 @dataclass(frozen=True)
 class Agreement:
-    """Names of control plane nodes, and the members that the cluster counts."""
+    """Which control plane nodes have the same etcd data, and which differ."""
 
-    same: tuple[str, ...] = ()  # the largest group with the same data
-    other: tuple[str, ...] = ()  # whose data differs from theirs, by its hash or, if it does not answer, by the alarm
+    # the largest group with the same data
+    same: tuple[str, ...] = ()
+    # whose data differs from theirs, by its hash or, if it does not answer, by the alarm
+    other: tuple[str, ...] = ()
     voters: tuple[Member, ...] = ()
-    hashes: tuple[tuple[str, str], ...] = ()  # by name
+    # by name
+    hashes: tuple[tuple[str, str], ...] = ()
 
     @property
     def is_majority(self) -> bool:
-        """Whether those with the same data are a quorum, and more than one."""
+        """Return whether the members with the same data are a quorum, and more than one."""
         return len(self.same) > max(len(self.voters) // 2, 1)
 
 
 @once
 def agreement(cluster: Cluster) -> Agreement:
-    """By what each member says of its own data. Those of different clusters have nothing in common."""
+    """Group the members by their data hashes, or by cluster ID if there are several clusters."""
     groups: dict[str, list[str]] = {}
     compared = _compared(cluster)
     voters: tuple[Member, ...] = ()
@@ -76,7 +79,7 @@ def agreement(cluster: Cluster) -> Agreement:
 
 
 def alarmed(cluster: Cluster, alarm: str) -> Node | None:
-    """The first master whose member reports the alarm: CORRUPT or NOSPACE."""
+    """Return the first master whose member reports the alarm: CORRUPT or NOSPACE."""
     for node in cluster.etcd_hosts:
         status = node.etcd.status if node.etcd is not None else None
         if status is not None and status.has_alarm(alarm):
@@ -85,7 +88,7 @@ def alarmed(cluster: Cluster, alarm: str) -> Node | None:
 
 
 def by_cluster(cluster: Cluster) -> dict[str, list[str]]:
-    """Names of the control plane nodes whose members answer, by the ID of their cluster."""
+    """Map each cluster ID to the control plane nodes whose members answer with that ID."""
     found: dict[str, list[str]] = {}
     for node in cluster.etcd_hosts:
         if node.etcd is not None and node.etcd.status is not None:
@@ -94,7 +97,7 @@ def by_cluster(cluster: Cluster) -> dict[str, list[str]]:
 
 
 def _goes_on(names: list[str], cluster: Cluster) -> bool:
-    """Whether these members have a quorum, and nobody else has one at a higher revision."""
+    """Return whether these members have a quorum, and nobody else has one at a higher revision."""
     with_quorum = {
         n.name: n.etcd.status.revision for n in cluster.etcd_hosts if n.etcd and n.etcd.status and n.etcd.linearizable
     }
@@ -103,8 +106,9 @@ def _goes_on(names: list[str], cluster: Cluster) -> bool:
 
 
 def _compared(cluster: Cluster) -> dict[str, str]:
-    """Hashes by member ID, as collected by the leader. Those of different versions, or of data that was not compacted up to the same
-    revision, are not comparable, with each other or with current ones under the alarm.
+    """Return the hashes that the leader collected, by member ID, or {} if they are not comparable.
+
+    Hashes of different versions or compacted revisions are not, nor are earlier hashes with those under the alarm.
     """
     known = [node.etcd for node in cluster.etcd_hosts if node.etcd is not None and node.etcd.status is not None]
     versions = {facts.status.version for facts in known if facts.status is not None}
@@ -114,7 +118,7 @@ def _compared(cluster: Cluster) -> dict[str, str]:
 
 
 def is_asked_for(settings: Mapping[str, Any]) -> bool:
-    """Whether the members are compared at any size: the operator wants it, or has allowed the repair that rests on it."""
+    """Return whether the operator wants the members compared at any size, by the variable or by the consent."""
     wanted = str(settings.get(_VARIABLE)).lower() in ("true", "yes", "on", "1")
     return wanted or _CONSENT in (settings.get("kuberevive_allow") or ())
 
@@ -124,19 +128,19 @@ def _serving(cluster: Cluster) -> dict[str, Status]:
 
 
 def _errors(cluster: Cluster) -> dict[str, str]:
-    """Why members that serve reads told no hash, by name."""
+    """Map each node whose member serves reads but sent no hash to the reason."""
     told = dict(each for node in cluster.etcd_hosts if node.etcd for each in node.etcd.hash_errors)
     return {name: told[status.member_id] for name, status in _serving(cluster).items() if status.member_id in told}
 
 
 def _was_restarted(cluster: Cluster) -> bool:
-    """Whether a member was started lately, as after a power loss."""
+    """Return whether a member was started lately, as after a power loss."""
     starts = (n.etcd.fsyncs.started - (n.clock_skew or 0) for n in cluster.etcd_hosts if n.etcd and n.etcd.fsyncs)
     return any(cluster.now.timestamp() - start < LATELY for start in starts)
 
 
 def must_be_compared(cluster: Cluster) -> bool:
-    """Whether there is a reason to doubt that the members have the same data, and their versions can tell."""
+    """Return whether there is a reason to doubt that the members have the same data, and their versions can tell."""
     errors = _errors(cluster)
     if len({status.version for status in _serving(cluster).values()}) != 1 or NO_HASH in errors.values():
         return False
@@ -144,7 +148,7 @@ def must_be_compared(cluster: Cluster) -> bool:
 
 
 def why_not_compared(cluster: Cluster) -> str:
-    """Empty if the data of all members that serve reads was compared, or there is only one."""
+    """Return why the data of the members that serve reads was not compared, or "" if it was or there is only one."""
     serving, errors = _serving(cluster), _errors(cluster)
     left = [name for name in serving if name not in dict(agreement(cluster).hashes)]
     if len(serving) < 2 or not left:
@@ -165,6 +169,6 @@ def why_not_compared(cluster: Cluster) -> str:
 
 
 def is_corrupt(node: Node, cluster: Cluster) -> bool:
-    """Whether its data differs from that of a majority, and the operator has agreed that theirs is right."""
+    """Return whether the node's data differs from a majority's, and the operator has agreed to give it up."""
     found = agreement(cluster) if _CONSENT in cluster.allow else Agreement()
     return found.is_majority and node.name in found.other

@@ -34,21 +34,25 @@ _CAUGHT_UP_SOON = 10  # entries; a member that waits for its first write tries a
 _REMOVED = re.compile(r"the member has been permanently removed from the cluster")
 _AHEAD = re.compile(r"tocommit\((\d+)\) is out of range \[lastIndex\((\d+)\)\]")
 _BEHIND = re.compile(r"state\.commit \d+ is out of range \[")  # of its own WAL
-# It has committed what the leader does not know: the others have lost it.
+# The member has committed an entry that the leader does not know: the others have lost it.
 _CONFLICT = re.compile(r"entry \d+ conflict with committed entry \[committed\(\d+\)\]")
 # Database errors, not WAL errors.
 _DATABASE = re.compile(
-    r"freepages: failed to get all reachable pages|invalid freelist page|Page expected to be: \d+, but self identifies as"
-    r"|page \d+ already freed|file size too small|invalid database|invalid page type: \d+: |pgid \(?\d+\)? above high water mark"
+    r"freepages: failed to get all reachable pages|invalid freelist page"
+    r"|Page expected to be: \d+, but self identifies as"
+    r"|page \d+ already freed|file size too small|invalid database|invalid page type: \d+: "
+    r"|pgid \(?\d+\)? above high water mark"
     r"|(?:failed to|cannot) open database.*checksum error"
     r"|mvcc: cannot unmarshal event|failed to [Uu]nmarshal (?:mvccpb\.KeyValue|lease proto item)"
 )
 _UNUSABLE = re.compile(
-    r"walpb: crc mismatch|failed to read WAL, cannot be repaired|wal: max entry size limit exceeded|cannot use none as id"
+    r"walpb: crc mismatch|failed to read WAL, cannot be repaired|wal: max entry size limit exceeded"
+    r"|cannot use none as id"
     r"|failed to recover v3 backend from snapshot|failed to find database snapshot file|wal: file not found"
     r"|failed to repair WAL|failed to recover store from backend"
     r'|(?:etcdmain: |"discovery failed","error":")(?:proto|wal): '  # whatever its first reading of the WAL meets
-    r"|read wal error .* cannot be repaired|WAL error .* cannot be repaired|recovering backend from snapshot error"  # etcd 3.4
+    # The next line is for etcd 3.4.
+    r"|read wal error .* cannot be repaired|WAL error .* cannot be repaired|recovering backend from snapshot error"
     rf"|applied\(\d+\) is out of range \[prevApplied|{_CONFLICT.pattern}|{_BEHIND.pattern}|{_DATABASE.pattern}"
 )
 # Its data differs from that of the others, and it is unknown whose is right.
@@ -60,13 +64,13 @@ _NO_COPY = re.compile(
     r"failed to (?:create backup|copy).*(?:no space|quota exceeded|read-only|too many open|permission denied)"
     r"|could not repair .*, failed to (?:create backup|copy|truncate|sync) file"  # etcd 3.4 does not say why
 )
-# After the same etcd message: a full disk keeps it from repairing a WAL that is only torn. That says nothing of the data.
+# Causes outside the data, which etcd appends to the same messages: a full disk keeps it from repairing a torn WAL.
 _OUTER = re.compile(
     r"no space left on device|disk quota exceeded|read-only file system|too many open files|permission denied"
     r"|cannot allocate memory"
 )
 _RAFT = re.compile(r"is out of range \[|conflict with committed entry|cannot use none as id")  # panics about the log
-# With bbolt in its stack: of a database that is shorter than its pages say, or has others in their place.
+# With bbolt in the stack trace, these crashes mean a truncated database or overwritten pages.
 _FAULT = re.compile(r"\[signal SIG(BUS|SEGV)|^panic: ")
 _FATAL = re.compile(r'"level":"(?:fatal|panic)"|^panic: | C \| ')
 _DENIED = re.compile(r"permission denied|error listing data dir")  # etcd 3.4 does not say why
@@ -75,47 +79,47 @@ _SERVES = re.compile(r"ready to serve client requests|serving client traffic")
 
 
 def is_electing(facts: EtcdFacts) -> bool:
-    """Whether a member has looked for a leader, by its newest log."""
+    """Return whether a member has looked for a leader, by its newest log."""
     return any(_ELECTS.search(line) for line in facts.log_tail)
 
 
 def is_denied(line: str) -> bool:
-    """Whether this fatal line may be about file permissions."""
+    """Return whether this fatal line may be about file permissions."""
     return bool(_DENIED.search(line))
 
 
 def is_inconsistent(evidence: Iterable[str]) -> bool:
-    """Whether etcd exits because its data differs from that of a peer."""
+    """Return whether etcd exits because its data differs from that of a peer."""
     return any(_DIFFERS.search(line) for line in evidence)
 
 
 def inconsistent_consent(host: str) -> str:
-    """By which the operator gives up the data of that member."""
+    """Return the consent by which the operator gives up the data of that host's member."""
     return _INCONSISTENT.replace("HOST", host)
 
 
 def is_rolled_back(evidence: Iterable[str]) -> bool:
-    """Whether a member lacks what it had acknowledged, by these lines of its log."""
+    """Return whether a member lacks what it had acknowledged, by these lines of its log."""
     return any(_AHEAD.search(line) or _BEHIND.search(line) for line in evidence)
 
 
 def is_database_damaged(evidence: Iterable[str]) -> bool:
-    """Whether etcd could not read the database itself, by the same."""
+    """Return whether the log lines show that etcd could not read the database itself."""
     return any(_DATABASE.search(line) or (_FAULT.search(line) and not _RAFT.search(line)) for line in evidence)
 
 
 def has_more(evidence: Iterable[str]) -> bool:
-    """Whether a member has changes that the quorum lacks, by the same."""
+    """Return whether the log lines show that the member has changes that the quorum lacks."""
     return any(_CONFLICT.search(line) for line in evidence)
 
 
 def is_blank(facts: EtcdFacts) -> bool:
-    """Whether its database is known to hold nothing. One that was only created has 5 pages in use, of whatever size."""
+    """Return whether the database is known to be empty. A new one has 5 pages in use, of whatever size."""
     return 0 <= facts.db_used <= max(64 * 1024, 5 * facts.db_page)
 
 
 class LogVerdict(NamedTuple):
-    """What a line says of the data. fresh: there was none."""
+    """What a log line says of a member's data. fresh means that the member started without data."""
 
     state: Literal["empty", "unusable", "removed", "unknown"]
     line: str
@@ -123,7 +127,7 @@ class LogVerdict(NamedTuple):
 
 
 def log_verdict(facts: EtcdFacts) -> LogVerdict | None:
-    """None: nothing against it."""
+    """Return the data damage or the removal that etcd's log shows, or None."""
     lines = _lines(facts)
     database = any("go.etcd.io/bbolt." in line for line in lines)  # in the stack
     if any(_NO_COPY.search(line) for line in lines):
@@ -142,7 +146,10 @@ def log_verdict(facts: EtcdFacts) -> LogVerdict | None:
 
 
 def short_wal(facts: EtcdFacts) -> str:
-    """That the WAL ends before what the database has applied, or empty. etcd then takes each new entry for one that it already has.
+    """Return evidence that the WAL ends before what the database has applied, or "".
+
+    etcd then takes each new entry for one that it already has. Without another member that sends the rest, it runs and
+    never serves.
 
     So without another member that sends it the rest, it runs and never serves.
     """
@@ -153,9 +160,9 @@ def short_wal(facts: EtcdFacts) -> str:
 
 
 def obstacle(facts: EtcdFacts) -> str:
-    """What keeps a member with good data from starting: the newest line that is fatal, or says that it waits for a lock.
+    """Return the newest log line that keeps etcd from starting: a fatal error, or a wait for a lock.
 
-    Empty: there is none, or a later process has got past it.
+    Return "" if there is none, or a later process has got past it.
     """
     for line in _lines(facts):
         if _ELECTS.search(line):
@@ -166,7 +173,7 @@ def obstacle(facts: EtcdFacts) -> str:
 
 
 def _lines(facts: EtcdFacts) -> tuple[str, ...]:
-    """Newest first: the newest log, and the one before if the newest is inconclusive; none older than the data."""
+    """Return the log lines since etcd last served, newest first; none if the data is newer than the log."""
     if facts.data_mtime > facts.log_mtime + _STALE_LOG:
         return ()
     newest = tuple(reversed(facts.log_tail))
@@ -174,10 +181,12 @@ def _lines(facts: EtcdFacts) -> tuple[str, ...]:
     if served is not None:
         return newest[:served]  # errors from before it served did not block it
     if facts.status is not None:
-        return ()  # one that answers has begun since
+        # A member that answers has started since these lines.
+        return ()
     return (*newest, *reversed(facts.log_previous))
 
 
 def shown(line: str) -> str:
+    """Shorten a log line for the report."""
     line = line.split(',"stacktrace"', maxsplit=1)[0]  # Go's stack tells an operator nothing
     return excerpt(line)

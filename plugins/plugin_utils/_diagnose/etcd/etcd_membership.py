@@ -69,21 +69,26 @@ _KEPT: dict[str, State] = {"empty": "empty", "unusable": "unusable", "removed": 
 
 @dataclass(frozen=True)
 class Condition:
-    """What became of one master's member."""
+    """The judged state of one master's member, with the evidence."""
 
     node: Node
     state: State
     evidence: tuple[str, ...] = ()
-    disposable: bool = False  # its disk holds no data that clients wrote
-    differs: bool = False  # from that of a majority of the members
-    has_more: bool = False  # changes that the quorum lacks
-    is_rolled_back: bool = False  # it lacks what it had acknowledged
-    is_database_damaged: bool = False  # etcd could not read the database itself
+    # its disk holds no data that clients wrote
+    disposable: bool = False
+    # its data differs from that of a majority of the members
+    differs: bool = False
+    # it has changes that the quorum lacks
+    has_more: bool = False
+    # it lacks what it had acknowledged
+    is_rolled_back: bool = False
+    # etcd could not read the database itself
+    is_database_damaged: bool = False
 
 
 @dataclass(frozen=True)
 class Quorum:
-    """Counted by what is on disk: a member that can come back is good."""
+    """The members, counted by their data on disk: a stopped member that can come back is good."""
 
     voters: int
     good: tuple[str, ...]
@@ -92,22 +97,22 @@ class Quorum:
 
     @property
     def needed(self) -> int:
-        """The majority of the voters."""
+        """Return the number of voters that make a majority."""
         return self.voters // 2 + 1
 
     @property
     def possible(self) -> bool:
-        """Whether the good ones alone are a majority."""
+        """Return whether the good members alone are a majority."""
         return len(self.good) >= self.needed
 
     @property
     def hangs_on(self) -> str:
-        """The uninspected members, if the good ones are a majority with them; else empty."""
+        """Return the names of the uninspected members if the majority depends on them, else ""."""
         return ", ".join(self.unknown) if len(self.good) < self.needed <= len(self.good) + len(self.unknown) else ""
 
 
 def condition(node: Node, cluster: Cluster) -> Condition:
-    """The state of the member on that master."""
+    """Judge the state of the etcd member on that master."""
     facts = node.etcd
     if is_gone(node, cluster):
         return Condition(node, "gone", ("unreachable, and it will not come back",))
@@ -129,7 +134,7 @@ def condition(node: Node, cluster: Cluster) -> Condition:
 
 
 def _would_be_new(node: Node, cluster: Cluster) -> bool:
-    """Whether --check has predicted that its member is replaced or restored: then its data on disk is obsolete."""
+    """Return whether --check has predicted that the node's member is replaced or restored, so its data is obsolete."""
     return cluster.would("etcd_member_replace", node.name) or cluster.would("etcd_quorum_restore", node.name)
 
 
@@ -142,7 +147,7 @@ def _without_manifest(node: Node, facts: EtcdFacts, cluster: Cluster) -> Conditi
 
 
 def has_no_member(node: Node, cluster: Cluster) -> str:
-    """Why this master, unlike others, should have no etcd member: its API server uses other members, and none is listed here."""
+    """Return why this master needs no etcd member (its API server uses others, and none is listed for it), or ""."""
     if not uses_others(node) or node.apiserver is None:
         return ""
     names, asked = own_names(node), hosts_of(node.apiserver.etcd_servers)
@@ -154,13 +159,17 @@ def has_no_member(node: Node, cluster: Cluster) -> str:
 
 
 def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+    """Judge a configured member by its files first, then by its answers and its log."""
     where = f"{facts.data_dir}/member"
     if not facts.data_flag:
         return Condition(
             node, "unknown", (f"{facts.source} has no --data-dir, so the location of the data is unknown",)
         )
     if (facts.status is not None or facts.listening) and facts.wal_files == 0:
-        line = f"etcd answers, but {facts.wal_dir} is empty: its data is elsewhere, or was deleted while etcd was running; do not stop it"
+        line = (
+            f"etcd answers, but {facts.wal_dir} is empty: its data is elsewhere, "
+            "or was deleted while etcd was running; do not stop it"
+        )
         return Condition(node, "unknown", (line,))
     if any(_is_left_behind(facts, n.etcd) for n in cluster.etcd_hosts if n.name != node.name):
         return Condition(node, "removed", ("etcd was restored from the data of another node",))
@@ -191,8 +200,10 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 
 def _begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition | None:
-    """With the state "new" and a list of all members, it only has their entries in its log. If the others were once restored from a
-    snapshot, they would send it just the changes since then.
+    """Judge a member that was started on an empty directory with the state "new"; return None for any other.
+
+    Its log has just one entry for each initial member. If the others were once restored from a snapshot, they would
+    send it only the changes since then.
     """
     listed = len(initial_members(facts.initial_cluster))
     if listed <= 1 or facts.initial_state == "existing" or not is_blank(facts):
@@ -208,6 +219,7 @@ def _begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition | N
 
 
 def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+    """Judge a member that has files but serves no read, by its log and by a peer's member list."""
     said = log_verdict(facts)
     if said is not None and is_inconsistent([said.line]) and inconsistent_consent(node.name) in cluster.allow:
         return Condition(node, "unusable", (said.line,))
@@ -221,15 +233,16 @@ def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 
 def _by_line(node: Node, state: State, line: str, disposable: bool) -> Condition:
-    """line: of etcd's log."""
+    """Build a condition with one line of etcd's log as its evidence."""
     known = (has_more([line]), is_rolled_back([line]), is_database_damaged([line]))
     return Condition(node, state, (line,), disposable, False, *known)
 
 
 def _as_noted(node: Node, facts: EtcdFacts) -> Condition:
-    """Its log and its answers ended with the hold; its data is still what was judged then.
+    """Return the condition that the hold noted: log and answers ended with the hold, and the data is unchanged.
 
-    The note of a hold is a line of evidence, in all releases. So DIFFERS and _NEWER are a stored format, and must stay as they are.
+    The note of a hold is a line of evidence, in all releases. So DIFFERS and _NEWER are a stored format, and must stay
+    as they are.
     """
     line, is_new = facts.held_line, facts.held_state == "empty" and not elsewhere(node, facts)
     seen = _by_line(node, _KEPT[facts.held_state], line, is_new)
@@ -237,10 +250,12 @@ def _as_noted(node: Node, facts: EtcdFacts) -> Condition:
 
 
 def _more_than_quorum(node: Node, facts: EtcdFacts, cluster: Cluster, state: State) -> str:
-    """That a stopped member has a revision that the quorum has not reached yet: the others were rolled back. With the longer log it
-    could become the leader, and they would stop.
+    """Return evidence that a stopped member has a revision that the quorum has not reached, or "".
 
-    Not for a good one that was still writing after the others were asked: it may only be restarting, and they have advanced, too.
+    The others were rolled back then. With the longer log this member could become the leader, and they would stop.
+
+    A good member that was still writing after the others were asked does not count: it may only be restarting, and they
+    have advanced, too.
     """
     peer = reference(cluster, without=node.name)
     status = peer.etcd.status if peer is not None and peer.etcd is not None else None
@@ -252,12 +267,12 @@ def _more_than_quorum(node: Node, facts: EtcdFacts, cluster: Cluster, state: Sta
 
 
 def _last_write(node: Node) -> float:
-    """By the controller's clock. An inspection reads it before it asks for the revision."""
+    """Return when the data was last written, by the controller's clock. The probe reads that before the revision."""
     return (node.etcd.data_mtime if node.etcd is not None else 0) - (node.clock_skew or 0)
 
 
 def elsewhere(node: Node, facts: EtcdFacts) -> tuple[str, ...]:
-    """Evidence that the data may be somewhere currently inaccessible: then an empty directory proves nothing."""
+    """Return evidence of a dangling link or missing mount that may hide the data behind an empty directory."""
     link = (f"{facts.dangling}: a dangling link",) if facts.dangling else ()
     mounts = (*node.host.absent_mounts, *node.host.mount_hints) if node.host is not None else ()
     return link + tuple(
@@ -268,11 +283,12 @@ def elsewhere(node: Node, facts: EtcdFacts) -> tuple[str, ...]:
 
 
 def places(facts: EtcdFacts) -> tuple[str, ...]:
-    """All known paths of its data."""
+    """Return all known paths of the member's data."""
     return tuple(path for path in (facts.data_dir, facts.data_flag, facts.wal_dir, facts.data_real) if path)
 
 
 def _answering(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+    """Judge a member that serves linearizable reads: it is good, unless it runs as a separate cluster."""
     status = facts.status
     revision = status.revision if status else 0
     if not runs_alone(node, cluster):
@@ -284,7 +300,7 @@ def _answering(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
 
 
 def runs_alone(node: Node, cluster: Cluster) -> bool:
-    """Whether it answers as a cluster of one although others hold data that no cluster has removed."""
+    """Return whether the member answers as a cluster of one although other, unremoved members have data."""
     facts = node.etcd
     if facts is None or not facts.linearizable or len(facts.members) != 1:
         return False
@@ -295,7 +311,7 @@ def runs_alone(node: Node, cluster: Cluster) -> bool:
 
 
 def _is_left_behind(facts: EtcdFacts | None, other: EtcdFacts | None) -> bool:
-    """Whether a run stopped this member to restore etcd from the data of the other, and did so, whatever became of the run."""
+    """Return whether a run stopped this member and restored etcd on the other, even if that run failed later."""
     if facts is None or other is None:
         return False
     if facts.held_state != _RESTORING:
@@ -304,7 +320,10 @@ def _is_left_behind(facts: EtcdFacts | None, other: EtcdFacts | None) -> bool:
 
 
 def _holds_data(node: Node, even_held: bool) -> bool:
-    """Lost data that is held is what a restored quorum leaves."""
+    """Return whether the node's member has data and was not removed.
+
+    A member that is held as lost only counts with even_held, because a restored quorum leaves such members behind.
+    """
     facts = node.etcd
     if not node.reachable or facts is None or facts.wal_files == 0 or is_blank(facts):
         return False
@@ -315,6 +334,7 @@ def _holds_data(node: Node, even_held: bool) -> bool:
 
 
 def _by_list(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+    """Judge a member with sound data by whether the reference still lists it."""
     peer = reference(cluster, without=node.name)
     listed = peer.etcd.members if peer is not None and peer.etcd is not None else ()
     # A list of one proves nothing: an emptied first master answers so about all the others.
@@ -335,19 +355,22 @@ def _used(facts: EtcdFacts) -> str:
 
 
 def _listing(facts: EtcdFacts) -> tuple[str, ...]:
+    """Return the last log line about an unequal member count, if any."""
     return tuple(shown(line) for line in facts.log_tail if "member count is unequal" in line)[-1:]
 
 
 def is_first(facts: EtcdFacts) -> bool:
-    """Whether this manifest would make a new cluster of an empty directory (the init master's)."""
+    """Return whether this manifest would make a new cluster of an empty directory (the init master's)."""
     names = {name for name, __ in initial_members(facts.initial_cluster)}  # a member may have several URLs
     return len(names) <= 1 and facts.initial_state != "existing"
 
 
 @once
 def may_start_empty(cluster: Cluster, name: str) -> bool:
-    """Whether kubelet or systemd may start this master's lost member at any moment: a survivor that comes back fills it
-    and makes a quorum with it, and what only the lost ones had committed is gone.
+    """Return whether the kubelet or systemd may start this master's lost member at any moment.
+
+    A returning survivor would fill that member and form a quorum with it. What only the lost members had committed
+    would be gone.
     """
     node = cluster.node(name)
     facts = node.etcd
@@ -359,19 +382,19 @@ def may_start_empty(cluster: Cluster, name: str) -> bool:
 
 
 def fillable(node: Node, cluster: Cluster) -> list[str]:
-    """Other masters whose lost member may start at any moment, and would then form a quorum only because this node's etcd runs."""
+    """Return the other masters whose lost member may start, and would form a quorum only with this node's etcd."""
     if quorum(cluster).possible:
         return []
     return [n.name for n in cluster.etcd_hosts if n.name != node.name and may_start_empty(cluster, n.name)]
 
 
 def kubelet_is_running(node: Node) -> bool:
-    """Whether kubelet starts static pods as soon as it can: it runs, or systemd starts it repeatedly."""
+    """Return whether kubelet starts static pods as soon as it can: it runs, or systemd starts it repeatedly."""
     return node.kubelet is None or node.kubelet.running or node.kubelet.active == "activating"
 
 
 def equals(cluster: Cluster, without: str = "") -> list[Node]:
-    """The masters that read linearizably in the authoritative cluster: the biggest, at the highest revision."""
+    """Return the masters that read linearizably in the authoritative cluster: the biggest, at the highest revision."""
     if cluster.would("etcd_quorum_restore"):
         return [n for n in cluster.etcd_hosts if n.name != without and cluster.would("etcd_quorum_restore", n.name)]
     clusters: dict[str, list[tuple[int, int, Node]]] = {}  # cluster ID -> members, revision and node of each that reads
@@ -386,12 +409,12 @@ def equals(cluster: Cluster, without: str = "") -> list[Node]:
 
 
 def reference(cluster: Cluster, without: str = "") -> Node | None:
-    """The reference master. Members of one cluster are equivalent, so it is always the first in the inventory."""
+    """Return the first master of the inventory that reads linearizably in the authoritative cluster, or None."""
     return next(iter(equals(cluster, without)), None)
 
 
 def not_of_cluster(node: Node, cluster: Cluster) -> str:
-    """Why this master's etcd does not represent the cluster: it does not answer, or is in another one. Empty: it does."""
+    """Return why this master's etcd does not represent the cluster (no quorum, or another cluster ID), or ""."""
     if _would_be_new(node, cluster):
         return ""
     if (known := reference(cluster)) is None or known.etcd is None or known.etcd.status is None:
@@ -404,19 +427,19 @@ def not_of_cluster(node: Node, cluster: Cluster) -> str:
 
 
 def entry_of(peer_urls: Iterable[str], members: Iterable[Member]) -> Member | None:
-    """The entry with one of these peer URLs (names can be empty, URLs can't)."""
+    """Return the entry with one of these peer URLs (names can be empty, URLs can't)."""
     wanted = set(peer_urls)
     return next((m for m in members if wanted & set(m.peer_urls)), None)
 
 
 def namesake(name: str, client_urls: Iterable[str], members: Iterable[Member]) -> Member | None:
-    """The entry of that name or with one of these client URLs, whatever its peer URL."""
+    """Return the entry of that name or with one of these client URLs, whatever its peer URL."""
     wanted = set(client_urls)
     return next((m for m in members if (name and m.name == name) or wanted & set(m.client_urls)), None)
 
 
 def never_started(cluster: Cluster) -> list[Member]:
-    """Voters that were added, never told their name, and belong to no member of the inventory: what a failed join leaves."""
+    """Return the voters that a failed join has left: added, never started, and on no host of the inventory."""
     known = [node.etcd for node in cluster.etcd_hosts if node.etcd is not None]
     if any(node.etcd is None and not is_gone(node, cluster) for node in cluster.etcd_hosts):
         return []
@@ -429,7 +452,7 @@ def never_started(cluster: Cluster) -> list[Member]:
 
 
 def quorum(cluster: Cluster) -> Quorum:
-    """Good members against all voters: by a trusted member list, else by the masters of the inventory."""
+    """Count the good members and the voters: by a trusted member list, else by the masters of the inventory."""
     states = [s for n in cluster.etcd_hosts if (s := condition(n, cluster)).state != "none"]
     good = tuple(s.node.name for s in states if s.state == "good")
     listed = reference(cluster)

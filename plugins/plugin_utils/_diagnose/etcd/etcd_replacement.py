@@ -14,13 +14,18 @@ __all__ = ["Change", "foreign", "gate", "heard", "initial_cluster", "next_change
 class Change:
     """The change of the member list that is needed before the new member can start."""
 
-    remove: str = ""  # ID of the member to remove, or empty
+    # ID of the member to remove, or empty
+    remove: str = ""
     add: bool = False
-    keep: str = ""  # ID of the entry that already belongs to the new member
+    # ID of the entry that already belongs to the new member
+    keep: str = ""
 
 
 def gate(members: Sequence[Member], lost_urls: Collection[str], healthy: Collection[str]) -> str:
-    """Why no member may be removed now, or empty. healthy: IDs that answered a linearizable read through their own URL."""
+    """Return why the lost member must not be removed now, or "".
+
+    healthy has the IDs that answered a linearizable read through their own URL.
+    """
     voters = [m for m in members if not m.learner]
     lost = {m.id for m in members if set(m.peer_urls) & set(lost_urls)}
     remaining = [m for m in voters if m.id in healthy and m.id not in lost]
@@ -38,7 +43,7 @@ def gate(members: Sequence[Member], lost_urls: Collection[str], healthy: Collect
 
 
 def next_change(entry: Member | None, readd: str) -> Change:
-    """readd: the ID of the new member that the node has started to add, from its own notes."""
+    """Decide whether to keep, add or replace the member's entry. readd is the new ID that an earlier run noted."""
     if entry is None:
         return Change(add=True)
     if entry.id == readd or (entry.learner and not entry.name):
@@ -47,15 +52,18 @@ def next_change(entry: Member | None, readd: str) -> Change:
 
 
 def foreign(entry: Member | None, change: Change, judged: str, readd: str) -> str:
-    """Why this run must not remove the entry, or empty. judged: its ID when the member was found to be lost."""
+    """Return why the entry may be another run's and must stay, or "". judged is its ID at the inspection."""
     if entry is None or not change.remove or entry.id in (judged, readd) or not (judged or entry.learner):
         return ""
     was = f"was that of member {judged}" if judged else "was not in the list"
-    return f"another run may have added member {entry.id}: its peer URL {was} when the etcd members were inspected; run again"
+    return (
+        f"another run may have added member {entry.id}: its peer URL {was} when the etcd members were inspected; "
+        "run again"
+    )
 
 
 def initial_cluster(members: Sequence[Member], name: str, peer_urls: Collection[str]) -> str:
-    """The exact --initial-cluster of the new member: all entries of the list, with its own name added."""
+    """Return the exact --initial-cluster of the new member: all entries of the list, with its own name added."""
     pairs: list[str] = []
     for member in members:
         own = bool(set(member.peer_urls) & set(peer_urls))
@@ -64,17 +72,19 @@ def initial_cluster(members: Sequence[Member], name: str, peer_urls: Collection[
 
 
 def silent(answer: Reply) -> bool:
-    """Whether no process answers: no route or name, connection refused, or timeout."""
+    """Return whether no process answers: no route or name, connection refused, or timeout."""
     return answer.http == 0 and any(f"curl: ({code})" in answer.error for code in (6, 7, 28))
 
 
 def heard(answer: Reply) -> bool:
-    """Whether a process answers, also if TLS fails. A missing file or program on the node that asks is no answer."""
+    """Return whether a process answers, also if TLS fails. A missing file or program on the node that asks is no
+    answer.
+    """
     return answer.http > 0 or any(f"curl: ({code})" in answer.error for code in (35, 51, 52, 56, 60))
 
 
 def version_of(text: str) -> tuple[int, int]:
-    """Major and minor version; (0, 0) if it cannot be parsed."""
+    """Parse the major and minor version; return (0, 0) if that fails."""
     parts = text.split(".")
     try:
         return int(parts[0]), int(parts[1])

@@ -1,7 +1,8 @@
 """What a lost quorum of etcd can be restored from, the best first. Pure.
 
-A member that starts with its data has more than any file, unless it was stopped long before, or rolled back. Files are compared by
-the revision of their last change: a snapshot may be newer than a database that was left behind, and times change when a file is copied.
+A member that starts with its data has more than any file, unless it was stopped long before, or rolled back. Files are
+compared by the revision of their last change: a snapshot may be newer than a database that was left behind, and times
+change when a file is copied.
 """
 
 from __future__ import annotations
@@ -37,35 +38,50 @@ class Source:
     node: Node
     kind: Literal["member", "database", "snapshot"]
     path: str
-    revision: int  # of the last change; 0: not known
-    written: int  # epoch seconds
-    when: str = ""  # the same in words, with its age
-    newest: int = 0  # the highest revision that is known of any data of this cluster
-    later: str = ""  # a node whose data, of an unknown revision, was written later
-    ahead: str = ""  # whose write-ahead log has committed entries that this lacks, in words
-    is_archived: bool = False  # a snapshot in the backup of this run, which is copied to that node
-    objects: int | None = None  # None: unknown
-    salvage: Salvage | None = None  # of a file that was read
+    # of the last change; 0: not known
+    revision: int
+    # epoch seconds
+    written: int
+    # the same in words, with its age
+    when: str = ""
+    # the highest revision that is known of any data of this cluster
+    newest: int = 0
+    # a node whose data, of an unknown revision, was written later
+    later: str = ""
+    # whose write-ahead log has committed entries that this lacks, in words
+    ahead: str = ""
+    # a snapshot in the backup of this run, which is copied to that node
+    is_archived: bool = False
+    # None: unknown
+    objects: int | None = None
+    # of a file that was read
+    salvage: Salvage | None = None
     # Why a file without a checksum was not read. Nothing else would show that a part of it is missing.
     unchecked: str = ""
 
     @property
     def is_salvaged(self) -> bool:
-        """Whether a fresh database is made of it. A whole snapshot is restored as it is."""
+        """Return whether the restore builds a fresh database from this file. A whole snapshot is restored as it is."""
         return self.salvage is not None and (self.salvage.is_damaged or self.path.endswith("/snap/db"))
 
     @property
     def has_gaps(self) -> bool:
-        """Whether it lacks changes before its last one."""
+        """Return whether the file lacks changes before its last one."""
         return self.salvage is not None and self.salvage.gaps > 0
 
     @property
     def lacks(self) -> str:
-        """What would be lost with it. After a restore, revisions may have been left out: their number is not that of the changes."""
+        """Describe what a restore from this source would lose.
+
+        No number of changes is given, because an earlier restore may have skipped revisions.
+        """
         if not self.revision:
             return "it is unknown what it lacks"
         if self.later:
-            return f"the data of {self.later}, which cannot be read, was written later: it is unknown how many changes are missing"
+            return (
+                f"the data of {self.later}, which cannot be read, was written later: "
+                "it is unknown how many changes are missing"
+            )
         if self.revision >= self.newest:
             return self.ahead or ("a part of it is destroyed" if self.has_gaps else "nothing newer is known")
         return f"it lacks all changes after that, up to revision {self.newest}"
@@ -81,8 +97,10 @@ class Source:
 
 
 def revision_known(facts: EtcdFacts) -> bool:
-    """Whether a member has nothing newer than its revision here. One that was restarted without a quorum never answers, but replays its
-    write-ahead log into the database while it looks for a leader.
+    """Return whether the revision in these facts is known to be the member's last.
+
+    A member that was restarted without a quorum never answers, but replays its write-ahead log into the database while
+    it looks for a leader.
     """
     if facts.status is not None:
         return True
@@ -90,7 +108,7 @@ def revision_known(facts: EtcdFacts) -> bool:
 
 
 def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]:
-    """All of them, the best first. snapshot_only: what the members have is a new, empty cluster."""
+    """Return all data that etcd can be restored from, the best first. snapshot_only omits the members' own data."""
     found = [
         each
         for node in cluster.etcd_hosts
@@ -98,7 +116,8 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
         for each in _of(node, cluster, snapshot_only)
     ]
     found += _archived(cluster)
-    if snapshot_only:  # what the new cluster has saved of itself
+    # Drop the snapshots that the new, empty cluster has saved of itself.
+    if snapshot_only:
         young = max(
             (n.etcd.objects or 0 for n in cluster.etcd_hosts if n.etcd is not None and started_empty(cluster)),
             default=0,
@@ -134,6 +153,7 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
 
 
 def _archived(cluster: Cluster) -> list[Source]:
+    """Return the snapshot in the run's backup as a source, if there is one."""
     node = next((n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.parses), None)
     if cluster.backup is None or node is None:
         return []
@@ -152,7 +172,7 @@ def _archived(cluster: Cluster) -> list[Source]:
 
 
 def _is_older(source: Source, cluster: Cluster) -> bool:
-    """Than the backup."""
+    """Return whether the source is older than the run's backup."""
     index = cluster.backup.index if cluster.backup is not None else None
     if index is None:
         return False
@@ -160,7 +180,7 @@ def _is_older(source: Source, cluster: Cluster) -> bool:
 
 
 def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> bool:
-    """Whether the consent names data that is as good as the best. Which of two equal members ranks first is a matter of chance.
+    """Return whether the consent names this source, and it is as good as the best. Equal members rank by chance.
 
     Between newer data with gaps and older data without, only the operator can choose.
     """
@@ -175,14 +195,17 @@ def _is_chosen(source: Source, best: Source, highest: int, cluster: Cluster) -> 
 
 
 def _later(source: Source, cluster: Cluster) -> str:
-    """A node with later data than this snapshot, at an unknown revision."""
+    """Return a node whose data has an unknown revision and was written after this snapshot, or ""."""
     known = ((n.name, n.etcd) for n in cluster.etcd_hosts if n.etcd is not None and source.kind == "snapshot")
     unread = ((name, facts) for name, facts in known if facts.db_size and not facts.db_revision and not facts.status)
     return next((name for name, facts in unread if facts.data_mtime > source.written + _SOON), "")
 
 
 def _ahead(source: Source, cluster: Cluster) -> str:
-    """The log of a member with a damaged database is no source, but shows what the cluster had committed."""
+    """Describe the entries of any write-ahead log that the source may lack, or return "".
+
+    The log of a member with a damaged database is no source, but shows what the cluster had committed.
+    """
     facts = facts_of(source.node, EtcdFacts)
     own = max(facts.status.raft_index if facts.status else 0, facts.wal_end.commit if facts.wal_end else 0)
     others = (n for n in cluster.etcd_hosts if n.etcd and not _is_abandoned(n, condition(n, cluster).state, cluster))
@@ -204,7 +227,7 @@ def _ahead(source: Source, cluster: Cluster) -> str:
 
 
 def _known(cluster: Cluster) -> Iterator[int]:
-    """The revisions of the members, also of those whose data cannot be used."""
+    """Yield the revisions of the members, also of those whose data cannot be used."""
     for facts in (node.etcd for node in cluster.etcd_hosts if node.etcd is not None):
         yield max(facts.status.revision if facts.status else 0, facts.db_revision)
 
@@ -214,19 +237,19 @@ def _when(written: int, now: datetime) -> str:
 
 
 def _is_behind(source: Source, cluster: Cluster) -> bool:
-    """Whether the data was rolled back: when it was written says nothing of its revision."""
+    """Return whether the data was rolled back: when it was written says nothing of its revision."""
     return condition(source.node, cluster).is_rolled_back
 
 
 def _is_of_earlier_cluster(source: Source, trusted: list[Source]) -> bool:
-    """Whether a snapshot has a higher revision than data of a member that was written later: the cluster was recreated since."""
+    """Return whether a snapshot predates a rebuild of the cluster: data written later has a lower revision."""
     return source.kind == "snapshot" and any(
         source.revision > each.revision and source.written < each.written for each in trusted
     )
 
 
 def _is_abandoned(node: Node, state: str, cluster: Cluster) -> bool:
-    """Whether etcd was restored from other data, and goes on without this."""
+    """Return whether etcd was restored on another node, and continues without this node's data."""
     restored = [n.etcd.restored for n in cluster.etcd_hosts if n is not node and n.etcd is not None and n.etcd.restored]
     if state == "removed":
         return bool(restored)
@@ -235,6 +258,7 @@ def _is_abandoned(node: Node, state: str, cluster: Cluster) -> bool:
 
 
 def _rank(source: Source, highest: int, cluster: Cluster) -> tuple[bool, bool, int, bool, int, int]:
+    """Return the sort key of a source; higher is better."""
     facts = facts_of(source.node, EtcdFacts)
     used = facts.db_used if source.kind != "snapshot" else 0
     # Of a member that has not answered yet, the log may have more than the database.
@@ -253,6 +277,7 @@ def _rank(source: Source, highest: int, cluster: Cluster) -> tuple[bool, bool, i
 
 
 def _of(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
+    """Yield the sources on one node: its member or database file, and its snapshots."""
     facts = facts_of(node, EtcdFacts)
     state = condition(node, cluster).state
     path = f"{facts.data_dir}/member/snap/db"
@@ -268,7 +293,7 @@ def _of(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
         found = read.get(each.path)
         if found is not None and found.is_usable:
             yield replace(each, revision=found.revision, objects=found.objects, salvage=found)
-        # Of a new, empty cluster there are snapshots, too. Which one is meant, only its content or the operator can say.
+        # A new, empty cluster has snapshots, too. Only the content or the operator can tell them from the right ones.
         elif (found is None and not snapshot_only) or (facts.snapshot_named and each.kind == "snapshot"):
             tried = None if _has_checksum(each) else cluster.salvages.get((node.name, each.path))
             yield replace(each, unchecked=tried.unexamined if tried else "")
@@ -281,7 +306,7 @@ def _has_checksum(source: Source) -> bool:
 
 
 def to_examine(cluster: Cluster, findings: Collection[Finding]) -> list[tuple[str, str]]:
-    """Host and path of the files that the cluster may have to continue with: the databases, and then the newest others."""
+    """Return host and path of the files to read before a restore: the databases, then the newest snapshots."""
     codes = {each.code for each in findings}
     has_member = "etcd.quorum_lost" not in codes or any(each.kind == "member" for each in sources(cluster)[:1])
     if has_member and not codes & {"etcd.cluster_empty", "etcd.data_not_kept"}:

@@ -17,10 +17,10 @@ __all__ = ["clusters", "differences", "wrong_cluster"]
 
 @once
 def clusters(cluster: Cluster) -> list[list[str]]:
-    """The nodes of each cluster that answers.
+    """Return the nodes of each cluster that answers.
 
-    The ID alone does not tell them apart: etcd derives it from the members, so all restores with the same options get the same one.
-    A member that has started empty beside the others has a finding of its own.
+    The ID alone does not tell them apart: etcd derives it from the members, so all restores with the same options get
+    the same one. A member that has started empty beside the others has a finding of its own.
     """
     found: list[list[str]] = []
     for names in by_cluster(cluster).values():
@@ -31,7 +31,7 @@ def clusters(cluster: Cluster) -> list[list[str]]:
 
 @once
 def wrong_cluster(cluster: Cluster) -> str:
-    """Why a kubelet that starts now may find a cluster without its pods, and stop them; empty: nothing suggests that."""
+    """Return why a kubelet that starts now may find a cluster without its pods and stop them, or ""."""
     if started_empty(cluster):
         return "the API server has a new, empty cluster"
     return "the API servers have different clusters" if len(clusters(cluster)) > 1 else ""
@@ -42,7 +42,7 @@ def _is_apart(node: Node, cluster: Cluster) -> bool:
 
 
 def differences(cluster: Cluster) -> Iterator[str]:
-    """A line for each cluster, by its first node."""
+    """Yield one line that describes each cluster, from the facts of its first node."""
     firsts = {", ".join(names): facts_of(cluster.node(names[0]), EtcdFacts) for names in clusters(cluster)}
     for names, facts in firsts.items():
         if facts.status is None:
@@ -55,7 +55,10 @@ def differences(cluster: Cluster) -> Iterator[str]:
 
 
 def _only_in(facts: EtcdFacts, others: list[EtcdFacts]) -> list[str]:
-    """Objects that were created in this cluster only, the newest first. An object from before the split has the same revision in all."""
+    """Return the objects that were created in this cluster only, the newest first.
+
+    An object from before the split has the same revision in all clusters.
+    """
     theirs = [other.newest for other in others if other.newest is not None]
     if facts.newest is None or len(theirs) < len(others):
         return []

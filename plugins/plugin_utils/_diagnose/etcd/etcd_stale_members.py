@@ -19,7 +19,7 @@ __all__ = ["gone_hosts", "nodes_at", "stale_entries"]
 
 
 def gone_hosts(members: Collection[Member], cluster: Cluster) -> dict[str, str]:
-    """By member ID: its control plane node, if the operator says that this will not come back."""
+    """Map member IDs to the control plane nodes that the operator has declared gone."""
     gone = [node for node in cluster.etcd_hosts if is_gone(node, cluster)]
     known = {url for node in cluster.etcd_hosts if node.etcd is not None for url in node.etcd.peer_urls}
     left = [member for member in members if not known & set(member.peer_urls)]
@@ -38,13 +38,13 @@ def gone_hosts(members: Collection[Member], cluster: Cluster) -> dict[str, str]:
 
 
 def nodes_at(member: Member, cluster: Cluster) -> tuple[NodeObject, ...]:
-    """The cluster's own nodes at that member's address, including uninspected ones (--limit, another inventory)."""
+    """Return the Node objects at the member's address, including uninspected ones (--limit, another inventory)."""
     objects = (each for m in cluster.masters if m.controllers is not None for each in m.controllers.nodes)
     return tuple(each for each in objects if hosts_of(member.peer_urls) & set(each.addresses))
 
 
 def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
-    """Entries of the trusted list that belong to no host of the inventory; none if one that may have it was not seen."""
+    """Return the members that belong to no host of the inventory; none if a possible host was not inspected."""
     peer = reference(cluster)
     if peer is None or peer.etcd is None:
         return ()
@@ -72,7 +72,10 @@ def stale_entries(cluster: Cluster) -> tuple[Member, ...]:
 
 
 def _works(member: Member, peer: EtcdFacts, cluster: Cluster) -> bool:
-    """On a machine that the inventory lacks: it has answered the leader, or an API server uses it and the peer can reach it."""
+    """Return whether a member outside the inventory is alive.
+
+    It is if it has answered the leader, or if an API server uses it and the peer can reach it.
+    """
     if any(member.id in dict(node.etcd.hashes) for node in cluster.etcd_hosts if node.etcd is not None):
         return True
     is_reached = not hosts_of(member.peer_urls) & {to.address for to in peer.unreached}

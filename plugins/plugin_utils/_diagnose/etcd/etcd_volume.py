@@ -17,13 +17,19 @@ class Unmounted:
 
     directory: str
     manifest: str
-    line: int  # of the flag
-    volumes: tuple[str, ...]  # the pod's hostPaths that it can write to, as "NODE at CONTAINER"
-    places: tuple[tuple[str, str], ...] = ()  # the same as pairs, without that of its certificates
+    # of the flag
+    line: int
+    # the pod's hostPaths that it can write to, as "NODE at CONTAINER"
+    volumes: tuple[str, ...]
+    # the same as pairs, without that of its certificates
+    places: tuple[tuple[str, str], ...] = ()
 
 
 def unmounted(node: Node) -> Unmounted | None:
-    """Only of a member that answers: then its data is certainly where the flag says."""
+    """Return the details of a --data-dir outside the pod's volumes, or None.
+
+    Only a member that answers counts: then its data is certainly where the flag says.
+    """
     facts = node.etcd
     if facts is None or facts.status is None or facts.manifest is None or not facts.data_unmounted:
         return None

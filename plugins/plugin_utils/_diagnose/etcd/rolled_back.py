@@ -16,7 +16,7 @@ _IMAGE = re.compile(r"""^[\s-]*image: *["']?\S+:v?(\d+)\.(\d+)\.(\d+)""", re.MUL
 
 
 def older_than_others(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """What on this node is older than on each other control plane node that could be inspected."""
+    """Describe the versions, certificates and keys that are older here than on all other inspected etcd hosts."""
     others = [n for n in cluster.etcd_hosts if n is not node and n.reachable]
     return tuple(_older(node, others)) if others else ()
 
@@ -60,6 +60,6 @@ def _old_certificates(node: Node, others: list[Node]) -> list[str]:
 
 
 def _encryption(node: Node) -> tuple[int, object] | None:
-    """When its configuration was written, and what it says."""
+    """Return the modification time and the rules of the node's encryption configuration, or None."""
     seen = node.apiserver.encryption if node.apiserver is not None else None
     return (seen.file.mtime, seen.rules) if seen is not None and seen.file is not None and seen.rules else None

@@ -1,4 +1,4 @@
-"""What a file of etcd has and lacks, in words. Pure."""
+"""Describes for the operator what a salvage saves and loses. Pure."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def _some(names: Sequence[str]) -> str:
 
 
 def saved(found: Salvage) -> str:
-    """By kind, the most frequent first."""
+    """Describe how many objects are saved of each kind, the most frequent first."""
     kinds = [f"{count} {kind}" for kind, count in found.kinds.items()]
     others = f", and {len(kinds) - _KINDS} other kinds" if len(kinds) > _KINDS else ""
     logged = f"; changes that only the write-ahead log has: {found.from_log}" if found.from_log else ""
@@ -25,12 +25,12 @@ def saved(found: Salvage) -> str:
 
 
 def losses(found: Salvage) -> Iterator[str]:
-    """What is or may be lost or older, and what is done about it."""
+    """Yield sentences on what is or may be lost or outdated, and what is done about it."""
     if found.gaps:
         known = f", among them {found.lost_changes} recent ones" if found.lost_changes else ""
         yield (
-            f"changes are lost in {found.gaps} place{'s' * (found.gaps > 1)} from revision {found.first_gap} on{known}: objects that"
-            " were last changed then are missing, or in an earlier state"
+            f"changes are lost in {found.gaps} place{'s' * (found.gaps > 1)} from revision {found.first_gap} "
+            f"on{known}: objects that were last changed then are missing, or in an earlier state"
         )
     elif found.is_damaged:
         yield "it is damaged, but other pages and the write-ahead log have all that was destroyed"
@@ -51,7 +51,10 @@ def losses(found: Salvage) -> Iterator[str]:
         )
     yield from _risks(found)
     if found.left_out:
-        yield f"{found.left_out} requests in the log are left out, because they are not known to be committed, or not understood"
+        yield (
+            f"{found.left_out} requests in the log are left out, because they are not known to be committed, "
+            "or not understood"
+        )
 
 
 def _risks(found: Salvage) -> Iterator[str]:

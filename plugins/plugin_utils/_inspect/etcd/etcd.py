@@ -28,130 +28,188 @@ _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as
 _NO_PLACE = ": no hostPath"
 _LOGIN = re.compile("CommonName of client sending|user name is empty")  # with --client-cert-auth, and without
 _QUOTA = 2 << 30  # etcd's default
-# Seconds after which a failing member has logged it again (systemd waits for some, kubelet up to 300). If a process runs, any
-# older error is from an earlier process.
+# Seconds within which a failing member logs its error again (systemd restarts it within seconds, the kubelet within
+# 300). If a process runs, any older error is from an earlier process.
 _UNIT_AGAIN, _POD_AGAIN = 120, 600
 
 
 @dataclass(frozen=True)
 class EtcdFacts:
-    """A stacked etcd member of this node."""
+    """The etcd member of one node, as a static pod or a systemd unit."""
 
-    present: bool  # a manifest (or unit) for etcd is here, or was moved away by this project
-    manifest: FileFact | None = None  # with content (it holds no secret)
-    manifest_held: str = (
-        ""  # where a run moved the manifest (of a unit: the drop-in that keeps it from starting), or empty
-    )
-    parses: bool = False  # the manifest is YAML of kind Pod
-    name: str = ""  # --name
-    data_dir: str = ""  # on the node, whatever the pod calls it
-    data_flag: str = ""  # --data-dir: the path as the process knows it
-    data_unmounted: bool = False  # no volume of the pod contains it, so the data ends with each container
-    wal_dir: str = ""  # on the node
-    data_real: str = ""  # where links lead from <data_dir>/member, if anywhere else
-    dangling: str = ""  # a link on the way that leads nowhere: "PATH -> TARGET"
-    peer_urls: tuple[str, ...] = ()  # --initial-advertise-peer-urls
-    client_urls: tuple[str, ...] = ()  # --advertise-client-urls
-    initial_cluster: tuple[str, ...] = ()  # entries name=url
-    rejoinable: bool = (
-        True  # --initial-cluster stands on a line of its own, so that it can be changed without touching the rest
-    )
-    initial_state: str = ""  # existing | new | "" (absent)
+    # a manifest (or unit) for etcd is here, or was moved away by this project
+    present: bool
+    # with content (it holds no secret)
+    manifest: FileFact | None = None
+    # where a run moved the manifest (of a unit: the drop-in that keeps it from starting), or empty
+    manifest_held: str = ""
+    # the manifest is YAML of kind Pod
+    parses: bool = False
+    # --name
+    name: str = ""
+    # on the node, whatever the pod calls it
+    data_dir: str = ""
+    # --data-dir: the path as the process knows it
+    data_flag: str = ""
+    # no volume of the pod contains it, so the data ends with each container
+    data_unmounted: bool = False
+    # on the node
+    wal_dir: str = ""
+    # where links lead from <data_dir>/member, if anywhere else
+    data_real: str = ""
+    # a link on the way that leads nowhere: "PATH -> TARGET"
+    dangling: str = ""
+    # --initial-advertise-peer-urls
+    peer_urls: tuple[str, ...] = ()
+    # --advertise-client-urls
+    client_urls: tuple[str, ...] = ()
+    # entries name=url
+    initial_cluster: tuple[str, ...] = ()
+    # --initial-cluster stands on a line of its own, so that it can be changed without touching the rest
+    rejoinable: bool = True
+    # existing | new | "" (absent)
+    initial_state: str = ""
     cert_file: str = ""
     key_file: str = ""
     ca_file: str = ""
-    data_there: bool = False  # <data_dir>/member exists
+    # <data_dir>/member exists
+    data_there: bool = False
     wal_files: int = 0
-    wal_end: Position | None = None  # None: not readable, or the member reads with a quorum
-    db_size: int = 0  # bytes of member/snap/db; 0: missing
-    db_index: int = 0  # of the last raft entry in that file; only read if the member's first write times out
-    db_revision: int = 0  # of the last change in that file; 0: not reported, or the member reads with a quorum
-    db_damaged: bool = False  # a run found that it cannot be restored
-    data_mtime: int = 0  # newest of db and wal, epoch seconds
-    listening: bool | None = None  # something listens on its client port; None: not inspected
-    status: Status | None = None  # None: no answer, or not understood
-    members: tuple[Member, ...] = ()  # by this member's list
-    linearizable: bool | None = None  # a linearizable read through this member worked; None: not asked
-    objects: int | None = None  # keys under /registry, None: not reported
-    log_tail: tuple[str, ...] = ()  # last lines of the newest container log
-    asked_with: str = ""  # curl | "" (no tool: could not tell)
-    endpoint: str = ""  # the client URL it was asked at
-    gateway_off: bool = False  # it answers, but does not accept JSON requests
-    needs_login: bool = (
-        False  # it answers, but authentication is enabled, and the gateway takes no certificate for that
-    )
-    ask_error: str = ""  # why it did not answer: curl's message
-    data_unreadable: str = ""  # why the data directory could not be inspected (it may be full of data), or empty
-    db_used: int = -1  # bytes of pages in use in snap/db (the file grows in steps of 16 MiB); -1: not reported
-    db_page: int = 0  # bytes of a page of that file; 0: not reported
-    held_dir: str = ""  # where manifests are held on this node
+    # None: not readable, or the member reads with a quorum
+    wal_end: Position | None = None
+    # bytes of member/snap/db; 0: missing
+    db_size: int = 0
+    # index of the last raft entry in the database; only read if the member's first write times out
+    db_index: int = 0
+    # revision of the last change in the database; 0: not reported, or the member reads with a quorum
+    db_revision: int = 0
+    # an earlier run could not restore the database
+    db_damaged: bool = False
+    # newest of db and wal, epoch seconds
+    data_mtime: int = 0
+    # something listens on its client port; None: not inspected
+    listening: bool | None = None
+    # None: no answer, or not understood
+    status: Status | None = None
+    # by this member's list
+    members: tuple[Member, ...] = ()
+    # a linearizable read through this member worked; None: not asked
+    linearizable: bool | None = None
+    # keys under /registry, None: not reported
+    objects: int | None = None
+    # last lines of the newest container log
+    log_tail: tuple[str, ...] = ()
+    # curl | "" (no tool: could not tell)
+    asked_with: str = ""
+    # the client URL it was asked at
+    endpoint: str = ""
+    # it answers, but does not accept JSON requests
+    gateway_off: bool = False
+    # it answers, but authentication is enabled, and the gateway takes no certificate for that
+    needs_login: bool = False
+    # why it did not answer: curl's message
+    ask_error: str = ""
+    # why the data directory could not be inspected (it may be full of data), or empty
+    data_unreadable: str = ""
+    # bytes of pages in use in snap/db (the file grows in steps of 16 MiB); -1: not reported
+    db_used: int = -1
+    # bytes of a page of that file; 0: not reported
+    db_page: int = 0
+    # where manifests are held on this node
+    held_dir: str = ""
     manifests_dir: str = ""
-    apiserver_manifest: str = ""  # path, in the manifests directory or moved away
-    apiserver_held: str = ""  # where a run moved kube-apiserver's manifest, or empty
-    readd: str = ""  # ID of the new member that a run has begun to start here, or empty
-    held_state: str = (
-        ""  # what the member was judged to be when its manifest was moved away, while its data is still that
-    )
-    held_line: str = ""  # the evidence at that time
-    unit: str = ""  # systemd unit, if etcd is not a static pod
-    service: Unit | None = None  # what systemd says of that unit
-    join_files: tuple[str, ...] = ()  # of a unit: the files that say how it joins (--initial-cluster)
-    empty_files: tuple[str, ...] = ()  # of a unit: those that should have its settings
-    apiserver_unit: str = ""  # if kube-apiserver is not a static pod
-    log_mtime: int = 0  # of the newest log, epoch seconds
-    log_previous: tuple[str, ...] = ()  # last lines of the log before it: only if the newest is short
-    blocked: Blocked = field(default_factory=Blocked)  # what blocks it, according to its log
-    data_hash: str = ""  # of its own data; only asked under the CORRUPT alarm
-    last_members: tuple[etcd_gateway.Member, ...] = ()  # its list, while it waits for a quorum and answers no client
-    hashes: tuple[tuple[str, str], ...] = ()  # of all members at one revision; the leader reports them
-    hash_errors: tuple[tuple[str, str], ...] = ()  # the members that it asked in vain, and why
-    resources: tuple[Resource, ...] = ()  # the leader reports them, under the NOSPACE alarm
-    newest: Newest | None = None  # only of a cluster of one, if there are several control plane nodes
-    quota: int = _QUOTA  # bytes that its database may not exceed
+    # path, in the manifests directory or moved away
+    apiserver_manifest: str = ""
+    # where a run moved kube-apiserver's manifest, or empty
+    apiserver_held: str = ""
+    # ID of the new member that a run has begun to start here, or empty
+    readd: str = ""
+    # what the member was judged to be when its manifest was moved away, while its data is still that
+    held_state: str = ""
+    # the evidence at that time
+    held_line: str = ""
+    # systemd unit, if etcd is not a static pod
+    unit: str = ""
+    # what systemd says of that unit
+    service: Unit | None = None
+    # of a unit: the files that say how it joins (--initial-cluster)
+    join_files: tuple[str, ...] = ()
+    # configuration files of the unit that are empty
+    empty_files: tuple[str, ...] = ()
+    # if kube-apiserver is not a static pod
+    apiserver_unit: str = ""
+    # when the newest log was written, epoch seconds
+    log_mtime: int = 0
+    # last lines of the log before it: only if the newest is short
+    log_previous: tuple[str, ...] = ()
+    # what blocks it, according to its log
+    blocked: Blocked = field(default_factory=Blocked)
+    # hash of the member's own data; only asked under the CORRUPT alarm
+    data_hash: str = ""
+    # the member list from the peer URL, while the member waits for a quorum and answers no client
+    last_members: tuple[etcd_gateway.Member, ...] = ()
+    # (member ID, hash) of all members at one revision; the leader reports them
+    hashes: tuple[tuple[str, str], ...] = ()
+    # (member ID, reason) of the members that sent the leader no hash
+    hash_errors: tuple[tuple[str, str], ...] = ()
+    # the size of each resource; the leader reports them, under the NOSPACE alarm
+    resources: tuple[Resource, ...] = ()
+    # the objects created last; only read in a cluster of one, if there are several control plane nodes
+    newest: Newest | None = None
+    # bytes that its database may not exceed
+    quota: int = _QUOTA
     # Backups on this node, the newest first; only looked for if it does not read with a quorum.
     snapshots: tuple[Snapshot, ...] = ()
-    snapshot_named: bool = False  # it is the one that the operator named
-    restored: str = ""  # of data that was made by etcd_restore.sh: the run, and the file from which
-    rewound: int = 0  # epoch seconds of that, if clients may have seen later revisions than the data had
-    unreached: tuple[Unreached, ...] = ()  # other members to which it has no connection, and none could be made
-    fsyncs: Fsyncs | None = None  # as the first inspection of a run found them; None: not reported
+    # the operator has named the snapshot
+    snapshot_named: bool = False
+    # the run and the source file, if etcd_restore.sh made the data
+    restored: str = ""
+    # epoch seconds of that restore, if clients may have seen later revisions than the data had
+    rewound: int = 0
+    # other members to which it has no connection, and none could be made
+    unreached: tuple[Unreached, ...] = ()
+    # as the first inspection of a run found them; None: not reported
+    fsyncs: Fsyncs | None = None
     ending: Ending = field(default_factory=Ending)
 
     @property
     def known_members(self) -> tuple[Member, ...]:
-        """Its member list, whether it gave it to a client or, without a quorum, only to a peer."""
+        """Return the member list from the client URL or, without a quorum, from the peer URL."""
         return self.members or self.last_members
 
     @property
     def closed(self) -> str:
-        """Why it cannot be queried although it answers, or empty."""
+        """Return why a member that answers cannot be queried, or ""."""
         if self.needs_login:
-            return "etcd has authentication enabled (etcdctl auth enable), and its JSON gateway accepts no certificate as a login"
+            return (
+                "etcd has authentication enabled (etcdctl auth enable), "
+                "and its JSON gateway accepts no certificate as a login"
+            )
         return "etcd does not accept JSON requests (--enable-grpc-gateway=false)" if self.gateway_off else ""
 
     @property
     def own_wal(self) -> bool:
-        """Whether the WAL is outside the data directory (--wal-dir)."""
+        """Return whether the WAL is outside the data directory (--wal-dir)."""
         return bool(self.wal_dir) and self.wal_dir != f"{self.data_dir}/member/wal"
 
     @property
     def here(self) -> bool:
-        """Whether a member of this node is there to be run, as a static pod or as a unit."""
+        """Return whether this node has a manifest or a unit for etcd."""
         return self.manifest is not None or bool(self.unit)
 
     @property
     def has_restored(self) -> bool:
-        """Whether its data was made from the snapshot that the operator names."""
+        """Return whether the member's data was restored from the snapshot that the operator names."""
         return self.snapshot_named and self.restored.partition(" ")[2] in map(as_noted, self.snapshots)
 
     @property
     def source(self) -> str:
-        """What says how it runs: the manifest's path, or the unit."""
+        """Return the path of the manifest, or "unit NAME"."""
         return self.manifest.path if self.manifest is not None else f"unit {self.unit}"
 
 
 def parse(section: Section) -> EtcdFacts:
-    """Typed facts from the section's records."""
+    """Build the etcd facts from the records of the probe's section."""
     manifest = section.file(section.value("manifest")) if section.value("manifest") else None
     unit = section.value("unit")
     if manifest is None and not unit:
@@ -191,12 +249,13 @@ def _inside(path: str, directory: str) -> bool:
 
 
 def wal_of(manifest: str) -> str:
-    """Where on the node the etcd of that manifest has its write-ahead log."""
+    """Return the node's directory with the write-ahead log, given the text of an etcd manifest."""
     facts = _with_flags(EtcdFacts(True, FileFact("", "ok", content=manifest)))
     return facts.wal_dir or f"{facts.data_dir}/member/wal"
 
 
 def _with_flags(facts: EtcdFacts) -> EtcdFacts:
+    """Add the settings from the static pod manifest, if that parses."""
     try:
         pod = pod_of(facts.manifest.content if facts.manifest else "")
         container = component_of(pod, "etcd")
@@ -220,6 +279,7 @@ def _with_flags(facts: EtcdFacts) -> EtcdFacts:
 
 
 def _of_unit(facts: EtcdFacts, section: Section) -> EtcdFacts:
+    """Add the settings from the flags of the systemd unit."""
     flags = flag_values(section.all("flag"))
     return replace(
         _with_values(facts, flags),
@@ -247,7 +307,10 @@ def _with_values(facts: EtcdFacts, flags: dict[str, str]) -> EtcdFacts:
 
 
 def _is_unmounted(pod: dict[str, Any], container: dict[str, Any], path: str) -> bool:
-    """An emptyDir ends with its pod, so it does not count. A relative path begins at the root of the container."""
+    """Return whether the path is in no lasting volume of the container.
+
+    An emptyDir ends with its pod, so it does not count. A relative path begins at the root of the container.
+    """
     empty = {v.get("name") for v in pod["spec"].get("volumes") or () if "emptyDir" in v}
     mounts = container.get("volumeMounts") or ()
     kept = tuple(str(m.get("mountPath", "")).rstrip("/") + "/" for m in mounts if m.get("name") not in empty)
@@ -255,7 +318,7 @@ def _is_unmounted(pod: dict[str, Any], container: dict[str, Any], path: str) -> 
 
 
 def _place(pod: dict[str, Any], container: dict[str, Any], path: str) -> str:
-    """Where a path of the container is on the node; "…: no hostPath" if it is in none of its directories."""
+    """Translate a path of the container to the node; append ": no hostPath" if its volume is no plain hostPath."""
     sources = {v.get("name"): (v.get("hostPath") or {}).get("path", "") for v in pod["spec"].get("volumes") or []}
     mounts = {str(m.get("mountPath", "")).rstrip("/"): m for m in container.get("volumeMounts") or []}
     place = max((p for p in mounts if path and f"{path}/".startswith(f"{p}/")), key=len, default="")
@@ -300,7 +363,10 @@ def _with_data(facts: EtcdFacts, section: Section) -> EtcdFacts:
 
 
 def _not_looked_at(facts: EtcdFacts, directory: str, wal: str) -> str:
-    """The probe looks where its own, simpler reading of the manifest leads."""
+    """Return why the probe has not inspected the real data directory, or "".
+
+    The probe parses the manifest in a simpler way, and may arrive at another path.
+    """
     if facts.data_unmounted:
         return f"no hostPath in the manifest contains {facts.data_flag}"
     for configured, seen in ((facts.data_dir, directory), (facts.wal_dir, wal)):
@@ -312,8 +378,10 @@ def _not_looked_at(facts: EtcdFacts, directory: str, wal: str) -> str:
 
 
 def _with_reason(facts: EtcdFacts, section: Section) -> EtcdFacts:
-    """What a hold noted: state, WAL files, bytes of the database, when, evidence. It counts while the data is the same; that etcd is
-    being restored, or that is being undone, also with other data: the undo puts the earlier data back.
+    """Add the state and evidence that a hold noted, if the data has not changed since.
+
+    The note has: state, WAL files, bytes of the database, time, evidence. The state "restoring" also counts with
+    changed data, because an undo puts the earlier data back.
     """
     parts = section.value("held_why").split(" ", 4)
     if len(parts) != 5 or not parts[3].isdigit() or not facts.manifest_held:
@@ -325,6 +393,7 @@ def _with_reason(facts: EtcdFacts, section: Section) -> EtcdFacts:
 
 
 def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
+    """Add the member's log lines and the answers of its gateway."""
     newest = log_words(section.outputs.get("log_0"))
     previous = log_words(section.outputs.get("log_1"))
     if facts.listening and _log_time(section, 0) - _log_time(section, 1) > _POD_AGAIN:
@@ -375,7 +444,7 @@ def _with_answers(facts: EtcdFacts, section: Section) -> EtcdFacts:
 
 
 def _healthy(section: Section) -> bool | None:
-    """What /health says, which reads with a quorum: asked only if the member rejects JSON requests."""
+    """Return whether /health, which needs a quorum, succeeded. Only asked if the member rejects JSON requests."""
     reply = _reply(section, "health")
     said = str(reply.data.get("health", "")) if reply else ""
     return said == "true" if said else None

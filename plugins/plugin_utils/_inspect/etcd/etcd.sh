@@ -2,9 +2,9 @@
 # Section etcd: the manifest, the data on disk, what the member answers, and its last log lines if it
 # is unhealthy.
 
-# kr_etcd_ask: the questions to the member's own gateway, in one connection: its status, the list of members, a
-# linearizable read, and how many objects there are (/registry/ up to /registry0). Behind each answer its HTTP code.
-# The first inspection of a run also asks for the metrics, which are 150 kB, and keeps what they say of the disk.
+# kr_etcd_ask: ask the member's gateway in one connection for its status, the member list, a linearizable read, and the
+# number of objects (/registry/ up to /registry0). Set kr_said to the answers, each followed by its HTTP code. The first
+# inspection of a run also fetches the metrics (150 kB), and keeps those about disk, leader and start time.
 kr_etcd_ask() {
   kr_etcd_read='{"key":"L2t1YmVyZXZpdmUvY2FuYXJ5"}'
   kr_etcd_count='{"key":"L3JlZ2lzdHJ5Lw==","range_end":"L3JlZ2lzdHJ5MA==","count_only":true,"serializable":true}'
@@ -27,7 +27,7 @@ kr_etcd_ask() {
     kr_limit 4 curl "$@" -d "$kr_etcd_count" "$kr_etcd_url/v3/kv/range" 2>&1)
 }
 
-# kr_etcd_questions WORD…: all in one call of curl, each with these words.
+# kr_etcd_questions OPTION…: send all requests in one call of curl, each with these options.
 kr_etcd_questions() {
   kr_limit 9 curl "$@" -d '{}' "$kr_etcd_url/v3/maintenance/status" \
     --next "$@" -d '{}' "$kr_etcd_url/v3/cluster/member/list" \
@@ -36,7 +36,7 @@ kr_etcd_questions() {
     ${kr_etcd_metrics:+--next "$@" "$kr_etcd_metrics"} 2>&1
 }
 
-# kr_etcd_as CERT KEY: asked again with these; they are kept if they are answered.
+# kr_etcd_as CERT KEY: ask again with this client certificate, and keep using it if etcd answers.
 kr_etcd_as() {
   [ -s "$1" ] && [ -s "$2" ] || return 1
   kr_before="$kr_etcd_cert $kr_etcd_key" kr_heard=$kr_said
@@ -50,7 +50,7 @@ kr_etcd_as() {
   kr_val asked_key "$2"
 }
 
-# Whether it listens is known even if it cannot be queried.
+# kr_etcd_listens: report whether the client port is open, for a member that cannot be queried.
 kr_etcd_listens() {
   kr_port=${kr_etcd_url##*:}
   kr_port=${kr_port%%/*}
@@ -59,7 +59,7 @@ kr_etcd_listens() {
   if kr_listens "$kr_port"; then kr_val listening yes; else kr_val listening no; fi
 }
 
-# kr_etcd_answers: what the member answers, also into KR_ETCD_SAID; false if it reads with a quorum.
+# kr_etcd_answers: report the member's answers and set KR_ETCD_SAID. Fail if the member reads with a quorum.
 kr_etcd_answers() {
   KR_ETCD_SAID=
   kr_etcd_reach || return 0
@@ -70,7 +70,7 @@ kr_etcd_answers() {
   case $kr_said in
     # It answered, or nothing listens, or it timed out: another certificate would change nothing.
     *@http=[1-5]* | *'curl: (7)'* | *'curl: (28)'*) ;;
-    # Its serving certificate need not be one of a client's: kube-apiserver's own is, and kubeadm's for its probes.
+    # The serving certificate may not be valid for clients: try kube-apiserver's, then kubeadm's for health checks.
     *)
       kr_pick "$APISERVER_TEXT" etcd-certfile
       kr_crt=$KR_PICK
@@ -88,7 +88,7 @@ kr_etcd_answers() {
     *@http=[1-5]*) ;;
     *) kr_etcd_listens; return 0 ;;
   esac
-  # Then all members reject all requests, and only their data tells which one differs.
+  # Under the CORRUPT alarm all members reject all requests, and only their hashes tell which one differs.
   case $kr_said in *alarm:CORRUPT*) kr_etcd_own_hash ;; esac
   kr_codes=$(printf '%s\n' "$KR_ETCD_SAID" | while IFS= read -r kr_l; do
     case $kr_l in @http=*) printf %s "$kr_l" ;; esac
@@ -97,17 +97,17 @@ kr_etcd_answers() {
   case $kr_codes in @http=???@http=???@http=200*) return 1 ;; esac
 }
 
-# kr_etcd_members_at PEER_URL [OPTION…]: the member list into kr_said. A member that has started without a quorum
-# answers only there, and its --initial-cluster lacks those that joined later.
+# kr_etcd_members_at PEER_URL [OPTION…]: set kr_said to the member list. A member that has started without a quorum
+# answers only at its peer URL, and its --initial-cluster lacks the members that joined later.
 kr_etcd_members_at() {
   kr_url=$1
   shift
   case $kr_url in http*) kr_said=$(kr_etcd_curl 2 '' "$@" "${kr_url%/}/members") ;; esac
 }
 
-# kr_etcd_peers HOW: the other members that this one cannot connect to, by its own list of them, else by what it was
-# given at its first start. HOW (healthy, unhealthy): without a quorum all of them are tried, also names, which cost a
-# resolver each, and those to which it has a connection: for minutes that may be one whose packets are dropped.
+# kr_etcd_peers healthy|unhealthy: report the members that this node cannot connect to, from the member list or else
+# --initial-cluster. For an unhealthy member, also try host names (a DNS lookup each) and connected peers: a connection
+# whose packets are dropped stays open for minutes.
 kr_etcd_peers() {
   kr_pick "$ETCD_TEXT" initial-advertise-peer-urls
   kr_own=$KR_PICK
@@ -137,8 +137,8 @@ kr_etcd_peers() {
   wait
 }
 
-# The newest log and the one before it: a crash loop's reason often appears in the older one. All of it also into
-# KR_ETCD_WORDS, the newest last.
+# kr_etcd_logs: report the two newest logs, because the reason of a crash loop is often in the older one. Set
+# KR_ETCD_WORDS to their text, the newest last.
 kr_etcd_logs() {
   KR_ETCD_WORDS=
   if [ -n "$ETCD_UNIT" ]; then
@@ -148,7 +148,8 @@ kr_etcd_logs() {
   kr_etcd_pod_logs || kr_etcd_pod_logs
 }
 
-# Fails if the kubelet has deleted one of them meanwhile, as it does when the next container has exited.
+# kr_etcd_pod_logs: report the pod's logs. Fail if the kubelet has deleted one meanwhile, as it does when the next
+# container has exited.
 kr_etcd_pod_logs() {
   kr_n=0 kr_deleted=0
   for kr_l in $(kr_pod_logs etcd); do
@@ -162,7 +163,8 @@ kr_etcd_pod_logs() {
   return "$kr_deleted"
 }
 
-# kr_etcd_log NAME COMMAND…: bash complains of NUL bytes, which a power cut leaves in a log.
+# kr_etcd_log NAME COMMAND…: report the command's output as a log, and add it to KR_ETCD_WORDS. Hide bash's warning
+# about NUL bytes, which a power cut leaves in a log.
 kr_etcd_log() {
   kr_name=$1
   shift
@@ -171,7 +173,7 @@ kr_etcd_log() {
   KR_ETCD_WORDS=$kr_said$NL$KR_ETCD_WORDS
 }
 
-# kr_etcd_blocked: who has the database, or whose its data is, if its log says that this is in its way.
+# kr_etcd_blocked: report who locks the database or who owns the data, if the log has a lock or permission error.
 kr_etcd_blocked() {
   case $KR_ETCD_WORDS in *'flocked by another process'* | *'holds the file lock'*) kr_etcd_lock_holder ;; esac
   case $KR_ETCD_WORDS in *'permission denied'* | *'error listing data dir'*)
@@ -181,7 +183,7 @@ kr_etcd_blocked() {
   esac
 }
 
-# Whoever waits for a lock has the file open, too: only the kernel knows who has it.
+# kr_etcd_lock_holder: report the process that locks the database, from /proc/locks: waiters have the file open, too.
 kr_etcd_lock_holder() {
   kr_w=$(stat -L -c :%i "$kr_db" 2>/dev/null)
   for kr_n in $(awk -v file="$kr_w" '
@@ -193,7 +195,7 @@ kr_etcd_lock_holder() {
   done
 }
 
-# The last lines, and of a panic the line that names it (its stacks would push it out).
+# kr_etcd_tail FILE: print the fatal lines of a log, which a panic's stack traces would push out, then its last lines.
 kr_etcd_tail() {
   kr_limit 3 tail -n 400 "$1" | grep -E "$KR_ETCD_FATAL" | tail -n 30 | kr_redact 700
   kr_limit 3 tail -n 30 "$1" | kr_redact 700
@@ -251,7 +253,7 @@ kr_section_etcd() {
   [ "$kr_how" = healthy ] || { kr_progress; kr_etcd_logs; kr_etcd_blocked; }
   [ "$kr_how" = healthy ] || kr_ending words etcd "$ETCD_UNIT" "$ETCD_TEXT" ${ETCD_MANIFEST:+"$ETCD_MANIFEST"}
   [ "$kr_how$kr_db_state" != unhealthyok ] || kr_val db_revision "$(kr_etcd_revision "$kr_db")"
-  # Before the end of the WAL is read, which is never behind it in a member that works.
+  # Read the database's index before the end of the WAL, so that the WAL of a working member never seems behind.
   case $kr_how$kr_db_state:${KR_ETCD_WORDS:-} in
     unhealthyok:*'failed to publish local member'* | unhealthyok:*'publish error'*)
       kr_val db_index "$(kr_etcd_index "$kr_db")" ;;

@@ -1,4 +1,4 @@
-"""What the members of etcd hold, by their leader (`etcd_content.sh`) and by their files (`_sh/etcd_files.sh`)."""
+"""Parses facts about etcd's data, from the leader (`etcd_content.sh`) and from files (`_sh/etcd_files.sh`)."""
 
 from __future__ import annotations
 
@@ -25,31 +25,37 @@ __all__ = [
     "used",
 ]
 
-SMALL = 256 << 20  # bytes in use below which members are compared without a reason
-LATELY = 24 * 3600  # seconds for which the start of a member is a reason
+# Bytes in use below which the members' data is always compared.
+SMALL = 256 << 20
+# Seconds after the start of a member in which larger data is compared, too.
+LATELY = 24 * 3600
 NO_HASH = "its version of etcd tells no hash"
 NEARLY_FULL = 0.8  # of the quota: the next alarm is near
 
 
 @dataclass(frozen=True)
 class Resource:
-    """The objects of a resource, or all else that is at one place in etcd."""
+    """The number and size of the keys under one prefix in etcd, usually a resource."""
 
-    path: str  # /registry/secrets, /registry/cert-manager.io/certificates
+    # /registry/secrets, /registry/cert-manager.io/certificates
+    path: str
     objects: int
-    size: int  # bytes, estimated from the first ten
+    # bytes, estimated from the first ten
+    size: int
 
 
 @dataclass(frozen=True)
 class Newest:
     """The objects that were created last, without events and leases."""
 
-    created: dict[str, int]  # RESOURCE/NAMESPACE/NAME -> revision
-    complete_from: int  # all that were created at this revision or later are among them
+    # RESOURCE/NAMESPACE/NAME -> revision
+    created: dict[str, int]
+    # all that were created at this revision or later are among them
+    complete_from: int
 
 
 def newest_objects(section: Section) -> Newest | None:
-    """None: the member was not asked, or did not answer."""
+    """Parse the objects created last; return None if the member was not asked, or did not answer."""
     output = section.outputs.get("newest")
     replies = [etcd_gateway.reply(text) for text in etcd_gateway.split(output.text if output else "")]
     if len(replies) != 2 or not all(each.ok for each in replies):
@@ -68,15 +74,19 @@ def _name(key: str) -> str:
 
 @dataclass(frozen=True)
 class Position:
-    """Where the write-ahead log of a member ends. Read without its checksums, so it only counts together with other evidence."""
+    """Where the write-ahead log of a member ends. Read without its checksums, so it only counts together with other
+    evidence.
+    """
 
     term: int
-    commit: int  # index of the last entry that it knew to be committed
-    last: int  # index of its last entry; 0: unknown
+    # index of the last entry that it knew to be committed
+    commit: int
+    # index of its last entry; 0: unknown
+    last: int
 
     @property
     def index(self) -> int:
-        """The highest one that the log is known to have."""
+        """Return the highest raft index that the log is known to have."""
         return max(self.commit, self.last)
 
     def __str__(self) -> str:
@@ -84,18 +94,18 @@ class Position:
 
 
 def position(text: str) -> Position | None:
-    """Of "TERM COMMIT LAST"; None: the log could not be read."""
+    """Parse "TERM COMMIT LAST"; return None if the log could not be read."""
     numbers = [int(word) for word in text.split() if word.isdigit()]
     return Position(*numbers) if len(numbers) == 3 else None
 
 
 def hashes(section: Section) -> tuple[tuple[str, str], ...]:
-    """ID and hash of each member that told one."""
+    """Return the ID and hash of each member that sent a hash."""
     return tuple((member, data) for member, answer in _answers(section) if (data := etcd_gateway.content(answer)))
 
 
 def hash_errors(section: Section) -> tuple[tuple[str, str], ...]:
-    """ID of each member that was asked in vain, and why."""
+    """Return the ID of each member that sent no hash, with the reason."""
     return tuple(
         (member, NO_HASH if answer.http == 404 else answer.error or "no answer")
         for member, answer in _answers(section)
@@ -104,7 +114,7 @@ def hash_errors(section: Section) -> tuple[tuple[str, str], ...]:
 
 
 def _answers(section: Section) -> Iterator[tuple[str, etcd_gateway.Reply]]:
-    """They have the order in which the members were asked. Only a hash from a client URL says whose it is."""
+    """Yield each member's ID and hash reply. Replies from peer URLs have no ID, and are matched by their order."""
     output = section.outputs.get("hashes") or section.outputs.get("peer_hashes")
     answers = map(etcd_gateway.reply, etcd_gateway.split(output.text if output else ""))
     asked = iter(section.value("hashed").split())
@@ -115,7 +125,7 @@ def _answers(section: Section) -> Iterator[tuple[str, etcd_gateway.Reply]]:
 
 
 def resources(lines: Iterable[str]) -> tuple[Resource, ...]:
-    """The largest first. lines: NUMBER SIZE,SIZE,… PATH."""
+    """Parse lines of "NUMBER SIZE,SIZE,… PATH" into resources, the largest first."""
     return tuple(sorted(_resources(lines), key=lambda each: -each.size))
 
 
@@ -129,7 +139,10 @@ def _resources(lines: Iterable[str]) -> Iterator[Resource]:
 
 
 def used(text: str) -> tuple[int, int]:
-    """Bytes up to the high-water mark of the newer of two meta pages, and of a page: "pages txid pages txid size"; else -1 and 0."""
+    """Return a database's bytes in use (up to the high-water mark) and its page size, or (-1, 0).
+
+    text is "pages txid pages txid size", from the two meta pages; the newer one counts.
+    """
     numbers = [int(word) for word in text.split() if word.isdigit()]
     if len(numbers) != 5:
         return -1, 0

@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# Section etcd: what the members hold. But for kr_etcd_own_hash, only the leader asks, once for the whole cluster.
+# Section etcd: the members' data. Except in kr_etcd_own_hash, only the leader asks, once for the whole cluster.
 
-# kr_etcd_leads: whether this member is the leader by its own answer.
+# kr_etcd_leads: test whether this member is the leader by its own answer.
 kr_etcd_leads() {
   kr_l=${KR_ETCD_SAID#*'"leader":"'}
   case $KR_ETCD_SAID in *"\"member_id\":\"${kr_l%%\"*}\""*'"leader":"'*) ;; *) return 1 ;; esac
 }
 
-# kr_etcd_curl SECONDS BODY [OPTION…] URL
+# kr_etcd_curl SECONDS BODY [OPTION…] URL: send a request with the member's certificate; print answer and HTTP code.
 kr_etcd_curl() {
   kr_within=$1 kr_body=$2
   shift 2
@@ -17,11 +17,14 @@ kr_etcd_curl() {
 }
 
 # For a hash, a member reads all of its data.
-KR_ETCD_SMALL=256    # MiB that are compared without a reason; as SMALL of etcd_content.py
-KR_ETCD_LATELY=86400 # seconds for which the start of a member is a reason; as LATELY there
-KR_ETCD_RATE=10      # MiB that the slowest of members reads in a second; as in waiting.py
+# MiB below which the members are always compared; as SMALL of etcd_content.py.
+KR_ETCD_SMALL=256
+# Seconds after the start of a member in which larger data is compared, too; as LATELY there.
+KR_ETCD_LATELY=86400
+# MiB that the slowest member reads in a second; as in waiting.py.
+KR_ETCD_RATE=10
 
-# kr_etcd_size: into kr_mib what is in use, into kr_rev the revision, into kr_allowed the seconds for a hash.
+# kr_etcd_size: set kr_mib (MiB in use), kr_rev (the revision) and kr_allowed (seconds that a hash may take).
 kr_etcd_size() {
   case $KR_ETCD_SAID in
     *'"dbSizeInUse":"'*) kr_l=${KR_ETCD_SAID#*'"dbSizeInUse":"'} ;;
@@ -34,8 +37,9 @@ kr_etcd_size() {
   kr_allowed=$((5 + kr_mib / KR_ETCD_RATE))
 }
 
-# kr_etcd_hashes: of the data of all members at one revision, unless this run has compared them. KR_SET_HASHES: those
-# it has, a word of IDs for each comparison. KR_SET_COMPARE: a large database, too, although no member was restarted.
+# kr_etcd_hashes: report the data hashes of all voters at one revision, unless this run has compared them. KR_SET_HASHES
+# has one word of IDs for each earlier comparison. With KR_SET_COMPARE, compare a large database even if no member was
+# restarted.
 kr_etcd_hashes() {
   kr_etcd_size || return 0
   kr_etcd_voters
@@ -60,13 +64,13 @@ kr_etcd_hashes() {
 # cannot be compared while the cluster is written to.
 kr_etcd_warm_up() { kr_etcd_patiently kr_etcd_each "$kr_allowed" '{}' clientURLs /v3/maintenance/hash "$kr_ids"; }
 
-# kr_etcd_entry ID URLS: the first of these URLs in the member list into kr_url, and all of the entry into kr_entry.
+# kr_etcd_entry ID clientURLs|peerURLs: set kr_entry to the member's list entry, and kr_url to its first such URL.
 kr_etcd_entry() {
   kr_entry=${KR_ETCD_SAID#*"\"ID\":\"$1\""} kr_entry=${kr_entry%%\}*} kr_url=
   case $kr_entry in *"\"$2\":[\""*) kr_url=${kr_entry#*"\"$2\":[\""} kr_url=${kr_url%%\"*} ;; esac
 }
 
-# kr_etcd_voters: into kr_ids those that have ever started; a learner tells no hash. kr_shared: whether two of them
+# kr_etcd_voters: set kr_ids to the voters that have ever started; a learner sends no hash. Set kr_shared if two voters
 # have the same client URL, that of a load balancer.
 kr_etcd_voters() {
   kr_l=$KR_ETCD_SAID kr_ids='' kr_seen='' kr_shared=''
@@ -79,7 +83,7 @@ kr_etcd_voters() {
   done
 }
 
-# kr_etcd_are_compared: whether there is nothing left to do for kr_ids.
+# kr_etcd_are_compared: test whether kr_ids has fewer than two members, or this run has compared them all.
 kr_etcd_are_compared() {
   case $kr_ids in ' '*' '*) ;; *) return 0 ;; esac
   for kr_w in ${KR_SET_HASHES:-}; do
@@ -91,8 +95,8 @@ kr_etcd_are_compared() {
   return 1
 }
 
-# kr_etcd_running: leaves those in kr_ids that answer, for one that hangs would be waited for as long as one that reads.
-# True if one of them was started lately, as after a power loss, or does not say when.
+# kr_etcd_running: drop silent members from kr_ids, because a hung one would use up the hash timeout. Succeed if a
+# member was started lately, as after a power loss, or does not report its start time.
 kr_etcd_running() {
   # shellcheck disable=SC2046 # a word for each member
   set -- $(kr_etcd_each 4 '' clientURLs /metrics "$kr_ids" -X GET |
@@ -122,8 +126,8 @@ kr_etcd_each() (
   }
 )
 
-# kr_etcd_patiently COMMAND…: what it prints into kr_said. A member tells nothing until it has read all, so the section
-# goes on for kr_allowed seconds, after which the command must end by itself.
+# kr_etcd_patiently COMMAND…: set kr_said to the command's output, and report progress for kr_allowed seconds: a member
+# is silent until it has read all its data. The command needs its own time limit.
 kr_etcd_patiently() {
   kr_progress
   if [ "$kr_allowed" -le 5 ]; then kr_said=$("$@"); return; fi
@@ -136,14 +140,14 @@ kr_etcd_patiently() {
   kill "$kr_beat" 2>/dev/null
 }
 
-# kr_etcd_as_peer COMMAND…: with the options for a peer URL, where etcd 3.4 tells its hash, for example. It sets
-# kr_said. HTTP/2 does not work there; a curl that is too old to turn it off does not use it.
+# kr_etcd_as_peer COMMAND…: run a command that sets kr_said, with curl's options for a peer URL (where etcd 3.4 serves
+# its hash). HTTP/2 does not work there; a curl that is too old to turn it off does not use it.
 kr_etcd_as_peer() {
   "$@" -X GET --http1.1
   case $kr_said in *'option --http1.1'*) "$@" -X GET ;; esac
 }
 
-# kr_etcd_own_hash: of the data of this member as it is now, unless this run knows it at that revision (KR_SET_HASH).
+# kr_etcd_own_hash: report the hash of this member's data, unless this run has it for that revision (KR_SET_HASH).
 kr_etcd_own_hash() {
   kr_etcd_size && [ "$kr_rev" != "${KR_SET_HASH:-}" ] || return 0
   kr_etcd_hash_at "$kr_etcd_url/v3/maintenance/hashkv"
@@ -158,9 +162,9 @@ kr_etcd_hash_at() {
   kr_etcd_patiently kr_etcd_curl $((kr_allowed + 3)) '{"revision":0}' "$@"
 }
 
-# kr_etcd_compare URLS PATH [OPTION…]: the hashes of kr_ids at kr_rev into kr_said. They are asked for once more if they
-# differ, for a compaction may have come between the answers, or if a member had not reached that revision yet, or has
-# compacted it: then at the next one. etcd 3.4 may close the connection instead of saying either.
+# kr_etcd_compare URLS PATH [OPTION…]: set kr_said to the hashes of kr_ids at kr_rev. Ask once more if they differ (a
+# compaction may have come between the answers), if a member has not reached that revision, or if it has compacted it
+# (then ask for the next). etcd 3.4 may close the connection instead of saying either.
 kr_etcd_compare() {
   kr_urls=$1 kr_at=$2
   shift 2
@@ -173,7 +177,7 @@ kr_etcd_compare() {
   kr_etcd_patiently kr_etcd_each "$kr_allowed" "{\"revision\":$kr_rev}" "$kr_urls" "$kr_at" "$kr_ids" "$@"
 }
 
-# kr_etcd_alike TEXT: whether all hashes in it are the first.
+# kr_etcd_alike TEXT: test whether all hashes in the text are equal.
 kr_etcd_alike() {
   kr_l=$1
   kr_one=${1#*'"hash":'}
@@ -184,8 +188,8 @@ kr_etcd_alike() {
   done
 }
 
-# kr_etcd_newest: the keys created last, before /registry/events/ and behind it, if this member is a cluster of
-# its own although there are other control plane nodes (KR_SET_PEERS). etcd reads all of its data to sort them.
+# kr_etcd_newest: report the keys created last, except events, if this member is a cluster of one although there are
+# other control plane nodes (KR_SET_PEERS). Only for small databases: etcd reads all its data to sort the keys.
 kr_etcd_newest() {
   [ -n "${KR_SET_PEERS:-}" ] && kr_etcd_size && [ "$kr_mib" -lt "$KR_ETCD_SMALL" ] || return 0
   case $KR_ETCD_SAID in *'"ID":"'*'"ID":"'*) return 0 ;; esac
@@ -196,14 +200,15 @@ kr_etcd_newest() {
   )"
 }
 
+# kr_etcd_created FROM TO: print the 200 keys of that range that were created last.
 kr_etcd_created() {
   kr_order='"keys_only":true,"serializable":true,"sort_order":"DESCEND","sort_target":"CREATE","limit":"200"'
   kr_etcd_curl 4 "{\"key\":\"$1\",\"range_end\":\"$2\",$kr_order}" "$kr_etcd_url/v3/kv/range"
 }
 
-# kr_etcd_largest: under the NOSPACE alarm, what the objects of each resource take: their number, the sizes from the
-# first of them on (up to ten, also of what follows), and where they are (never the name of an object). From the first
-# key of one resource to the first behind it; how many are between them is only known then.
+# kr_etcd_largest: report for each resource its number of objects, the sizes of ten values from its first key on, and
+# its prefix (never the name of an object). Each request skips to the next resource; the difference of two counts is the
+# number of objects. Used under the NOSPACE alarm.
 kr_etcd_largest() {
   kr_next=AA== KR_PLACE='' kr_many=0 kr_sizes='' kr_l=$(($(date +%s) + 6))
   while [ "$(date +%s)" -lt "$kr_l" ]; do
@@ -224,8 +229,7 @@ kr_etcd_largest() {
   done
 }
 
-# kr_etcd_place KEY: of which resource it is an object, into KR_PLACE: /registry/RESOURCE, with a group
-# /registry/GROUP/RESOURCE.
+# kr_etcd_place KEY: set KR_PLACE to the key's prefix: /registry/RESOURCE or /registry/GROUP/RESOURCE.
 kr_etcd_place() {
   case $1 in /registry/*) kr_up=/registry/ ;; /*) kr_up=/ ;; *) kr_up='' ;; esac
   kr_rest=${1#"$kr_up"}

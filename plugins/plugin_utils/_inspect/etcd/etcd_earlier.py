@@ -1,4 +1,4 @@
-"""What is asked of etcd once in a run, because it is expensive: the later inspections are told what is known, and keep it."""
+"""Carries etcd's expensive answers (hashes, metrics) from one inspection of a run to the next."""
 
 from __future__ import annotations
 
@@ -12,12 +12,15 @@ __all__ = ["comparable", "known_already", "with_earlier"]
 
 
 def comparable(facts: EtcdFacts) -> dict[str, str]:
-    """The hashes that it has collected, by member ID; none if the data was not compacted up to the same revision."""
+    """Return the collected hashes by member ID, or none if the members have compacted up to different revisions."""
     return dict(facts.hashes) if len({data.partition("@")[2] for __, data in facts.hashes}) == 1 else {}
 
 
 def known_already(own: EtcdFacts | None, everybody: Iterable[EtcdFacts]) -> dict[str, str]:
-    """For the probe of one node. The leader may change during a run, so the comparisons of all nodes count."""
+    """Return the settings that tell a node's probe which requests to skip.
+
+    The leader may change during a run, so the comparisons of all nodes count.
+    """
     return {
         "FSYNCS": "known" if own and own.fsyncs else "",
         "HASH": str(own.status.revision) if own and own.status and own.data_hash else "",
@@ -26,14 +29,14 @@ def known_already(own: EtcdFacts | None, everybody: Iterable[EtcdFacts]) -> dict
 
 
 def _settled(facts: EtcdFacts) -> Iterator[list[str]]:
-    """Members that need not be compared with each other again. With much data, an attempt that failed is not repeated either."""
+    """Yield groups of member IDs that need no further comparison. With much data, a failed attempt counts, too."""
     yield list(comparable(facts))
     if facts.hash_errors and facts.status is not None and (facts.status.in_use or facts.status.db_size) >= SMALL:
         yield list(dict((*facts.hashes, *facts.hash_errors)))
 
 
 def with_earlier(new: EtcdFacts, old: EtcdFacts) -> EtcdFacts:
-    """The new facts, with what was not asked again."""
+    """Complete the new facts with the earlier answers that the probe did not ask for again."""
     is_asked = bool(new.hashes or new.hash_errors)
     has_fewer = not is_asked or comparable(new).keys() < comparable(old).keys()
     # Under the alarm, no data changes.

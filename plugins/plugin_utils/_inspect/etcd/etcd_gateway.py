@@ -1,4 +1,4 @@
-"""Answers of etcd's JSON gateway, as values. 64-bit numbers are decimal strings there; what is zero or false is left out."""
+"""Parses answers of etcd's JSON gateway, which writes 64-bit numbers as strings and omits zero and false."""
 
 from __future__ import annotations
 
@@ -34,8 +34,10 @@ _ERROR = re.compile(r"(curl: \(\d+\)[^\r\n]*)\r?\n?")
 class Member:
     """A member as a peer lists it (the list proves nothing about its health)."""
 
-    id: str  # decimal, as the JSON gateway writes it
-    name: str  # empty: added and never started
+    # decimal, as the JSON gateway writes it
+    id: str
+    # empty: added and never started
+    name: str
     peer_urls: tuple[str, ...]
     client_urls: tuple[str, ...] = ()
     learner: bool = False
@@ -49,25 +51,28 @@ class Status:
     cluster_id: str
     revision: int
     raft_index: int
-    leader: str  # member ID, empty: none
+    # member ID, empty: none
+    leader: str
     version: str = ""
     db_size: int = 0
     learner: bool = False
     errors: tuple[str, ...] = ()
-    in_use: int = 0  # bytes of db_size; 0: not reported
-    quota: int = 0  # bytes that db_size may not exceed; 0: not reported (before 3.6)
+    # bytes of db_size; 0: not reported
+    in_use: int = 0
+    # bytes that db_size may not exceed; 0: not reported (before 3.6)
+    quota: int = 0
 
     @property
     def accused(self) -> set[str]:
-        """The IDs of the members for which the CORRUPT alarm is raised."""
+        """Return the IDs of the members for which the CORRUPT alarm is raised."""
         return {found for error in self.errors for found in re.findall(r"memberID:(\d+) alarm:CORRUPT", error)}
 
     def has_alarm(self, alarm: str) -> bool:
-        """CORRUPT or NOSPACE."""
+        """Return whether the member reports that alarm: CORRUPT or NOSPACE."""
         return any(alarm in error for error in self.errors)
 
     def disarmed(self, alarm: str) -> Status:
-        """The same without that alarm."""
+        """Return this status without that alarm."""
         return replace(self, errors=tuple(error for error in self.errors if alarm not in error))
 
 
@@ -81,17 +86,17 @@ class Reply:
 
     @property
     def ok(self) -> bool:
-        """Whether the request succeeded."""
+        """Return whether the request succeeded."""
         return self.http == 200
 
 
 def coded(data: str | bytes) -> str:
-    """Bytes as the gateway wants a key or a value."""
+    """Encode a key or value in base64, as the gateway expects."""
     return base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
 
 
 def split(text: str) -> list[str]:
-    """The answers to several questions in one call of curl, each as reply reads it.
+    """Split the output of one curl call with several requests into one text for each, as reply() expects.
 
     curl buffers the answers but not its errors, so an error may come within an earlier answer, even within a line.
     """
@@ -110,7 +115,7 @@ def split(text: str) -> list[str]:
 
 
 def reply(text: str) -> Reply:
-    """From what curl printed with -w '\\n@http=%{http_code}': body, messages of curl, code."""
+    """Parse body, errors and HTTP code from what curl printed with -w '\\n@http=%{http_code}'."""
     body, mark, code = text.rpartition("@http=")
     if not mark:
         return Reply(0, {}, " ".join(text.split())[-300:])
@@ -124,6 +129,7 @@ def reply(text: str) -> Reply:
 
 
 def _object(body: str) -> dict[str, Any]:
+    """Return the first line of the body that parses as a JSON object, or {}."""
     for line in body.splitlines():
         if line.startswith("{"):
             try:
@@ -136,12 +142,12 @@ def _object(body: str) -> dict[str, Any]:
 
 
 def members(answer: Reply) -> tuple[Member, ...]:
-    """The members of any answer that lists them."""
+    """Parse the member list in an answer."""
     return tuple(_member(each) for each in answer.data.get("members") or ())
 
 
 def peer_members(text: str) -> tuple[Member, ...]:
-    """From what curl printed for /members of a peer URL."""
+    """Parse the member list that a peer URL serves at /members."""
     listed = _object('{"members": ' + text.partition("\n")[0] + "}").get("members")
     return tuple(_member({**each, "ID": each["id"]}) for each in listed) if isinstance(listed, list) else ()
 
@@ -157,7 +163,7 @@ def _member(data: dict[str, Any]) -> Member:
 
 
 def status(answer: Reply) -> Status | None:
-    """None if the answer is not a status."""
+    """Parse a member's status; return None if the answer is not a status."""
     header = answer.data.get("header") or {}
     if not answer.ok or "cluster_id" not in header:
         return None
@@ -178,24 +184,24 @@ def status(answer: Reply) -> Status | None:
 
 
 def answered_by(answer: Reply) -> str:
-    """ID of the member that answered; empty if the answer does not say."""
+    """Return the ID of the member that answered, or ""."""
     return str((answer.data.get("header") or {}).get("member_id") or "")
 
 
 def content(answer: Reply) -> str:
-    """The hash of a member's data, with the revision up to which that is compacted; empty: not reported."""
+    """Return "HASH@COMPACTED_REVISION" from a hash reply, or ""."""
     return f"{answer.data['hash']}@{answer.data.get('compact_revision')}" if "hash" in answer.data else ""
 
 
 def difference(answers: list[Reply]) -> str:
-    """The hashes of members whose data is proven to differ: they have compacted up to the same revision. Else empty."""
+    """Return the hashes as text if two differ at the same compacted revision, which proves different data; else ""."""
     found = {content(answer) for answer in answers} - {""}
     compacted = [each.partition("@")[2] for each in found]
     return str(sorted(found)) if len(set(compacted)) < len(compacted) else ""
 
 
 def unproven(answers: list[Reply]) -> str:
-    """Why these hashes prove neither that the data is the same nor that it differs; empty: they do."""
+    """Return why the hashes prove neither equal nor different data, or "" if they are conclusive."""
     silent = [answer.error or f"HTTP {answer.http}" for answer in answers if not content(answer)]
     if difference(answers):
         return ""
@@ -205,7 +211,7 @@ def unproven(answers: list[Reply]) -> str:
 
 
 def count(answer: Reply) -> int | None:
-    """How many keys a range found; None if it was not answered."""
+    """Return the number of keys in a range reply, or None if the request failed."""
     return _number(answer.data.get("count")) if answer.ok else None
 
 

@@ -15,16 +15,20 @@ __all__ = ["Blocked", "blocked", "holder", "log_words", "once_each", "user_of"]
 
 @dataclass(frozen=True)
 class Blocked:
-    """Other processes that have what etcd needs, if its log says so: "NAME (PID N, UNIT)"."""
+    """What keeps etcd from starting, if its log says so: another process ("NAME (PID N, UNIT)"), or permissions."""
 
-    port: str = ""  # has one of its ports
-    lock: str = ""  # has locked its database
-    user: str = ""  # name or number of the user that etcd runs as; empty: root, who may read everything, or unknown
-    data: tuple[str, ...] = ()  # what that user may not use of its data: "PATH: OWNER, MODE"
+    # the process that has one of etcd's ports
+    port: str = ""
+    # the process that has locked the database
+    lock: str = ""
+    # name or number of the user that etcd runs as; empty: root, who may read everything, or unknown
+    user: str = ""
+    # what that user may not use of its data: "PATH: OWNER, MODE"
+    data: tuple[str, ...] = ()
 
 
 def blocked(section: Section, user: str = "") -> Blocked:
-    """As kr_etcd_blocked of etcd.sh reports them. user: see user_of."""
+    """Parse the blocking processes and inaccessible files that etcd.sh reports. user comes from user_of()."""
     reported = section.outputs.get("runs_as")
     user = user or (reported.text.strip().removeprefix("User=") if reported is not None and reported.rc == 0 else "")
     rights = section.outputs.get("rights")
@@ -39,7 +43,7 @@ def blocked(section: Section, user: str = "") -> Blocked:
 
 
 def user_of(pod: Mapping[str, Any], container: Mapping[str, Any]) -> str:
-    """The user that a pod names for etcd. Root only if it has lost the capability to bypass file permissions."""
+    """Return etcd's runAsUser, or "". Root only counts if it has lost the capability to bypass file permissions."""
     own = container.get("securityContext") or {}
     user = own.get("runAsUser", (pod["spec"].get("securityContext") or {}).get("runAsUser"))
     dropped = {str(each).upper() for each in (own.get("capabilities") or {}).get("drop") or ()}
@@ -50,7 +54,7 @@ _RIGHTS = re.compile(r"(\d+) (\S+) ([-dl][-rwxsStT]{9})\S* (/.*)")
 
 
 def _may_use(mode: str) -> bool:
-    """Whether the owner may."""
+    """Return whether the mode lets the owner read and write, and enter a directory."""
     return mode[1:3] == "rw" and (mode[0] != "d" or mode[3] in "xs")
 
 
@@ -58,7 +62,7 @@ _CONTAINER = re.compile(r"[0-9a-f]{64}")
 
 
 def holder(text: str) -> str:
-    """What kr_holder has reported of a process, in words."""
+    """Format a process that kr_holder has reported as "NAME (PID N, UNIT)"."""
     pid, __, rest = text.partition(" ")
     group, __, name = rest.partition(" ")
     if not name or pid == "0":
@@ -69,10 +73,10 @@ def holder(text: str) -> str:
 
 
 def log_words(output: Output | None) -> tuple[str, ...]:
-    """The messages in the end of a container's log."""
+    """Return the messages at the end of a container's log, without duplicates."""
     return once_each(line.text for line in lines(output.text)) if output is not None else ()
 
 
 def once_each(lines: Iterable[str]) -> tuple[str, ...]:
-    """Each line at its last place: the probe sends fatal lines first, and then the end of the log again."""
+    """Keep only the last occurrence of each line: the probe sends the fatal lines, and then the end of the log."""
     return tuple(reversed(dict.fromkeys(reversed(tuple(lines)))))

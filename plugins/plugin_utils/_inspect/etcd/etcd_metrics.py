@@ -19,16 +19,20 @@ class Fsyncs:
     """How long the disk took to store what etcd wrote to its WAL, and to its database."""
 
     count: int
-    slow: int  # longer than half a second
-    p99: str  # seconds: the bound of the bucket with the 99th percentile
+    # longer than half a second
+    slow: int
+    # seconds: the bound of the bucket with the 99th percentile
+    p99: str
     leader_changes: int
-    started: int = 0  # epoch seconds the process started; 0: not reported
-    commits: int = 0  # of the database, which may be on another disk
+    # epoch seconds the process started; 0: not reported
+    started: int = 0
+    # of the database, which may be on another disk
+    commits: int = 0
     slow_commits: int = 0
 
 
 def read_fsyncs(text: str) -> Fsyncs | None:
-    """None if the lines are not there."""
+    """Parse disk latencies and leader changes from etcd's metrics; return None if the histogram is missing."""
     # A long number has an exponent.
     buckets, commits = ({border: int(float(n)) for border, n in each.findall(text)} for each in (_BUCKET, _COMMITS))
     if _SLOW not in buckets or "+Inf" not in buckets:

@@ -14,13 +14,16 @@ class Snapshot:
     """A file that may be a backup of etcd."""
 
     path: str
-    size: int  # bytes
-    mtime: int  # epoch seconds
-    revision: int = 0  # of its last change; 0: not reported
+    # bytes
+    size: int
+    # epoch seconds
+    mtime: int
+    # of its last change; 0: not reported
+    revision: int = 0
 
 
 def snapshots(section: Section) -> tuple[Snapshot, ...]:
-    """Those that are readable, not empty, and not known to be damaged."""
+    """Return the node's snapshots that are readable, not empty, and not known to be damaged."""
     reported = (line.partition(" ") for line in section.all("snapshot_revision"))
     revisions = {path: int(number) for number, __, path in reported if number.isdigit()}
     return tuple(
@@ -31,10 +34,10 @@ def snapshots(section: Section) -> tuple[Snapshot, ...]:
 
 
 def failed_to_restore(section: Section, file: FileFact) -> bool:
-    """Whether a run failed to restore this exact file."""
+    """Return whether a run failed to restore this exact file."""
     return as_noted(file) in section.all("damaged")
 
 
 def as_noted(file: FileFact | Snapshot) -> str:
-    """How etcd_restore.sh identifies a file."""
+    """Return "SIZE MTIME PATH", by which etcd_restore.sh identifies a file."""
     return f"{file.size} {file.mtime} {file.path}"

@@ -12,26 +12,40 @@ RETAINED = "kuberevive-reclaim-policy"
 
 @dataclass(frozen=True)
 class Salvage:
-    """Lists are cut off; they end with how many more there are then."""
+    """What a salvage saves and loses of one file. A long list is cut off, and ends with the number of the rest."""
 
-    why: str = ""  # why nothing can be read; all else is empty then
-    revision: int = 0  # of about the last change
-    kinds: dict[str, int] = field(default_factory=dict)  # how many objects are saved of each resource
-    is_damaged: bool = False  # pages or entries of the log are destroyed, although nothing may be lost by that
-    is_of_kubernetes: bool = (
-        False  # it has the namespace kube-system, unlike an etcd for events or for a network plugin
-    )
-    gaps: int = 0  # places where changes are lost
-    first_gap: int = 0  # the revision at which the first one begins
-    lost_changes: int = 0  # of those since the last compaction, whose number is known
-    from_log: int = 0  # objects that only the write-ahead log has in their newest state
-    has_log_end: bool = False  # the log has all changes after those of the database
-    left_out: int = 0  # requests in the log that are not known to be committed, or are not understood
-    lost: tuple[str, ...] = ()  # objects that are named somewhere, and are lost or were deleted
-    older: tuple[str, ...] = ()  # objects of which a newer version is lost
-    doubtful: tuple[str, ...] = ()  # objects from pages that may have been freed, so they may have been deleted
-    orphans: int = 0  # objects from which a lost owner is removed
-    volumes: tuple[str, ...] = ()  # those that get the policy Retain, because their claim is lost
+    # why nothing can be read; all else is empty then
+    why: str = ""
+    # the approximate revision of the last change
+    revision: int = 0
+    # how many objects are saved of each resource
+    kinds: dict[str, int] = field(default_factory=dict)
+    # pages or entries of the log are destroyed, although nothing may be lost by that
+    is_damaged: bool = False
+    # it has the namespace kube-system, unlike an etcd for events or for a network plugin
+    is_of_kubernetes: bool = False
+    # places where changes are lost
+    gaps: int = 0
+    # the revision at which the first one begins
+    first_gap: int = 0
+    # lost changes since the last compaction; earlier ones cannot be counted
+    lost_changes: int = 0
+    # objects that only the write-ahead log has in their newest state
+    from_log: int = 0
+    # the log has all changes after those of the database
+    has_log_end: bool = False
+    # requests in the log that are not known to be committed, or are not understood
+    left_out: int = 0
+    # objects that are named somewhere, and are lost or were deleted
+    lost: tuple[str, ...] = ()
+    # objects of which a newer version is lost
+    older: tuple[str, ...] = ()
+    # objects from pages that may have been freed, so they may have been deleted
+    doubtful: tuple[str, ...] = ()
+    # objects from which a lost owner is removed
+    orphans: int = 0
+    # those that get the policy Retain, because their claim is lost
+    volumes: tuple[str, ...] = ()
     # The number of other volumes that get that policy, and the label RETAINED.
     retained: int = 0
     # The number of objects that could not be decrypted or are in an unknown form, their names, and the reasons.
@@ -45,15 +59,15 @@ class Salvage:
 
     @property
     def is_unprotected(self) -> bool:
-        """Whether Kubernetes may delete a saved object because another one is lost."""
+        """Return whether Kubernetes may delete a saved object because another one is lost."""
         return bool(self.gaps and (self.unread or self.stranded))
 
     @property
     def objects(self) -> int:
-        """In all."""
+        """Return the total number of saved objects."""
         return sum(self.kinds.values())
 
     @property
     def is_usable(self) -> bool:
-        """Whether a cluster can continue with it. Damage may have hit that namespace."""
+        """Return whether a cluster can continue with this data. Damaged data may lack the namespace kube-system."""
         return not self.why and (self.is_of_kubernetes or bool(self.gaps and self.kinds))

@@ -15,7 +15,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Through the step's peer."""
+    """Compare the members' data, disarm the alarm through the step's peer, and wait until etcd serves reads."""
     etcd = EtcdClient(work, step.args)
     hashes = etcd.hashes(step.args["urls"], 0, etcd.db_size())
     if why := unproven(hashes):

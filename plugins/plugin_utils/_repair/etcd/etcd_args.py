@@ -16,12 +16,12 @@ MEMBER_SCRIPTS = "unit_hold.sh image_pin.sh etcd_hold.sh etcd_user.sh etcd_membe
 
 
 def member_of(node: Node) -> EtcdFacts:
-    """Its etcd member; an absent one if the node could not be inspected."""
+    """Return the node's etcd facts, or empty facts if the node could not be inspected."""
     return node.etcd if node.etcd is not None else EtcdFacts(present=False)
 
 
 def own_args(node: Node) -> dict[str, Any]:
-    """The arguments of the scripts on the member's own node. An API server that can use other members is left running."""
+    """Return the arguments for scripts on the member's node. An API server that can use other members is left out."""
     facts = member_of(node)
     left_alone = asks_others_too(node) and not facts.apiserver_held
     manifest = facts.manifest.path if facts.manifest else ""
@@ -46,29 +46,35 @@ def own_args(node: Node) -> dict[str, Any]:
         "unit": facts.unit,
         "join_file": facts.join_files[0] if facts.join_files else "",
         "apiserver_unit": "" if left_alone else facts.apiserver_unit,
-        # One that waits for etcd has no requests to finish, and ignores TERM.
+        # An API server that waits for etcd has no requests to finish, and ignores TERM.
         "apiserver_grace": 15 if node.apiserver is None or node.apiserver.serves else 2,
     }
 
 
 def _may_answer(runtime: RuntimeFacts) -> bool:
-    """One that runs may only have been slow. A question to a stopped Docker would start it."""
+    """Return whether to query the container runtime.
+
+    A running one may only have been slow. A request to a stopped Docker would start it.
+    """
     return runtime.active == "active" if runtime.answers is None else runtime.answers
 
 
 def api_args(node: Node) -> dict[str, str]:
-    """The same for its API server, even if it can use other members: after a restored quorum it would wait for lost changes."""
+    """Return the arguments that hold the node's API server even if it can use other members.
+
+    After a restored quorum, that API server would wait for lost changes.
+    """
     facts = member_of(node)
     return {"apiserver_manifest": _home(facts.apiserver_manifest, facts), "apiserver_unit": facts.apiserver_unit}
 
 
 def _home(path: str, facts: EtcdFacts) -> str:
-    """The path of a manifest in the manifests directory, even if it was moved away."""
+    """Return the path of a manifest in the manifests directory, even if it was moved away."""
     return f"{facts.manifests_dir}/{path.rpartition('/')[2]}" if path else ""
 
 
 def peer_args(peer: Node) -> dict[str, Any]:
-    """How a step queries etcd through the member on that master. Refuses if it cannot be queried."""
+    """Return the arguments with which a step queries etcd on that master. Refuse if its member rejects queries."""
     facts = member_of(peer)
     if facts.closed:
         raise Refuse(f"this repair has to query the member on {peer.name}, but {facts.closed}")

@@ -1,4 +1,4 @@
-"""Queries etcd through the JSON gateway of a member, from the node of that member; the answers are parsed on the controller."""
+"""Queries a member's JSON gateway from that member's node, and parses the answers on the controller."""
 
 from __future__ import annotations
 
@@ -26,7 +26,8 @@ __all__ = ["CANARY", "EtcdClient", "PartFailed", "did", "snapshot", "snapshot_in
 
 CANARY = "/kuberevive/canary"
 _LOCK = "/kuberevive/members"
-# A timeout, or the closed connection with which etcd 3.4 rejects a revision. Other errors: its peer URL does not let us in.
+# A timeout, or the closed connection with which etcd 3.4 rejects a revision. Other errors: its peer URL does not let us
+# in.
 _NOT_NOW = re.compile(r"curl: \((28|52)\)")
 _FRESH = "kuberevive_fresh_snapshot"
 _TTL = 180  # seconds after which the lock of an interrupted run expires
@@ -37,7 +38,7 @@ class PartFailed(AnsibleError):
 
 
 class EtcdClient:
-    """Through the step's peer, with the certificates of that member. args: those of peer_args."""
+    """Sends requests to etcd from the step's peer, with that member's certificates. args come from peer_args()."""
 
     def __init__(self, work: Work, args: dict[str, Any]) -> None:
         self.work = work
@@ -45,7 +46,7 @@ class EtcdClient:
         self.peer = str(args["peer"])
 
     def ask(self, urls: Sequence[str], path: str, body: str = "{}", limit: int = 6) -> list[Reply]:
-        """The same request to each client URL, one after the other."""
+        """Send the same request to each URL, and return the replies in that order."""
         wanted = ("peer_ca", "peer_cert", "peer_key")
         values = {name: self.args[name] for name in wanted}
         values |= {"urls": list(urls), "path": path, "body": body, "limit": str(limit)}
@@ -56,13 +57,13 @@ class EtcdClient:
         return [gateway.reply(base64.b64decode(text).decode("utf-8", errors="replace")) for text in raw]
 
     def ask_peer(self, path: str, body: str = "{}", limit: int = 6) -> Reply:
-        """One request to the peer's own member."""
+        """Send one request to the peer's own member."""
         return self.ask([str(self.args["peer_endpoint"])], path, body, limit)[0]
 
     def hashes(self, urls: Sequence[str], revision: int, size: int) -> list[Reply]:
-        """Of the data of these members up to that revision; 0: all of it. size: bytes of their databases.
+        """Ask the members for the hash of their data up to that revision (0 for all). size is the database's, in bytes.
 
-        404: etcd 3.4, which has no hash at its peer URL either.
+        A reply of 404 comes from an etcd 3.4 that has no hash at its peer URL either.
         """
         body, limit = json.dumps({"revision": revision}), for_size(30, size)
         if size >= SMALL:
@@ -77,21 +78,21 @@ class EtcdClient:
         return [told.get(url, answer) for url, answer in zip(urls, answers, strict=True)]
 
     def answering(self, urls: Sequence[str]) -> list[str]:
-        """The URLs at which there is a process. Only a refused connection or a timeout is none, not a failed TLS handshake."""
+        """Return the URLs at which a process answers, even if the TLS handshake fails."""
         answers = self.ask(urls, "/health", limit=4) if urls else []
         return [url for url, answer in zip(urls, answers, strict=True) if not silent(answer)]
 
     def db_size(self) -> int:
-        """Size of the peer's database in bytes; 0: unknown."""
+        """Return the size of the peer's database in bytes, or 0 if unknown."""
         status = gateway.status(self.ask_peer("/v3/maintenance/status"))
         return status.db_size if status else 0
 
     def progress(self) -> EtcdProgress:
-        """Of the peer's member, while it starts."""
+        """Return a progress watcher for the start of the peer's member."""
         return EtcdProgress(self.work, self.peer, str(self.args.get("peer_data_dir") or ""))
 
     def members(self) -> tuple[Member, ...]:
-        """The member list of the peer. Refuses without one."""
+        """Return the peer's member list. Refuse if it cannot be read."""
         answer = self.ask_peer("/v3/cluster/member/list")
         listed = gateway.members(answer)
         if not listed:
@@ -101,16 +102,16 @@ class EtcdClient:
         return listed
 
     def reads(self, urls: Sequence[str], limit: int = 5) -> list[Reply]:
-        """A linearizable read through each URL: only a member that reaches a quorum answers."""
+        """Do a linearizable read through each URL: only a member that reaches a quorum answers."""
         return self.ask(urls, "/v3/kv/range", f'{{"key":"{gateway.coded(CANARY)}"}}', limit)
 
     def why_unread(self, urls: list[str]) -> str:
-        """Why the first of these answers no linearizable read; empty: it does."""
+        """Return why a linearizable read through the first URL fails, or ""."""
         answer = self.reads(urls)[0]
         return "" if answer.ok else answer.error or str(answer.http)
 
     def writes(self) -> str:
-        """Writes a value through the peer's own member, reads it and removes it. The problem, or empty."""
+        """Write, read and delete the canary through the peer's member. Return the problem, or ""."""
         key, value = gateway.coded(CANARY), gateway.coded(self.work.store.run_id)
         put = self.ask_peer("/v3/kv/put", json.dumps({"key": key, "value": value}))
         got = self.reads([str(self.args["peer_endpoint"])])[0]
@@ -121,7 +122,7 @@ class EtcdClient:
         return "" if read == [value] else "the value that was read differs"
 
     def disarm(self, alarm: str) -> bool:
-        """Disarms that alarm (NOSPACE, CORRUPT) of all members; whether it was raised."""
+        """Disarm that alarm (NOSPACE, CORRUPT) of all members. Return whether it was raised."""
         alarms = self.ask_peer("/v3/maintenance/alarm", '{"action":"GET"}').data.get("alarms") or ()
         found = [each for each in alarms if each.get("alarm") == alarm]
         for each in found:
@@ -129,9 +130,10 @@ class EtcdClient:
         return bool(found)
 
     def healthy(self, members: Iterable[Member], skip: Iterable[str]) -> set[str]:
-        """IDs of the voters that answer a linearizable read, without those with the skipped peer URLs.
+        """Return the IDs of the voters that answer a linearizable read, except those with a peer URL in skip.
 
-        The answer's header has the ID of the member, because all members may have the client URL of the same load balancer.
+        The answer's header has the ID of the member, because all members may have the client URL of the same load
+        balancer.
         """
         skipped = set(skip)
         asked = [m for m in members if m.client_urls and not m.learner and not set(m.peer_urls) & skipped]
@@ -140,7 +142,7 @@ class EtcdClient:
 
     @contextmanager
     def list_locked(self, size: int = 0) -> Iterator[None]:
-        """Locks the member list, for all peers, so that it cannot change between the check and the change.
+        """Lock the member list, for all peers, so that it cannot change between the check and the change.
 
         size: bytes of the database, if the check compares the members.
         """
@@ -155,11 +157,14 @@ class EtcdClient:
             self._give_up(held)
 
     def _lock(self, held: list[str], seconds: int) -> str:
-        """One attempt: the reason of a failure, or empty and the ID of the lease in held."""
+        """Try once to take the lock, and put the ID of its lease into held. Return the reason of a failure, or ""."""
         granted = self.ask_peer("/v3/lease/grant", json.dumps({"TTL": str(seconds)}))
         lease = str(granted.data.get("ID") or "")
         if not granted.ok or not lease:
-            return f"the etcd member list could not be locked, because etcd granted no lease: {granted.error or granted.http}"
+            return (
+                "the etcd member list could not be locked, because etcd granted no lease: "
+                f"{granted.error or granted.http}"
+            )
         key, owner = gateway.coded(_LOCK), gateway.coded(f"{self.work.store.run_id} for {self.work.host}")
         body = {
             "compare": [{"key": key, "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
@@ -174,6 +179,7 @@ class EtcdClient:
         return f"another run is changing the etcd members: {_holder(answer)}" if answer.ok else answer.error
 
     def _give_up(self, held: list[str]) -> None:
+        """Release the lock by revoking its lease."""
         with suppress(AnsibleError, StepRefused):  # the lease expires anyway
             self.ask_peer("/v3/lease/revoke", json.dumps({"ID": held[0]}))
 
@@ -186,18 +192,18 @@ def _holder(answer: Reply) -> str:
 
 
 def did(changed: bool, *lines: str) -> Part:
-    """The result of a part."""
+    """Build the result of a successful part, with lines for the report."""
     return Part(changed, lines)
 
 
 def snapshot(work: Work, args: dict[str, Any]) -> Part:
-    """A verified etcd snapshot on the peer; one of the last ten minutes is reused. args: those of peer_args."""
+    """Save a verified etcd snapshot on the peer, or reuse one of the last ten minutes. args come from peer_args()."""
     saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
     return replace(saved, changed=False)  # a backup is no change
 
 
 def snapshot_into(work: Work, args: dict[str, Any], directory: str) -> str:
-    """The path of a new one in that directory of the peer. Raises PartFailed."""
+    """Save a new snapshot in that directory of the peer, and return its path. Raises PartFailed."""
     answer = _saved(work, args, into=directory)
     if "snapshot" not in answer.values:
         raise PartFailed(f"{args['peer']}: {answer.late or answer.why}")

@@ -20,12 +20,12 @@ _CONSENT = "etcd.data_corrupt"
 
 
 def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Refused unless a majority has the same data, and all other members are stopped."""
+    """Plan to disarm the CORRUPT alarm. Refuse unless a majority has the same data, and all others are stopped."""
     found = agreement(cluster)
     if not found.is_majority:
         raise Refuse(
-            f"only {len(found.same)} of {len(found.voters)} etcd members are known to have the same data: an operator must decide which is"
-            " right"
+            f"only {len(found.same)} of {len(found.voters)} etcd members are known to have the same data: "
+            "an operator must decide which is right"
         )
     same, stopped = ", ".join(found.same), [name for name in found.other if _is_stopped(cluster.node(name), cluster)]
     other = ", ".join(name for name in found.other if name not in stopped)
@@ -48,7 +48,8 @@ def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     gone = gone_hosts(found.voters, cluster)
     if unknown := [m.name or m.id for m in rest if not out & set(m.peer_urls) and m.id not in gone]:
         raise Refuse(
-            f"the etcd data of {', '.join(unknown)} could not be compared with that of {same}: make sure that it answers"
+            f"the etcd data of {', '.join(unknown)} could not be compared with that of {same}: "
+            "make sure that it answers"
         )
     title = f"disarm the CORRUPT alarm of etcd, because the data of {same} is the same"
     members = [url for name in found.same for url in facts_of(cluster.node(name), EtcdFacts).client_urls[:1]]
@@ -57,13 +58,13 @@ def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _is_stopped(node: Node, cluster: Cluster) -> bool:
-    """Whether it is kept from starting until it is replaced."""
+    """Return whether the node's member is lost, silent, and held until it is replaced."""
     facts = facts_of(node, EtcdFacts)
     return bool(facts.manifest_held) and facts.status is None and condition(node, cluster).state in LOST
 
 
 def _by_their_ids(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """A majority is only counted among clusters with different IDs."""
+    """Return whether the members report several cluster IDs: only then can a majority be counted."""
     return len(by_cluster(cluster)) > 1
 
 
@@ -84,10 +85,11 @@ register(
         undo=Undoing("never", "the alarm would stop the cluster again"),
         doc="""Disarm the CORRUPT alarm of etcd.
 
-Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are replaced.
+Only if a majority of more than one has the same data, by its hash, and all other members are stopped until they are
+replaced.
 
-If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with the consent
-C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is kept.
+If the data of a member differs from that of a majority, or belongs to another cluster, it is stopped first, with the
+consent C(etcd.data_corrupt). Afterwards, M(kuberevive.cluster.etcd_member_replace) replaces it. Its data is kept.
 """,
     )
 )

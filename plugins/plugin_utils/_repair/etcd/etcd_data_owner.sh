@@ -4,8 +4,8 @@
 # is healthy. Needs etcd_user.sh.
 # Requires: data_dir healthz restart unit user wal_dir
 
-# kr_all COMMAND…: on the data directory, and on all that is in its parts which are etcd's alone. No link is followed
-# but those parts themselves.
+# kr_all ACTION…: run find with that action on the data directory itself, and on everything in member/ and the WAL
+# directory. Links below these directories are not followed.
 kr_all() {
   kr_limit 60 find "$KR_ARG_DATA_DIR/" -maxdepth 0 "$@" || return 1
   kr_limit 120 find "$KR_ARG_DATA_DIR/member/" -xdev "$@" || return 1

@@ -10,13 +10,14 @@ KR_STALL=120 # the file only grows with each 10,000 keys
 
 kr_new_database() { kr_largest "$KR_ARG_PEER_DATA_DIR"/member/snap/db.tmp*; }
 
-# The day is no limit: kr_bulk_on ends it.
+# kr_defragment: send the request. curl may take a day, because kr_bulk_on ends it when it stalls.
 kr_defragment() {
   curl -sS -m $((86400 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
     --key "$KR_ARG_PEER_KEY" -w '\n@http=%{http_code}' -d '{}' "$KR_ARG_PEER_ENDPOINT/v3/maintenance/defragment" 2>&1
 }
 
-# kr_suspend KUBELET STEP: after KR_UNPROBED seconds, until that process ends or this one gets a signal.
+# kr_suspend KUBELET_PID STEP_PID: suspend the kubelet after KR_UNPROBED seconds. Resume it when the step ends, or on a
+# signal.
 kr_suspend() {
   kr_trap_signals
   trap 'kill -CONT "$KR_SUSPENDED"' EXIT

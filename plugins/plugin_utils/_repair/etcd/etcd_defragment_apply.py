@@ -24,7 +24,10 @@ _LONG = 300  # seconds: a member does not answer while it is defragmented
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Through the step's peer; all parts are idempotent. A member that is down can only be replaced when writes are accepted again."""
+    """Compact etcd, defragment each member, disarm the alarm, and verify a write. All parts are idempotent.
+
+    A member that is down is skipped: it can only be replaced when writes are accepted again.
+    """
     etcd = EtcdClient(work, step.args)
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
     if status is None:
@@ -53,7 +56,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _useless(etcd: EtcdClient, url: list[str]) -> str:
-    """Why only a higher quota helps that member, which is not worth minutes without its answers; empty: defragment it."""
+    """Return why defragmenting the member is not worth its downtime (only a higher quota helps), or ""."""
     status, quota = _status(etcd, url), etcd.args.get("quota")
     if status is None or not quota or status.in_use < NEARLY_FULL * max(status.db_size, quota):
         return ""
@@ -64,18 +67,19 @@ def _useless(etcd: EtcdClient, url: list[str]) -> str:
 
 
 def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
-    """Why the new copy of its database does not fit into so many bytes; empty: it does, or the member does not answer."""
+    """Return how much disk space the new copy of the database lacks, or "" if it fits or the member is silent."""
     status = _status(etcd, url)
     missing = (status.in_use or status.db_size) - room if status else 0
     if missing <= 0:
         return ""
-    # etcd 3.4 only counts compacted pages as free after a write. This is one, and the next client raises the alarm again.
+    # etcd 3.4 only counts compacted pages as free after a write. Disarming is a write; the next client raises the alarm
+    # again.
     etcd.disarm("NOSPACE")
     return f"free {human(missing)} more for the new copy of its database"
 
 
 def _defragment(etcd: EtcdClient, name: str, url: list[str], own: dict[str, Any] | None) -> Part:
-    """own: peer_args of its node; None: that was not inspected, or --limit excludes it."""
+    """Defragment one member. own is peer_args() of its node, or None if that is uninspected or outside --limit."""
     status = _status(etcd, url)
     if status is None:
         return did(False, f"etcd member {name} does not answer, and was not defragmented")
@@ -97,7 +101,7 @@ def _defragment(etcd: EtcdClient, name: str, url: list[str], own: dict[str, Any]
 
 
 def _why_not(values: dict[str, str]) -> str:
-    """Of the answer of etcd_defragment.sh; empty: it has succeeded."""
+    """Return why etcd_defragment.sh has failed, or ""."""
     answer = gateway.reply(base64.b64decode(values.get("reply", "")).decode(errors="replace"))
     if answer.ok:
         return ""
@@ -107,7 +111,7 @@ def _why_not(values: dict[str, str]) -> str:
 
 
 def _size(etcd: EtcdClient, url: list[str]) -> int | None:
-    """Size of its database in MiB; None: it does not answer."""
+    """Return the size of the member's database in MiB, or None if the member does not answer."""
     status = _status(etcd, url)
     return status.db_size >> 20 if status is not None else None
 

@@ -32,13 +32,13 @@ _ROOM = 64 * 1024  # bytes for a directory, a note and a renamed file
 
 
 def _why(node: Node, cluster: Cluster) -> dict[str, Any]:
-    """The evidence that a hold saves next to the manifest, because the log and the member's answers are lost with the process."""
+    """Return the evidence that a hold saves, because the member's log and answers are lost with its process."""
     seen = view.condition(node, cluster)
     return {"why": f"{seen.state} {' '.join(seen.evidence).strip()[:500]}"} if seen.state in view.LOST else {"why": ""}
 
 
 def _peer(node: Node, cluster: Cluster) -> Node | None:
-    """The member that the step uses: one that reaches a quorum, else the usable one with the most data."""
+    """Choose the peer of a step: a member that reaches a quorum, else the usable one with the most data."""
     if known := view.equals(cluster, without=node.name):
         return next((n for n in known if not is_short_of_room(n, _SNAPSHOTS)), known[0])
     good = [n for n in cluster.etcd_hosts if n.name != node.name and view.condition(n, cluster).state == "good"]
@@ -46,12 +46,13 @@ def _peer(node: Node, cluster: Cluster) -> Node | None:
 
 
 def quorum_peer(node: Node, cluster: Cluster) -> Node:
-    """The member through which that of this node is changed. Refuses unless the others can have a quorum without it."""
+    """Return the peer through which this node's member is changed. Refuse unless the others can have a quorum."""
     count = view.quorum(cluster)
     others = tuple(name for name in count.good if name != node.name and not lost(cluster.node(name)))
     if count.voters <= 1 and not others:
         raise Refuse("this is the only etcd member, so no other one has its data (see etcd.quorum_lost)", is_final=True)
-    # A node that could not be inspected may have a healthy member: if one member reaches a quorum, the step queries all voters.
+    # A node that could not be inspected may have a healthy member: if one member reaches a quorum, the step queries all
+    # voters.
     if len(others) < count.needed and view.reference(cluster, without=node.name) is None:
         known = f"{len(others)} of {count.voters} are usable ({', '.join(others) or 'none'})"
         raise Refuse(f"the other etcd members have no quorum: {known}, needed: {count.needed}")
@@ -72,12 +73,13 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     if not facts.rejoinable and facts.unit:
         where = ", ".join(facts.join_files) or "no file of the unit"
         raise Refuse(
-            f"--initial-cluster and --initial-cluster-state of {facts.source} can only be changed safely if both are set in"
-            f" the same file; found in {where}"
+            f"--initial-cluster and --initial-cluster-state of {facts.source} can only be changed safely if both are "
+            f"set in the same file; found in {where}"
         )
     if not facts.rejoinable:
         raise Refuse(
-            "the etcd manifest has no separate line that begins with '- --initial-cluster=', so it cannot be changed safely: add one"
+            "the etcd manifest has no separate line that begins with '- --initial-cluster=', "
+            "so it cannot be changed safely: add one"
         )
     if facts.dangling:
         raise Refuse(
@@ -87,8 +89,8 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
         raise Refuse(f"{facts.data_dir} could not be inspected: {facts.data_unreadable}")
     if facts.own_wal:
         raise Refuse(
-            f"the etcd data is in {facts.data_dir} and the WAL in {facts.wal_dir}: it is only replaced automatically if both are in one"
-            " directory"
+            f"the etcd data is in {facts.data_dir} and the WAL in {facts.wal_dir}: "
+            "it is only replaced automatically if both are in one directory"
         )
     if gone := next((each.address for each in lost(node) if each.component == "etcd"), ""):
         raise Refuse(
@@ -108,9 +110,8 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     # Not refused here, because an earlier phase usually repairs it.
     args["cannot_join"] = unusable_certificate(node, cluster, "etcd-peer")
     if view.condition(node, cluster).state in view.LOST:
-        args["readd"] = (
-            ""  # if it has lost its data again since it was re-added, it is re-added once more, with a new ID
-        )
+        # if it has lost its data again since it was re-added, it is re-added once more, with a new ID
+        args["readd"] = ""
     code = next((f.code for f in findings if f.code in ("etcd.member_data_lost", "etcd.data_dir_empty")), "")
     if listed and code and code not in cluster.allow and _is_older(node, cluster):
         args["history"] = {
@@ -122,7 +123,7 @@ def _plan_replace(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def unusable_certificate(node: Node, cluster: Cluster, name: Literal["etcd-peer", "etcd-server"]) -> str:
-    """Why a member that starts with this certificate would be rejected by its peers or clients; empty: no reason is known."""
+    """Return why peers or clients would reject a member that starts with this certificate, or ""."""
     cert = next((c for c in managed(node) if c.name == name), None) if node.pki is not None else None
     urls = member_of(node).peer_urls if name == "etcd-peer" else member_of(node).client_urls
     if cert is None or cert.state == "in_image" or not all(url.startswith("https:") for url in urls):
@@ -133,7 +134,10 @@ def unusable_certificate(node: Node, cluster: Cluster, name: Literal["etcd-peer"
 
 
 def _is_older(node: Node, cluster: Cluster) -> bool:
-    """Whether the quorum has passed the last revision of its unusable data. The step compares their histories."""
+    """Return whether the quorum has reached the last revision of the node's unusable data.
+
+    The step then compares their histories.
+    """
     facts, peer, seen = member_of(node), view.reference(cluster, without=node.name), view.condition(node, cluster)
     status = member_of(peer).status if peer is not None else None
     if status is None:
@@ -143,8 +147,10 @@ def _is_older(node: Node, cluster: Cluster) -> bool:
 
 
 def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """If the directory is empty, no data can be lost, nor if the cluster no longer has this member, nor if a quorum of its cluster
-    has gone on from the last revision in its database.
+    """Return whether replacing the member may lose data, and so needs consent.
+
+    It does not if the directory is empty, the cluster no longer has this member, or a quorum has gone on from the last
+    revision in the member's database.
     """
     facts, peer = member_of(node), view.reference(cluster, without=node.name)
     seen = view.condition(node, cluster)
@@ -154,11 +160,12 @@ def _may_lose(finding: Finding, node: Node, cluster: Cluster) -> bool:
         return False
     if _is_older(node, cluster):
         return False
-    return not seen.disposable and not seen.differs  # it was agreed to before the member was stopped
+    # For data that differs, the operator has consented before the member was stopped.
+    return not seen.disposable and not seen.differs
 
 
 def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Keep its etcd from starting, and the API server that uses it."""
+    """Plan to keep the node's etcd, and the API server that depends on it, from starting."""
     if any(finding.code == "etcd.data_inconsistent" for finding in findings):
         raise Refuse(
             f"it is unknown whose data is right: decide whether that of {node.name} is to be given up",
@@ -170,21 +177,23 @@ def plan_hold(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Pl
     full = _full(node, facts.held_dir)
     if full:
         raise Refuse(f"{full} is full, so the etcd manifest cannot be moved away: free some space first")
-    # Even if the member cannot be replaced: with an empty directory, a first member would start a new cluster. Another member would
-    # be filled by a survivor and form a quorum with it, without the data that only lost or unreachable members had committed.
+    # Even if the member cannot be replaced: with an empty directory, a first member would start a new cluster. Another
+    # member would be filled by a survivor and form a quorum with it, without the data that only lost or unreachable
+    # members had committed.
     args = {**own_args(node), **_why(node, cluster), "do": "hold"}
     api = " and kube-apiserver" if args["apiserver_manifest"] or args["apiserver_unit"] else ""
     return Planned(f"keep etcd{api} on {node.name} from starting until its member is replaced", args)
 
 
 def _full(node: Node, directory: str) -> str:
-    """The mount on which not even a directory can be created, or empty."""
+    """Return the directory's mount point if that disk is too full for a hold, else ""."""
     above, disks = directory.rpartition("/")[0], node.host.disks if node.host is not None else ()
     disk = next((each for each in disks if above in each.holds), None) or disk_with(node, above)  # it may not exist yet
     return disk.mount if disk is not None and (disk.free < _ROOM or (disk.inodes and not disk.inodes_free)) else ""
 
 
 def _held(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after a hold."""
     facts = member_of(node)
     held = str(args["held_dir"])
     manifest = replace(facts.manifest, path=f"{held}/{_base(args['manifest'])}") if facts.manifest else None
@@ -208,7 +217,7 @@ def _base(path: Any) -> str:
 
 
 def _released(node: Node, args: Mapping[str, Any]) -> Node:
-    """The node after its etcd member was allowed to start again."""
+    """Predict the node's facts after its member was allowed to start again."""
     facts = member_of(node)
     manifest = replace(facts.manifest, path=str(args["manifest"])) if facts.manifest else None
     home = str(args.get("apiserver_manifest") or facts.apiserver_manifest)
@@ -219,17 +228,22 @@ def _released(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def with_new_data(node: Node, args: Mapping[str, Any]) -> Node:
-    """The step has verified a read through the member. What it logged and answered before is obsolete."""
+    """Predict the node's facts after a replacement or restore: the member reads, and its old log is obsolete."""
     node = _released(node, args)
     after = replace(member_of(node), readd="", log_tail=(), log_previous=(), status=None, members=(), linearizable=True)
     return replace(node, etcd=after)
 
 
 def _plan_release(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Refused beside a cluster of one, which a restore that was cut short may have left: the held ones would be a second quorum."""
+    """Plan to let a held member start again.
+
+    Refuse beside a cluster of one, which an interrupted restore may have left: the held members would form a second
+    quorum.
+    """
     if busy := next((n.name for n in cluster.etcd_hosts if n.host is not None and n.host.is_being_repaired), ""):
         raise Refuse(
-            f"a repair of an earlier run is still running on {busy}, and may be restoring etcd: run again when it has ended"
+            f"a repair of an earlier run is still running on {busy}, and may be restoring etcd: "
+            "run again when it has ended"
         )
     alone = [
         n for n in cluster.etcd_hosts if n is not node and n.etcd and n.etcd.linearizable and len(n.etcd.members) == 1

@@ -1,4 +1,4 @@
-"""Whether an etcd member that does not answer yet is getting somewhere: it receives its database, or loads it."""
+"""Watches a starting etcd member receive or load its database, before it answers."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _STEP = 16 << 20  # bytes; the database of a running member grows by less within
 
 
 class EtcdProgress:
-    """For waiting.wait. size: bytes of the database that a new member is to receive."""
+    """A progress callback for waiting.wait(). size is the bytes of the database that a new member is to receive."""
 
     def __init__(self, work: Work, host: str, data_dir: str, size: int = 0) -> None:
         self._work, self._host, self._data_dir, self._size = work, host, data_dir, size
@@ -25,7 +25,7 @@ class EtcdProgress:
         self._due = time.monotonic() + _BETWEEN
 
     def __call__(self) -> bool:
-        """Whether it has come further than ever before: a member that is restarted again and again does not."""
+        """Return whether the member has stored or loaded more than ever before. A crash loop is no progress."""
         if not self._data_dir or time.monotonic() < self._due:
             return False
         self._due = time.monotonic() + _BETWEEN
@@ -44,10 +44,10 @@ class EtcdProgress:
 
     @property
     def restarts(self) -> str:
-        """For the end of a message, if etcd was restarted meanwhile."""
+        """Return advice to append to an error if etcd was restarted during the wait, else ""."""
         if len(self._pids) < 2:
             return ""
         return (
-            f"; etcd on {self._host} was restarted meanwhile: if the kubelet did that, because the database takes longer than "
-            "its probes allow, raise their failureThreshold in the manifest of etcd"
+            f"; etcd on {self._host} was restarted meanwhile: if the kubelet did that, because the database takes "
+            "longer than its probes allow, raise their failureThreshold in the manifest of etcd"
         )

@@ -1,4 +1,4 @@
-"""The quota of etcd: whether it accepts writes again, and a higher quota where its current data fills the old one."""
+"""Verifies that etcd accepts writes again, and raises its quota if the current data fills it."""
 
 from __future__ import annotations
 
@@ -21,12 +21,15 @@ _QUOTAS = (2 << 30, 4 << 30, 8 << 30)  # bytes: etcd's default, and up to the la
 
 
 def higher_quota(quota: int, size: int) -> int:
-    """The next one that has room for so many bytes; 0: there is none."""
+    """Return the next higher quota that has room for size bytes, or 0."""
     return next((each for each in _QUOTAS if each > quota and size < NEARLY_FULL * each), 0)
 
 
 def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
-    """Behind a compaction. args: quota in bytes, largest (what takes the most), raise (whether that is allowed), manifests."""
+    """Verify after a compaction that etcd accepts writes and has room; if not, raise the quota or report that.
+
+    args: quota (bytes), largest (the largest resource), raise (whether that is allowed), manifests.
+    """
     rejected = etcd.writes()
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status", limit=_LONG))
     size = status.in_use or status.db_size if status is not None else 0
@@ -47,20 +50,24 @@ def ensure_room(etcd: EtcdClient, args: dict[str, Any]) -> Iterator[Part]:
 
 
 def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> Iterator[Part]:
-    """One member at a time, the leader last, and only while all of them answer. manifests: path, peer URLs and peer_args of each."""
+    """Raise the quota of one member at a time, the leader last, and only while all members answer.
+
+    manifests has the path, peer URLs and peer_args() of each member.
+    """
     places = {url: (path, EtcdClient(etcd.work, args)) for path, urls, args in manifests for url in urls}
     found: list[tuple[str, str, EtcdClient]] = []
     for member in sorted(etcd.members(), key=lambda m: m.id == leader):
         place = next((places[url] for url in member.peer_urls if url in places), None)
         if place is None:
             raise PartFailed(
-                f"the quota of etcd is full: raise --quota-backend-bytes manually, because {member.name or member.id} has no static pod"
-                " manifest here"
+                "the quota of etcd is full: raise --quota-backend-bytes manually, "
+                f"because {member.name or member.id} has no static pod manifest here"
             )
         found.append((member.id, *place))
     if why := wait(30, partial(_silent, found)):
         raise PartFailed(
-            f"the quota of etcd is full, and is only raised while all members answer, because each is restarted for it: {why}"
+            "the quota of etcd is full, and is only raised while all members answer, "
+            f"because each is restarted for it: {why}"
         )
     for __, path, own in found:
         answer = etcd.work.pipe(
@@ -69,7 +76,8 @@ def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> I
         yield etcd.work.outcome(answer, f"raise the quota of etcd on {own.peer}")
         if why := wait(_LONG, partial(_silent, found), own.progress()):
             raise PartFailed(
-                f"not all etcd members answer after etcd on {own.peer} was restarted with its new quota; the others were left alone: {why}"
+                f"not all etcd members answer after etcd on {own.peer} was restarted with its new quota; "
+                f"the others were left alone: {why}"
             )
     etcd.disarm("NOSPACE")
     if why := etcd.writes():
@@ -82,7 +90,10 @@ def _raise(etcd: EtcdClient, manifests: list[Any], quota: int, leader: str) -> I
 
 
 def _silent(members: Sequence[tuple[str, str, EtcdClient]]) -> str:
-    """Which member does not answer a linearizable read, each asked on its own node: a client URL may be that of a load balancer."""
+    """Describe the first member that fails a linearizable read, or return "".
+
+    Each is asked on its own node, because a client URL may be that of a load balancer.
+    """
     for member, __, own in members:
         (answer,) = own.reads([str(own.args["peer_endpoint"])])
         if not answer.ok:

@@ -6,7 +6,7 @@
 # Requires: manifest quota
 # Optional: peer_ca peer_cert peer_data_dir peer_endpoint peer_key
 
-# Every other line stays as it is, byte for byte.
+# kr_with_quota: print the manifest with the new quota. Every other line stays as it is, byte for byte.
 kr_with_quota() {
   awk -v quota="--quota-backend-bytes=$KR_ARG_QUOTA" '
     /^ *- *["\047]?--quota-backend-bytes=/ { next }
@@ -17,7 +17,7 @@ kr_with_quota() {
     }' "$KR_ARG_MANIFEST"
 }
 
-# kr_quota_serves SECOND: a process that began later answers. One that ends at once has been a process, too.
+# kr_quota_serves SECOND: test whether an etcd that started after that time answers. A new process may exit at once.
 kr_quota_serves() {
   kr_newer etcd "$1" && [ "$(kr_limit 6 curl -s -m $((5 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" \
     --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" -o /dev/null -w '%{http_code}' -d '{}' \

@@ -3,7 +3,7 @@
 # searched for can be on any page. Reads only.
 # Optional: db
 
-# A line behind the data. Only if it comes out of the filter has every program of the pipe done all of its work.
+# A marker line after the data. Only if it comes out of the filter has every program of the pipe finished its work.
 KR_END="end of the search of $KR_RUN $$"
 export KR_END
 # shellcheck disable=SC2016,SC2034 # awk; it follows the filter's own program
@@ -15,7 +15,7 @@ KR_MOST=100000 # things of a kind that a filter may keep in memory
 
 kr_through() { { tr "$1" "$2" <"$KR_ARG_DB" && printf '\n%s\n' "$KR_END"; } | "$3"; }
 
-# kr_scan FROM TO FILTER: what that function prints goes into KR_FOUND; if it is not of the whole file, the step fails.
+# kr_scan FROM TO FILTER: pipe the file through that function into KR_FOUND. Fail unless the whole file was read.
 # FROM, TO: for tr. NUL must become the end of a line: every record has some, so no line is longer than one of them.
 kr_scan() {
   KR_FOUND=$(kr_bulk "search $KR_ARG_DB" "$(stat -L -c %s "$KR_ARG_DB")" kr_through "$@")

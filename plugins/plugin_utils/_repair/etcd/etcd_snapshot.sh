@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# A verified snapshot of etcd at a healthy member, not older than ten minutes.
+# Saves and verifies a snapshot of a healthy etcd member, or reuses one of the last ten minutes.
 # KR_ARG_PEER_ENDPOINT, KR_ARG_PEER_CA, KR_ARG_PEER_CERT, KR_ARG_PEER_KEY; KR_ARG_DB_SIZE: bytes, as the member says.
 # KR_ARG_OWN: the path of one that the operator has made.
 # KR_ARG_INTO: a directory for a new one, which is no part of the run's backups.
@@ -9,7 +9,7 @@ KR_CUT="it ends before its checksum"
 
 kr_sum_before() { head -c "$2" "$1" | kr_sha256; }
 
-# kr_proven FILE: the last 32 bytes are the SHA-256 of all before them. If not, KR_WHY says what is known.
+# kr_proven FILE: test whether the last 32 bytes are the SHA-256 of the rest. If not, KR_WHY has the reason.
 kr_proven() {
   KR_WHY=$KR_CUT
   [ -f "$1" ] && kr_size=$(stat -L -c %s "$1") || return 1
@@ -22,7 +22,7 @@ kr_proven() {
   [ "$kr_want" = "$kr_is" ]
 }
 
-# kr_find_etcdctl: into KR_ETCDCTL that of the running etcd's image, which has its version, or else that of the node.
+# kr_find_etcdctl: set KR_ETCDCTL to the etcdctl in the running etcd's image (same version), else to the node's.
 kr_find_etcdctl() {
   kr_root=/proc/$(kr_own_process etcd)/root
   for KR_ETCDCTL in "$kr_root/usr/local/bin/etcdctl" "$kr_root/usr/bin/etcdctl" "$(command -v etcdctl)"; do
@@ -31,14 +31,16 @@ kr_find_etcdctl() {
   return 1
 }
 
-# Without the login's variables: etcdctl rejects a flag that one of them sets too, and would use a proxy.
+# kr_by_etcdctl: save the snapshot with etcdctl, in a clean environment: etcdctl rejects a flag that a variable sets
+# too, and would use a proxy.
 kr_by_etcdctl() {
   env -i PATH="$PATH" ETCDCTL_API=3 "$KR_ETCDCTL" --endpoints "$KR_ARG_PEER_ENDPOINT" --cacert "$KR_ARG_PEER_CA" \
     --cert "$KR_ARG_PEER_CERT" --key "$KR_ARG_PEER_KEY" --dial-timeout "$((5 * KR_FACTOR))s" snapshot save "$KR_PART"
 }
 
-# The gateway sends a line of JSON for each 32 KiB. Some base64 programs keep all their input in memory, so each gets
-# only some lines; one that stops at the first padding gets a single line. The day is no limit: kr_bulk_on ends it.
+# kr_by_gateway: save the snapshot through the gateway, which sends a line of JSON for each 32 KiB. Some base64 programs
+# keep all their input in memory, so each gets only some lines; one that stops at the first padding gets a single line.
+# curl may take a day, because kr_bulk_on ends it when it stalls.
 kr_by_gateway() {
   kr_lines=512
   [ "$(printf 'YQ==\nYQ==\n' | base64 -d 2>/dev/null)" = aa ] || kr_lines=1
@@ -54,7 +56,7 @@ kr_by_gateway() {
 
 kr_saved_so_far() { kr_largest /var/lib/kuberevive/*/etcd-snapshot.db.part* "${KR_PART:-/-}"*; }
 
-# kr_save WAY FUNCTION: a proven snapshot in KR_PART, or nothing, and the reason in KR_REASONS.
+# kr_save LABEL FUNCTION: save and verify a snapshot in KR_PART. On failure, remove it and add to KR_REASONS.
 kr_save() {
   kr_said=$(kr_bulk_on kr_saved_so_far "etcd snapshot" "$KR_ARG_DB_SIZE" "$2" 2>&1)
   KR_WHY=$(kr_stalled "$?")
@@ -94,7 +96,7 @@ kr_db=$((${KR_ARG_DB_SIZE:-0} / 1024))
 [ "$kr_db" -gt 0 ] || kr_refuse no_size "the size of the database of the member at $KR_ARG_PEER_ENDPOINT is unknown"
 kr_all=$(kr_df "$kr_v" 2)
 kr_stay=$((${kr_all:-0} / 10 > 2 * kr_db ? ${kr_all:-0} / 10 : 2 * kr_db))
-# Below 15 %, the kubelet deletes images and evicts pods, unless it is set up otherwise: as on a disk that is there now.
+# Below 15 % free, the kubelet deletes images and evicts pods. If the disk is already below, it has another limit.
 kr_mark=$((${kr_all:-0} * 15 / 100)) kr_idle=$(kr_df "$kr_v" 4)
 [ "${kr_idle:-0}" -lt "$kr_mark" ] || [ "$kr_stay" -ge "$kr_mark" ] || kr_stay=$kr_mark
 kr_or="or save one on another disk of $(uname -n), and within ten minutes run again"

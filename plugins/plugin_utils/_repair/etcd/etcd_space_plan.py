@@ -33,7 +33,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         room[each.etcd.status.member_id] = free - _SPARE
         if free < _SPARE:
             raise Refuse(
-                f"not enough disk space on {each.name} to defragment etcd, which writes a new copy of its database: free some first"
+                f"not enough disk space on {each.name} to defragment etcd, which writes a new copy of its database: "
+                "free some first"
             )
     if _RAISE not in cluster.allow and not any(finding.severity == "critical" for finding in findings):
         raise Refuse("the quota of etcd is nearly full: delete objects, or raise the quota?", _RAISE)
@@ -58,7 +59,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _readers(node: Node, cluster: Cluster) -> list[Node]:
-    """The members that serve requests when it is this step's turn."""
+    """Return the members that will serve requests when this step runs."""
     if alarmed(cluster, "CORRUPT") is None:
         return equals(cluster)
     try:
@@ -69,7 +70,7 @@ def _readers(node: Node, cluster: Cluster) -> list[Node]:
 
 
 def _free(node: Node) -> int | None:
-    """Free bytes on the disk of its database; None: unknown."""
+    """Return the free bytes on the disk of the node's database, or None if unknown."""
     disk = disk_with(node, node.etcd.data_dir if node.etcd is not None else "")
     return disk.free if disk else None
 
@@ -91,13 +92,13 @@ register(
         undo=Undoing("never", "the history that it compacted is gone"),
         doc="""Compact and defragment etcd after its NOSPACE alarm.
 
-Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one
-member at a time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20 seconds the
+Compacts the history up to the current revision, as kube-apiserver does every few minutes. Then defragments one member
+at a time, the leader last, and disarms the alarm. A member answers no liveness probe meanwhile, so after 20 seconds the
 kubelet of its node is suspended until it has finished. Members are not defragmented if only a higher quota helps.
 
-At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the consent
-C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a time, and only while all
-members answer. Without it, the task fails and names the resource that takes the most.
+At the end, a value is written and deleted. If etcd still rejects writes, its current data fills the quota. With the
+consent C(etcd.quota_raise), C(--quota-backend-bytes) is doubled in the manifests, up to 8 GiB, one member at a time,
+and only while all members answer. Without it, the task fails and names the resource that takes the most.
 """,
     )
 )

@@ -14,7 +14,7 @@ __all__ = ["start_args", "start_problem", "unheld", "unheld_of_etcd", "unheld_of
 
 
 def start_problem(node: Node, cluster: Cluster) -> str:
-    """Why the kubelet must not be started on this master, because it would start etcd; empty: it can be started."""
+    """Return why the kubelet must not be started on this master because it would start etcd, or ""."""
     facts = member_of(node)
     if facts.manifest is None or facts.manifest_held:
         return ""
@@ -28,14 +28,17 @@ def start_problem(node: Node, cluster: Cluster) -> str:
     loose = ", ".join(_loose(cluster))
     if loose and not view.quorum(cluster).possible and seen.state not in view.LOST:
         return (
-            f"the kubelet would start etcd, which would fill the lost member of {loose} and form a quorum with it; the etcd of {loose}"
-            " cannot be kept from starting"
+            f"the kubelet would start etcd, which would fill the lost member of {loose} and form a quorum with it; "
+            f"the etcd of {loose} cannot be kept from starting"
         )
     return ""
 
 
 def start_args(node: Node, cluster: Cluster) -> dict[str, str]:
-    """What the script that starts the kubelet checks again. The lost members must be held by then; this is planned before."""
+    """Return the arguments with which the script that starts the kubelet checks etcd again.
+
+    The lost members must be held by then, but are not yet when the step is planned.
+    """
     facts = member_of(node)
     lost = view.condition(node, cluster).state in view.LOST
     return {
@@ -48,12 +51,15 @@ def start_args(node: Node, cluster: Cluster) -> dict[str, str]:
 
 
 def unheld(node: Node, cluster: Cluster) -> str:
-    """Masters whose lost members must be held before this node's container runtime starts: a running kubelet then starts etcd."""
+    """Return the masters whose lost members must be held before this node's container runtime starts.
+
+    A running kubelet starts etcd as soon as the runtime is up.
+    """
     return unheld_of_kubelet(node, cluster) if view.kubelet_is_running(node) else ""
 
 
 def unheld_of_kubelet(node: Node, cluster: Cluster) -> str:
-    """The same before its kubelet may start, for example at the next boot."""
+    """Return the masters whose lost members must be held before this node's kubelet may start, as at a boot."""
     args = start_args(node, cluster)
     if not args["etcd_manifest"]:
         return ""
@@ -61,14 +67,14 @@ def unheld_of_kubelet(node: Node, cluster: Cluster) -> str:
 
 
 def unheld_of_etcd(node: Node, cluster: Cluster) -> str:
-    """The same before a step that lets etcd itself work again, which may be a unit."""
+    """Return the masters whose lost members must be held before this node's etcd, pod or unit, works again."""
     if not member_of(node).unit:
         return unheld(node, cluster)
     return node.name if view.may_start_empty(cluster, node.name) else " ".join(view.fillable(node, cluster))
 
 
 def _loose(cluster: Cluster) -> list[str]:
-    """Masters whose lost member can start at any time and cannot be held."""
+    """Return the masters whose lost member can start at any time and cannot be held."""
     return [
         n.name
         for n in cluster.etcd_hosts
@@ -77,7 +83,7 @@ def _loose(cluster: Cluster) -> list[str]:
 
 
 def _not_held(node: Node, cluster: Cluster) -> str:
-    """Why its etcd cannot be kept from starting; empty: that is possible."""
+    """Return why the node's etcd cannot be kept from starting, or ""."""
     try:
         plan_hold(node, cluster, ())
     except Refuse as no:

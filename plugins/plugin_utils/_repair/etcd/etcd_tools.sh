@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034 # the scripts read what these functions set
-# Makes new data of a file of etcd (KR_BYTES large), with the copies of etcdctl and etcdutl in $KR_TRIAL/bin.
+# Restores a data directory from an etcd file of KR_BYTES, with the copies of etcdctl and etcdutl in $KR_TRIAL/bin.
 # The member is called KR_ARG_NAME, and is at KR_ARG_PEER_URLS. KR_ARG_BUMP: by how much the revision is raised.
 # Optional: bump name peer_urls
 
@@ -28,10 +28,10 @@ kr_remove_trial() {
   rm -rf "$1"
 }
 
-# kr_tool WORD…: the one of the two that restores snapshots (etcdctl no longer does since 3.6).
+# kr_tool WORD…: run etcdutl or etcdctl, whichever restores snapshots (etcdctl no longer does since 3.6).
 kr_tool() { kr_bulk "restore of the etcd database" "$KR_BYTES" "$KR_TRIAL/bin/$KR_RESTORES" "$@"; }
 
-# kr_find_restorer: its name into KR_RESTORES, and what it says of itself into KR_CAN.
+# kr_find_restorer: set KR_RESTORES to the program that restores snapshots, and KR_CAN to its help text.
 kr_find_restorer() {
   KR_RESTORES='' KR_CAN=''
   for kr_name in etcdctl etcdutl; do
@@ -41,7 +41,7 @@ kr_find_restorer() {
   [ -n "$KR_RESTORES" ]
 }
 
-# kr_restore_file FILE FLAG…: into $KR_TRIAL/new.
+# kr_restore_file FILE FLAG…: restore the file into $KR_TRIAL/new, as a cluster of one.
 kr_restore_file() {
   kr_cluster=$(printf '%s\n' "$KR_ARG_PEER_URLS" | sed "s#^#$KR_ARG_NAME=#" | tr '\n' ',')
   kr_urls=$(printf '%s\n' "$KR_ARG_PEER_URLS" | tr '\n' ',')
@@ -54,7 +54,7 @@ kr_restore_file() {
     --initial-cluster "${kr_cluster%,}" --initial-advertise-peer-urls "${kr_urls%,}" >"$KR_TRIAL/log" 2>&1
 }
 
-# kr_restored_status: reads every page of the new database; its keys and revision into kr_keys and kr_revision.
+# kr_restored_status: read every page of the new database, and set kr_keys and kr_revision. Fail without keys.
 kr_restored_status() {
   kr_said=$(kr_tool snapshot status "$KR_TRIAL/new/member/snap/db" -w json 2>"$KR_TRIAL/log") || return
   kr_keys=$(printf '%s\n' "$kr_said" | sed -n 's/.*"totalKey":\([0-9]*\).*/\1/p')

@@ -2,7 +2,7 @@
 # For an etcd that runs as a user of its own: KR_ARG_USER, else the user of KR_ARG_UNIT. KR_ARG_DATA_DIR.
 # Optional: data_dir unit user wal_dir
 
-# kr_not_of_etcd: the name of something else in the data directory. Fails if there is nothing.
+# kr_not_of_etcd: print the first name in the data directory that does not belong to etcd. Fail if there is none.
 kr_not_of_etcd() {
   for kr_f in "$KR_ARG_DATA_DIR"/*; do
     [ -e "$kr_f" ] || [ -L "$kr_f" ] || continue
@@ -14,7 +14,7 @@ kr_not_of_etcd() {
   return 1
 }
 
-# kr_etcd_uid: fails for root, and for a name that this node does not know.
+# kr_etcd_uid: print the UID that etcd runs as. Fail for root, and for a name that this node does not know.
 kr_etcd_uid() {
   kr_user=${KR_ARG_USER:-}
   [ -n "$kr_user" ] || [ -z "${KR_ARG_UNIT:-}" ] ||
@@ -23,8 +23,8 @@ kr_etcd_uid() {
   [ "${kr_user:-0}" != 0 ] && echo "$kr_user"
 }
 
-# kr_give_data_dir UID: the directory itself, which is root's on a new disk or if the kubelet has created it. Not one
-# that others may write to, or that has anything else in it.
+# kr_give_data_dir UID: give the data directory itself to that user; it is root's on a new disk or if the kubelet has
+# created it. Skip a directory that others may write to, or that has foreign files.
 kr_give_data_dir() {
   (umask 022 && mkdir -p "$KR_ARG_DATA_DIR") || kr_fail "could not create $KR_ARG_DATA_DIR"
   kr_before=$(stat -L -c '%u, mode %a' "$KR_ARG_DATA_DIR")

@@ -15,8 +15,8 @@ KR_HELD_API=
 KR_UNIT=${KR_ARG_UNIT:-} KR_API_UNIT=${KR_ARG_APISERVER_UNIT:-}
 [ -n "$KR_ARG_APISERVER_MANIFEST" ] && KR_HELD_API=$KR_ARG_HELD_DIR/${KR_ARG_APISERVER_MANIFEST##*/}
 
-# kr_etcd_of_data: of this node's etcds (there may be one for events) the one on this data, by
-# whatever path its pod knows that.
+# kr_etcd_of_data: print the PIDs of the etcd that uses this data directory, under any path in its pod. The node may
+# have another etcd for events.
 kr_etcd_of_data() {
   for kr_pid in $(kr_own_pids etcd); do
     kr_data_flag=$({ tr '\000' '\n' <"/proc/$kr_pid/cmdline"; } 2>/dev/null | awk '
@@ -35,11 +35,12 @@ kr_api_pids() {
   if [ -n "$KR_API_UNIT" ]; then kr_unit_pid "$KR_API_UNIT"
   elif [ -n "$KR_HELD_API" ]; then kr_own_pids kube-apiserver static; fi
 }
-# No answer does not mean that it exited.
+# kr_none FUNCTION: test whether the function succeeds and prints no PID. A failed query does not prove an exit.
 kr_none() { kr_found=$("$1") && [ -z "$kr_found" ]; }
 kr_some() { [ -n "$("$1")" ]; }
 
-# kr_end FUNCTION NAME SECONDS: an apiserver whose etcd is gone does not end on SIGTERM.
+# kr_end FUNCTION NAME SECONDS: send TERM to the PIDs that the function prints, and KILL after that time: an API server
+# without etcd ignores TERM.
 kr_end() {
   kr_list=$("$1")
   [ -n "$kr_list" ] || return 0
@@ -53,7 +54,7 @@ kr_end() {
   kr_did "stopped $2"
 }
 
-# kr_reason UNIT: the last line of its journal.
+# kr_reason UNIT: print the last line of the unit's journal.
 kr_reason() { kr_limit 5 journalctl -u "$1" -n 1 -o cat --no-pager 2>/dev/null | kr_redact 300; }
 
 kr_kubelet_state() { kr_limit 10 systemctl is-active kubelet 2>/dev/null || :; }
@@ -74,7 +75,7 @@ kr_kubelet_start() {
   kr_did "started the kubelet"
 }
 
-# kr_move_manifest HOME HELD
+# kr_move_manifest HOME HELD: back up a manifest, pin its images, and move it to the held directory.
 kr_move_manifest() {
   [ -n "$1" ] && [ -e "$1" ] || return 0
   kr_backup "$1"
@@ -85,7 +86,7 @@ kr_move_manifest() {
   kr_did "moved $1 to $2"
 }
 
-# kr_back_manifest HELD HOME: by rename, so that kubelet never sees half a file.
+# kr_back_manifest HELD HOME: move a held manifest back by a rename, so that the kubelet never sees half a file.
 kr_back_manifest() {
   [ -n "$1" ] && [ -e "$1" ] || return 0
   if [ -e "$2" ]; then kr_unpin "$1"; kr_move_away "$1"; return 0; fi
@@ -95,8 +96,8 @@ kr_back_manifest() {
   kr_unpin "$2"
 }
 
-# kr_member_note WHY [SECONDS]: the evidence is lost with the hold (kubelet deletes the log), so it is written down
-# beside the data's state. It counts as long as the data has that size and is no newer than now, plus these seconds.
+# kr_member_note WHY [SECONDS]: save the evidence with the size of the data, because the kubelet deletes the log of a
+# held pod. The note counts while the data has that size and is no newer than now plus SECONDS.
 kr_member_note() {
   [ -n "$1" ] || return 0
   kr_wals=$(find "$KR_ARG_DATA_DIR/member/wal" -name '*.wal' 2>/dev/null | wc -l)
@@ -105,6 +106,7 @@ kr_member_note() {
     kr_put "$KR_NOTE" 600 root:root || exit 4
 }
 
+# kr_hold: stop etcd and its API server, and keep both from starting.
 kr_hold() {
   mkdir -p "$KR_ARG_HELD_DIR" && chmod 700 "$KR_ARG_HELD_DIR" || kr_refuse no_room "could not create $KR_ARG_HELD_DIR"
   [ -n "$KR_UNIT" ] || kr_movable
@@ -112,7 +114,7 @@ kr_hold() {
     kr_some kr_etcd_pids || kr_some kr_api_pids; then
     if [ -z "$KR_UNIT" ] || [ -n "$KR_ARG_APISERVER_MANIFEST" ]; then kr_kubelet_stop; fi
     ! kr_startable "$KR_UNIT" "$KR_ARG_MANIFEST" || rm -f "$KR_NOTE" # it may have run since that was written
-    # In case the power is cut before etcd has exited. Without room for that, the hold matters more.
+    # Write the note early, in case the power is cut before etcd has exited. Hold even if there is no room for it.
     (KR_NO_JOURNAL=1 && kr_member_note "${KR_ARG_WHY:-}" 60) >/dev/null 2>&1
     if [ -n "$KR_UNIT" ]; then kr_unit_hold "$KR_UNIT"
     else kr_move_manifest "$KR_ARG_MANIFEST" "$KR_HELD_ETCD"; fi
@@ -128,12 +130,12 @@ kr_hold() {
     kr_fail "there is no etcd manifest: neither $KR_ARG_MANIFEST nor $KR_HELD_ETCD"
 }
 
-# kr_startable UNIT MANIFEST: nothing keeps it from being started.
+# kr_startable UNIT MANIFEST: test whether the unit, or else the static pod, is not held.
 kr_startable() {
   if [ -n "$1" ]; then [ ! -e "$(kr_hold_file "$1")" ]; else [ -n "$2" ] && [ -e "$2" ]; fi
 }
 
-# kr_movable: whether the manifest can be moved away by a rename, and is the only one.
+# kr_movable: refuse unless the manifest can be moved away by a rename, and is the only one for etcd.
 kr_movable() {
   [ "$(stat -L -c %d "$KR_ARG_HELD_DIR")" = "$(stat -L -c %d "${KR_ARG_MANIFEST%/*}")" ] ||
     kr_refuse other_disk "$KR_ARG_HELD_DIR and ${KR_ARG_MANIFEST%/*} are on different file systems"
@@ -145,8 +147,8 @@ kr_movable() {
   done
 }
 
-# kr_in_one_piece: member/ is moved away by a rename, and etcd recreates it. A mount point cannot be renamed; one below
-# it would go along, and come back over the new data with the next reboot.
+# kr_in_one_piece: refuse if a link or mount keeps member/ from being moved away by a rename. A mount point cannot be
+# renamed; one below member/ would go along, and cover the new data after the next reboot.
 kr_in_one_piece() {
   for kr_at in member member/wal member/snap; do
     kr_at=$KR_ARG_DATA_DIR/$kr_at
@@ -161,17 +163,17 @@ kr_in_one_piece() {
   }
 }
 
-# kr_left: what this node has when etcd is restored from a single source, and as what it was judged: for etcd_undo.sh.
+# kr_left: note in the journal, for etcd_undo.sh, whether this node has data before a restore, and how it was judged.
 kr_left() {
   if [ -e "$KR_ARG_DATA_DIR/member" ]; then kr_journal "left $KR_RUN data ${KR_ARG_WHY:-}"
   else kr_journal "left $KR_RUN nothing ${KR_ARG_WHY:-}"; fi
 }
 
-# kr_member_move_away: the data directory's member/ is moved away, always by a rename.
+# kr_member_move_away: save the checksums of member/, and move it away, always by a rename.
 kr_member_move_away() {
   kr_old=$KR_ARG_DATA_DIR/member
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for the record of what is moved"
-  # For sha256sum -c in its new place. Of a failing disk there may be none, which is no reason to keep using its data.
+  # For sha256sum -c in the new place. A failing disk may yield no checksums; its data is moved away all the same.
   kr_sums "$kr_old" >"$kr_v/etcd-member.sha256" || kr_note "not all checksums of $kr_old could be saved"
   if kr_one_disk "$kr_old" "$kr_v"; then
     kr_move_away "$kr_old"
@@ -183,18 +185,19 @@ kr_member_move_away() {
   kr_did "moved $kr_old to $KR_MOVED_TO"
 }
 
-# kr_back UNIT HELD HOME
+# kr_back UNIT HELD HOME: release the held unit, or else move the held manifest back.
 kr_back() {
   if [ -n "$1" ]; then kr_unit_release "$1"; else kr_back_manifest "$2" "$3"; fi
 }
 
+# kr_tidy: remove the notes of the hold, and its directory if that is empty.
 kr_tidy() {
   rm -f "$KR_MARK" "$KR_NOTE" "$KR_ARG_HELD_DIR/etcd-damaged"
   rmdir "$KR_ARG_HELD_DIR" 2>/dev/null || :
 }
 
-# Whatever happens, a kubelet that ran runs again: with the manifests held it cannot hurt the cluster. And a hold that
-# is ended by a signal once etcd is gone still says what it was made for.
+# On any exit, kr_again starts a kubelet that was running: with the manifests held it cannot hurt the cluster. It also
+# writes the note of a hold that a signal has interrupted after etcd exited.
 KR_WAS='' KR_HOLDING=''
 kr_again() {
   if [ -n "$KR_HOLDING" ] && kr_none kr_etcd_pids; then (kr_member_note "${KR_ARG_WHY:-}"); fi

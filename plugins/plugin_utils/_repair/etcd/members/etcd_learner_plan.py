@@ -23,7 +23,7 @@ def _plan_promote(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _runs_as_learner(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """A learner that was never started cannot be in sync with the leader."""
+    """Return whether the listed learner answers on this node. One that never started cannot be in sync."""
     status, peer = member_of(node).status, view.reference(cluster)
     entry = view.entry_of(member_of(node).peer_urls, member_of(peer).members) if peer is not None else None
     return status is not None and entry is not None and status.member_id == entry.id

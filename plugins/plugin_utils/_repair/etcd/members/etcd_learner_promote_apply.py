@@ -13,5 +13,5 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Through the step's peer."""
+    """Promote the learner through the step's peer."""
     yield EtcdMembers(work, step.args).promote()

@@ -8,10 +8,10 @@
 # Optional: apiserver_manifest data_dir db_size held_dir initial_cluster join_file manifest member_id readd wal_files
 # Optional: why
 
-# kr_place: asked before the member is taken out of the cluster, whether its new data fits beside the old.
+# kr_place: refuse, before the member is removed from the cluster, unless its new data fits beside the old.
 # KR_ARG_DB_SIZE: bytes of the peer's database; the logs take up to 512 MiB more.
 kr_place() {
-  # That data is already its own.
+  # The data on disk already belongs to the new member.
   [ -z "${KR_ARG_READD:-}" ] || [ "$(cat "$KR_MARK" 2>/dev/null)" != "$KR_ARG_READD" ] || return 0
   kr_in_one_piece
   [ "${KR_ARG_DB_SIZE:-0}" -gt 0 ] || kr_refuse no_room "the size of the peer's database is unknown"
@@ -20,10 +20,10 @@ kr_place() {
   kr_room "$kr_dir" $((KR_ARG_DB_SIZE / 1024 + 524288)) "" "the data of the new member"
 }
 
-# The old data goes away only while the mark does not say that what is there is the new member's own.
+# kr_clear: hold etcd and move the old data away, unless KR_MARK says that the data is the new member's.
 kr_clear() {
   [ "$(cat "$KR_MARK" 2>/dev/null)" = "$KR_ARG_MEMBER_ID" ] && return 0
-  # Whether its manifest can be changed shows before anything is moved.
+  # Check that the manifest can be changed before anything is moved.
   for kr_src in "$KR_HELD_ETCD" "$KR_ARG_MANIFEST" "${KR_ARG_JOIN_FILE:-}"; do
     [ ! -f "$kr_src" ] || kr_rejoinable "$kr_src"
   done
@@ -36,7 +36,7 @@ kr_clear() {
   printf '%s\n' "$KR_ARG_MEMBER_ID" | kr_put "$KR_MARK" 600 root:root || exit 4
 }
 
-# Only the two arguments that say how to join; everything else stays as it is, byte for byte.
+# kr_rejoin FILE: print the file with the two flags for joining the cluster. All else stays, byte for byte.
 kr_rejoin() {
   if [ -n "$KR_UNIT" ]; then kr_unit_rejoin "$1" "$KR_ARG_INITIAL_CLUSTER"; return; fi
   awk -v list="$KR_ARG_INITIAL_CLUSTER" '
@@ -51,6 +51,7 @@ kr_rejoin() {
     { print }' "$1"
 }
 
+# kr_rejoinable FILE: refuse unless kr_rejoin can set the flags in that file.
 kr_rejoinable() {
   if [ -n "$KR_UNIT" ]; then
     kr_rejoin "$1" |
@@ -63,7 +64,7 @@ kr_rejoinable() {
   kr_refuse manifest "$1 has no separate line for --initial-cluster=, so it cannot be changed safely: $kr_usual"
 }
 
-# kr_rejoin_manifest FILE TMPDIR
+# kr_rejoin_manifest FILE TMPDIR: back up the file, and write the flags for joining into it.
 kr_rejoin_manifest() {
   kr_rejoinable "$1"
   kr_text=$(kr_rejoin "$1")
@@ -75,6 +76,7 @@ kr_rejoin_manifest() {
   fi
 }
 
+# kr_mount_manifest: set the flags for joining, and move the manifest back to the manifests directory.
 kr_mount_manifest() {
   kr_src=$KR_HELD_ETCD
   [ -e "$kr_src" ] || kr_src=$KR_ARG_MANIFEST

@@ -1,4 +1,4 @@
-"""Replaces a lost etcd member: removes it, adds it again as a learner, starts it with an empty data directory, and promotes it."""
+"""Replaces a lost etcd member: removes it, adds it as a learner, starts it without data, and promotes it."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Each part checks the current state, so that a run continues after an interrupted one."""
+    """Replace the member. Each part checks the current state, so that a run continues after an interrupted one."""
     if why := step.args.get("cannot_join"):  # its learner would keep every other member from being replaced
         raise StepRefused("certificate", f"a new member could not join, because {why}: repair that first")
     etcd = EtcdMembers(work, step.args)
@@ -35,5 +35,6 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         yield from etcd.readd()
     yield own("start", **etcd.added())
     yield etcd.promote()
-    yield etcd.prove()  # before the last part: if it fails, the next run finds the replacement unfinished and verifies it again
+    # Verify before the last part: after a failure, the next run finds the replacement unfinished and verifies again.
+    yield etcd.prove()
     yield own("finish")

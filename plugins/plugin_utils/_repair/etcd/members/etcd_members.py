@@ -19,12 +19,13 @@ __all__ = ["EtcdMembers"]
 
 
 class EtcdMembers(EtcdClient):
-    """The member list of the step's peer. args: also the planned member (its name, peer_urls, client_urls)."""
+    """Changes the member list through the step's peer. args also has the member's name, peer_urls and client_urls."""
 
-    _proven = ""  # what the last comparison of the members has shown
+    # what the last comparison of the members has shown
+    _proven = ""
 
     def __init__(self, work: Work, args: dict[str, Any]) -> None:
-        """T13: members are changed one at a time, so the play needs serial: 1."""
+        """Refuse a play without serial: 1, because members must be changed one at a time (T13)."""
         super().__init__(work, args)
         if len(work.batch) > 1:
             named = ", ".join(work.batch)
@@ -34,7 +35,7 @@ class EtcdMembers(EtcdClient):
             )
 
     def is_promoted(self) -> bool:
-        """Whether an earlier run has come so far that the new member votes. Not if the peer does not answer yet."""
+        """Return whether the peer lists the member that an earlier run added as a voter; False if it is silent."""
         if not self.args.get("readd"):
             return False
         entry = entry_of(self.args["peer_urls"], gateway.members(self.ask_peer("/v3/cluster/member/list")))
@@ -49,7 +50,10 @@ class EtcdMembers(EtcdClient):
             )
 
     def _closed(self, without: Sequence[str] = ()) -> str:
-        """Why no member may be removed now; empty: allowed. without: peer URLs of the member to remove, default: the step's own."""
+        """Return why the member must not be removed now, or "".
+
+        without has the peer URLs of that member; the default is the step's own.
+        """
         gone = without or self.args["peer_urls"]
         first = self.reads([str(self.args["peer_endpoint"])])[0]
         if not first.ok:
@@ -81,7 +85,7 @@ class EtcdMembers(EtcdClient):
                 yield did(True, self._add())
 
     def _change(self) -> decide.Change:
-        """The required change of the list. Refuses if another run has changed it."""
+        """Return the required change of the member list. Refuse if it is unsafe, or another run has interfered."""
         why = self._closed()
         if why:
             raise StepRefused("quorum", why)
@@ -97,7 +101,8 @@ class EtcdMembers(EtcdClient):
             where = ", ".join(other.peer_urls)
             raise StepRefused(
                 "namesake",
-                f"the etcd member list has {other.name} with the peer URL {where}, which differs from that in its manifest",
+                f"the etcd member list has {other.name} with the peer URL {where}, "
+                "which differs from that in its manifest",
             )
         readd = str(self.args.get("readd") or "")
         change = decide.next_change(entry, readd)
@@ -107,7 +112,10 @@ class EtcdMembers(EtcdClient):
         return change
 
     def _agreed(self) -> None:
-        """Refuses where the members that stay have different data: a member with the right data may not start because of them."""
+        """Refuse unless the remaining members have the same data.
+
+        Otherwise the member to be replaced may have the right data, and fail to start because of theirs.
+        """
         others = [m for m in self.members() if m.client_urls and not set(m.peer_urls) & set(self.args["peer_urls"])]
         if len(others) > 1 and (why := wait(30, lambda: self._uncompared(others))):
             raise StepRefused(
@@ -115,7 +123,7 @@ class EtcdMembers(EtcdClient):
             )
 
     def _uncompared(self, others: Sequence[gateway.Member]) -> str:
-        """Why it is not known whether those of them that serve have the same data; empty: they have."""
+        """Return why the serving members could not be compared, or "". Refuse if their data differs."""
         urls = [m.client_urls[0] for m in others]
         states = [gateway.status(answer) for answer in self.ask(urls, "/v3/maintenance/status")]
         silent = [m for m, state in zip(others, states, strict=True) if state is None]
@@ -129,7 +137,7 @@ class EtcdMembers(EtcdClient):
         return "" if any(answer.http == 404 for answer in hashes) else gateway.unproven(hashes)
 
     def added(self) -> dict[str, str]:
-        """The ID of the added member, and its --initial-cluster."""
+        """Return the ID of the added member, and its --initial-cluster."""
         listed = self.members()
         entry = entry_of(self.args["peer_urls"], listed)
         if entry is None:
@@ -138,7 +146,8 @@ class EtcdMembers(EtcdClient):
         return {"member_id": entry.id, "initial_cluster": cluster}
 
     def _remove(self, member: str) -> str:
-        # Without a quorum, this request hangs until its time limit. Afterwards, the list shows whether the member was removed.
+        # Without a quorum, this request hangs until its time limit. Afterwards, the list shows whether the member was
+        # removed.
         answer = self.ask_peer("/v3/cluster/member/remove", json.dumps({"ID": member}), 20)
         if any(m.id == member for m in self.members()):
             raise StepRefused("remove", f"etcd member {member} could not be removed: {answer.error or answer.http}")
@@ -159,7 +168,10 @@ class EtcdMembers(EtcdClient):
         return f"added etcd member {self.args['name']} as a learner"
 
     def movable(self) -> gateway.Member:
-        """The entry of a member whose address has changed: at old_urls, or at peer_urls after an interrupted run."""
+        """Return the entry of a member whose address has changed. Refuse if it is ambiguous, or the old URL answers.
+
+        The entry is at old_urls, or at peer_urls after an interrupted run.
+        """
         urls = [*self.args["old_urls"], *self.args["peer_urls"]]
         entries = [m for m in self.members() if set(m.peer_urls) & set(urls)]
         if [m.name for m in entries] != [self.args["name"]] or entries[0].learner:
@@ -173,7 +185,7 @@ class EtcdMembers(EtcdClient):
         return entries[0]
 
     def move(self) -> Part:
-        """Give that entry the new peer URLs. The member keeps its ID, so the quorum stays what it is."""
+        """Give the member its new peer URLs. The member keeps its ID, so the quorum stays what it is."""
         wanted = list(self.args["peer_urls"])
         with self.list_locked():
             entry = self.movable()
@@ -205,6 +217,7 @@ class EtcdMembers(EtcdClient):
         return did(True, f"promoted etcd member {self.args['name']} to a voting member")
 
     def _promoted(self, member: str) -> str:
+        """Try to promote the learner through the peer, then through the leader. Return the error, or ""."""
         body = json.dumps({"ID": member})
         answer = self.ask_peer("/v3/cluster/member/promote", body, 10)
         if answer.ok:
@@ -220,7 +233,7 @@ class EtcdMembers(EtcdClient):
         return answer.error or str(answer.http)
 
     def prove(self) -> Part:
-        """All members have the same list and data, and a value can be written and read through the new member."""
+        """Verify that all members vote and have the same data, and that the new member can write and read."""
         why = wait(60, self._differs)
         if why:
             return Part(failed=f"the etcd members were not proven to have the same data within {scaled(60)} s: {why}")
@@ -230,6 +243,7 @@ class EtcdMembers(EtcdClient):
         return did(False, f"{self._proven}; a value was written and read through {self.args['name']}")
 
     def _differs(self) -> str:
+        """Return why the members are not proven to have the same data, or ""."""
         listed = self.members()
         waiting = [m.name or m.id for m in listed if m.learner or not m.client_urls]
         if waiting:
@@ -257,13 +271,14 @@ class EtcdMembers(EtcdClient):
         return gateway.unproven(hashes)
 
     def _hashes(self, urls: Sequence[str], states: Sequence[gateway.Status | None]) -> list[gateway.Reply]:
-        """Of the data of each member that reported its state, up to the lowest revision among them."""
+        """Ask each member that reported a status for its data hash at the lowest revision among them."""
         answered = [(url, state.revision) for url, state in zip(urls, states, strict=True) if state is not None]
         lowest = min((revision for __, revision in answered), default=0)
         size = max((state.db_size for state in states if state is not None), default=0)
         return self.hashes([url for url, __ in answered], lowest, size)
 
     def _canary(self) -> str:
+        """Write, read and delete the canary through the new member. Return the problem, or ""."""
         listed = self.members()
         entry = entry_of(self.args["peer_urls"], listed)
         if entry is None or not entry.client_urls:
@@ -276,9 +291,8 @@ class EtcdMembers(EtcdClient):
         self.ask(url, "/v3/kv/deleterange", json.dumps({"key": gateway.coded(CANARY)}), 8)
         if not put.ok:
             return put.error or str(put.http)
-        shared = any(
-            set(url) & set(m.client_urls) for m in listed if m.id != entry.id
-        )  # any member may answer behind a load balancer
+        # any member may answer behind a load balancer
+        shared = any(set(url) & set(m.client_urls) for m in listed if m.id != entry.id)
         if own.ok and not shared and gateway.answered_by(own) != entry.id:
             return f"member {gateway.answered_by(own)} answers at {url[0]}"
         read = [str(kv.get("value")) for answer in (got, own) for kv in answer.data.get("kvs") or ()]

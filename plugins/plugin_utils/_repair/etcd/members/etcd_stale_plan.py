@@ -26,11 +26,13 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     gone = _gone(cluster)
     if homes := {each.name for m in entries if m.id not in gone for each in nodes_at(m, cluster)}:
         raise Refuse(
-            f"Node {', '.join(sorted(homes))} has this address: add the host to the inventory, or delete the Node if it no longer exists"
+            f"Node {', '.join(sorted(homes))} has this address: add the host to the inventory, "
+            "or delete the Node if it no longer exists"
         )
     if len(count.good) < count.needed:
         raise Refuse(
-            f"only {len(count.good)} of {count.voters} etcd members are usable ({', '.join(count.good)}), which is no quorum"
+            f"only {len(count.good)} of {count.voters} etcd members are usable ({', '.join(count.good)}), "
+            "which is no quorum"
         )
     urls = [url for m in entries for url in (*m.client_urls, *m.peer_urls)]
     args = {
@@ -43,7 +45,7 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _is_unexpected(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Whether the operator has not yet said of each entry that its machine will not come back."""
+    """Return whether a stale entry belongs to a machine that the operator has not declared gone."""
     return bool({m.id for m in stale_entries(cluster)} - {*_gone(cluster)})
 
 

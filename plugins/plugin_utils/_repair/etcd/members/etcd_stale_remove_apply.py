@@ -13,5 +13,5 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Through the step's peer."""
+    """Remove the stale entries through the step's peer."""
     yield from EtcdMembers(work, step.args).remove_stale()

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# A database of etcd, KR_ARG_DATABASE, and the write-ahead log beside it. Only reads. KR_ARG_DO:
+# Streams the etcd database KR_ARG_DATABASE and the write-ahead log beside it. Only reads. KR_ARG_DO:
 # list  says the size and the name of each file, in blocks of 4096 bytes
 # give  the line @data, then KR_ARG_FILES ("BLOCKS PATH"), with zeros for each block that the disk cannot read; runs
 #       without watchdog.sh, whose relays are for text

@@ -1,4 +1,4 @@
-"""Compares the history of the running etcd with that of a file. A higher revision does not prove that it has the same changes."""
+"""Compares the history of the running etcd with that of a file: a higher revision may have other changes."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ class _Unlisted(Exception):
 
 
 def later_changes(etcd: EtcdClient, revision: int) -> Part:
-    """The keys that the running cluster has created or changed after that revision; 0: it is none of this cluster, or unknown."""
+    """Report the keys that the running cluster has created or changed after that revision.
+
+    The revision is 0 if it is unknown, or belongs to another cluster.
+    """
     unlisted = "the changes that are lost could not be listed"
     if not revision:
         return did(False, unlisted)
@@ -44,9 +47,10 @@ def later_changes(etcd: EtcdClient, revision: int) -> Part:
 
 
 def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -> Part:
-    """Refuses unless the last changes of the quorum up to that revision are in that database of the step's host, too.
+    """Refuse unless the last changes of the quorum up to that revision are in that database of the step's host, too.
 
-    An outdated member and an empty one form a quorum by themselves, and soon pass the revision of the one that has the lost changes.
+    An outdated member and an empty one form a quorum by themselves, and soon pass the revision of the one that has the
+    lost changes.
     """
     why = "its history could not be compared with that of the quorum"
     try:
@@ -62,7 +66,10 @@ def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -
             same = f"its history is that of the quorum up to revision {found[0]['mod_revision']}"
             return did(False, f"{same} of its {revision}, as far as the quorum still knows its own")
         if missing:
-            why = f"it lacks {missing} of the quorum's changes up to revision {revision}, so the others may have been rolled back"
+            why = (
+                f"it lacks {missing} of the quorum's changes up to revision {revision}, "
+                "so the others may have been rolled back"
+            )
     raise StepRefused(
         "history",
         f"{database} may have changes that the quorum lacks: {why}. To replace it anyway, allow {consent}",
@@ -71,9 +78,10 @@ def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -
 
 
 def _keys(etcd: EtcdClient, revision: int = 0) -> Iterator[dict[str, str]]:
-    """All keys with their revisions, as they were at that one; 0: as they are.
+    """Yield all keys with their revisions, page by page, as they were at that revision (0 for now).
 
-    They are selected here: to filter or sort them by revision, etcd would read the values of all into its memory at once.
+    The controller selects the keys: to filter or sort them by revision, etcd would read the values of all into its
+    memory at once.
     """
     page = {"key": gateway.coded("/"), "range_end": gateway.coded("0"), "keys_only": True, "limit": _PAGE}
     listed = 0
@@ -99,7 +107,7 @@ def _changed(key: dict[str, str]) -> int:
 
 
 def _record(change: dict[str, str]) -> bytes:
-    """How a database stores it: fields 1 to 4 of etcd's protobuf message mvccpb.KeyValue."""
+    """Return the bytes by which a change is found in a database file: fields 1 to 4 of mvccpb.KeyValue."""
     stored = bytearray(base64.b64decode(change["key"]))
     for tag, field in ((0x10, "create_revision"), (0x18, "mod_revision"), (0x20, "version")):
         stored.append(tag)

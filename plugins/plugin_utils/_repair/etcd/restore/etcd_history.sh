@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# How many of KR_ARG_RECORDS a database of etcd lacks (see etcd_scan.sh). They are in base64, with NUL between them.
+# Counts the KR_ARG_RECORDS that an etcd database lacks (see etcd_scan.sh). They are joined by NUL, then in base64.
 # Optional: records
 KR_RECORDS=$(printf %s "$KR_ARG_RECORDS" | base64 -d | tr '\000\n' '\n\001')
 export KR_RECORDS

@@ -1,4 +1,4 @@
-"""Copies the data of a stopped etcd member before a restore: on its own node, or on another control plane node if it has no room."""
+"""Copies the data of a stopped etcd member before a restore."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ _FILE = re.compile(r"([0-9a-f]{64}) (\d+) (\.(?:/[^./][^/]*)+)")  # only below m
 
 
 def keep(work: Work, host: str, data_dir: str, peers: Sequence[str]) -> Iterator[Part]:
-    """Without room anywhere the restore continues, and says so: the data itself is moved away later, not deleted."""
+    """Copy the member's data on its own node or, without room there, to a peer.
+
+    Without room anywhere the restore continues, and says so: the data itself is moved away later, not deleted.
+    """
     args = {"host": host, "data_dir": data_dir}
     answer = work.pipe(_KEEP, {**args, "do": "keep"}, _LIMIT, at=host)
     part = work.outcome(answer, f"the etcd data of {host} could not be copied, and is only kept on its own disk")
@@ -38,6 +41,7 @@ def keep(work: Work, host: str, data_dir: str, peers: Sequence[str]) -> Iterator
 
 
 def _sent(work: Work, args: dict[str, Any], files: dict[str, Source], peer: str) -> Part:
+    """Copy the files to the peer, and verify their checksums there."""
     kib = sum(each.size for each in files.values()) >> 10
     place = work.pipe(_KEEP, {**args, "do": "offer", "kib": kib}, at=peer).values.get("place")
     if not place:

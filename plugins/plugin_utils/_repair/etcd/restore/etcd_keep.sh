@@ -5,8 +5,8 @@
 # Writes only: the run's backup directory.
 # Optional: about data_dir do host kib place sums
 
-# kr_keep_place KIB: into KR_KEEP_IN. Not in memory; the new data of the member must still fit, and below 15 % the
-# kubelet would delete images.
+# kr_keep_place KIB: set KR_KEEP_IN to a place on disk for the copy, or fail. The member's new data must still fit, and
+# below 15 % free the kubelet would delete images.
 kr_keep_place() {
   KR_KEEP_IN=$(kr_backup_dir) || return 1
   case $KR_KEEP_IN in /var/lib/kuberevive/*) ;; *) return 1 ;; esac
@@ -17,7 +17,7 @@ kr_keep_place() {
   mkdir -p "$KR_KEEP_IN.part"
 }
 
-# kr_keep_prove SUMS ABOUT: only a whole copy gets its name.
+# kr_keep_prove SUMS ABOUT: verify the copy and give it its final name, or remove it and fail.
 kr_keep_prove() {
   if [ "$(kr_sums "$KR_KEEP_IN.part" | sort)" != "$(printf '%s\n' "$1" | sort)" ] ||
     ! (cd "$KR_KEEP_IN.part" && printf '%s\n' "$1" >SHA256SUMS && printf '%s\n' "$2" >README) 2>/dev/null ||
@@ -30,7 +30,7 @@ kr_keep_prove() {
   kr_note "copied the etcd data of $KR_ARG_HOST to $(uname -n):$KR_KEEP_IN: $2"
 }
 
-# kr_keep_about DIRECTORY KIB
+# kr_keep_about DIRECTORY KIB: print the size, time, revision and raft position of a member's data.
 kr_keep_about() {
   kr_revision=$(kr_etcd_revision "$1/snap/db")
   kr_written=$(stat -c %y "$1/snap/db" "$1"/wal/*.wal 2>/dev/null | sort | sed -n '$s/\.[0-9]*//p')
@@ -48,7 +48,7 @@ kr_keep_files() {
   done
 }
 
-# kr_keep_member: if there is no room, it lists the files for another node. The data itself is only ever renamed.
+# kr_keep_member: copy the member's data or, without room, list its files for a copy on another node.
 kr_keep_member() {
   kr_old=$KR_ARG_DATA_DIR/member
   [ -d "$kr_old" ] || return 0

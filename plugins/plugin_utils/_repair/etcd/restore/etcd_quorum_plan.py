@@ -34,27 +34,33 @@ _BUMP = 1_000_000_000  # revisions, as etcd.io recommends
 _BUSY = 1000  # revisions in a second: more than a cluster writes on average
 _OFFERS = {
     "member": (
-        "etcd has lost its quorum. If no other member can be repaired, for example by mounting its disk, the cluster can continue with the "
-        "data of {host} alone: changes that only the others had stored are lost"
+        "etcd has lost its quorum. If no other member can be repaired, for example by mounting its disk, "
+        "the cluster can continue with the data of {host} alone: changes that only the others had stored are lost"
     ),
     "database": (
-        "no etcd member starts with its data. The cluster can continue with the database file of {host}, which may lack "
-        "the last changes before the failure"
+        "no etcd member starts with its data. The cluster can continue with the database file of {host}, "
+        "which may lack the last changes before the failure"
     ),
     "newer": (
-        "etcd has lost its quorum, and the members that start lack many changes. The cluster can continue with the database file of "
-        "{host}, which has the highest revision"
+        "etcd has lost its quorum, and the members that start lack many changes. "
+        "The cluster can continue with the database file of {host}, which has the highest revision"
     ),
     "has_quorum": (
-        "etcd can be restored from the snapshot {path} on {host} from {when}: the whole cluster returns to that time, and all later "
-        "changes are lost"
+        "etcd can be restored from the snapshot {path} on {host} from {when}: the whole cluster returns to that time, "
+        "and all later changes are lost"
     ),
-    "salvaged": "no etcd member starts with its data. The cluster can continue with what is left of the database and the log of {host}",
+    "salvaged": (
+        "no etcd member starts with its data. The cluster can continue with what is left of the database and the log "
+        "of {host}"
+    ),
     "split": (
-        "the cluster can continue with the data of {host}, or of any other host that the consent names. What only the others have is lost, "
-        "and so is what is written during the repair; their data is kept"
+        "the cluster can continue with the data of {host}, or of any other host that the consent names. "
+        "What only the others have is lost, and so is what is written during the repair; their data is kept"
     ),
-    "archived": "no node has newer data of etcd. The cluster can return to the backup {path} from {when}: all later changes are lost",
+    "archived": (
+        "no node has newer data of etcd. The cluster can return to the backup {path} from {when}: "
+        "all later changes are lost"
+    ),
     "snapshot": (
         "the data of etcd is lost. The cluster can continue with the snapshot {path} on {host} from {when}: all "
         "later changes are lost"
@@ -75,13 +81,13 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         best = _best(node, cluster, snapshot_only=bool(codes & {"etcd.cluster_empty", "etcd.restore_asked"}))
     if facts.own_wal:
         raise Refuse(
-            f"the WAL of {node.name} is in {facts.wal_dir} and its other data in {facts.data_dir}: it is only restored automatically if"
-            " both are in one directory"
+            f"the WAL of {node.name} is in {facts.wal_dir} and its other data in {facts.data_dir}: "
+            "it is only restored automatically if both are in one directory"
         )
     if not is_split and (strangers := _strangers(facts, cluster)):
         raise Refuse(
-            f"etcd also has a member at {', '.join(strangers)}, which is no host of the inventory and may have newer data: "
-            "add its host to the group 'masters' or 'etcd'"
+            f"etcd also has a member at {', '.join(strangers)}, "
+            "which is no host of the inventory and may have newer data: add its host to the group 'masters' or 'etcd'"
         )
     silent = [n for n in count.good if not revision_known(facts_of(cluster.node(n), EtcdFacts))]
     if silent and len(count.good) > 1:
@@ -100,7 +106,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     is_foreign = "etcd.snapshot_foreign" in cluster.allow
     is_earlier = facts.status is not None and best.revision <= facts.status.revision
     args = {
-        # Of a cluster with a quorum nothing is stopped before the snapshot is proven, and its members start again if it fails.
+        # Of a cluster with a quorum nothing is stopped before the snapshot is proven, and its members start again if it
+        # fails.
         "has_quorum": is_split or (view.reference(cluster) is not None and codes == {"etcd.restore_asked"}),
         **plan_hold(node, cluster, ()).args,
         **api_args(node),
@@ -135,9 +142,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _unusable(source: Node, must_join: list[Node], cluster: Cluster) -> str:
-    """The certificates with which the restored member would serve no client, or stay alone. Connections outlive certificates.
+    """Describe the certificates with which the restored member would serve no client or stay alone, or return "".
 
-    must_join: none without a quorum, where a single member is better than none.
+    A running cluster may have such certificates, because connections outlive them.
+
+    must_join is empty without a quorum, where a single member is better than none.
     """
     peers = [source, *must_join] if must_join else []
     found = [(source, unusable_certificate(source, cluster, "etcd-server"))]
@@ -146,32 +155,37 @@ def _unusable(source: Node, must_join: list[Node], cluster: Cluster) -> str:
 
 
 def _undecided(nodes: list[Node], cluster: Cluster) -> Refuse:
-    """Because these may have data that no other member has, and what the operator can do."""
+    """Build the refusal for members in an unknown state, which may have data that no other member has."""
     risk = "because what only its etcd member has stored would be lost"
     if node := next((each for each in nodes if each.reachable), None):
         return Refuse(
-            f"it is unknown whether {node.name} has usable etcd data ({'; '.join(view.condition(node, cluster).evidence)}): resolve that"
-            f" first, {risk}. If its data is lost for good, shut it down and allow {gone_consent(node.name)}"
+            f"it is unknown whether {node.name} has usable etcd data "
+            f"({'; '.join(view.condition(node, cluster).evidence)}): resolve that first, {risk}. "
+            f"If its data is lost for good, shut it down and allow {gone_consent(node.name)}"
         )
     return Refuse(
-        f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data: make it reachable first, {risk}."
-        " Allow it if the machine will not come back",
+        f"{', '.join(each.name for each in nodes)} could not be inspected and may still have its data: "
+        f"make it reachable first, {risk}. Allow it if the machine will not come back",
         " ".join(gone_consent(each.name) for each in nodes),
     )
 
 
 def _bump(best: Source, cluster: Cluster) -> int:
-    """Beyond every revision that clients may have seen, also after an earlier restore, even one that was undone."""
+    """Return by how much to raise the revision, so that it exceeds every revision that clients may have seen.
+
+    That includes those after an earlier restore, even one that was undone.
+    """
     running = (each.etcd.status.revision for each in cluster.etcd_hosts if each.etcd and each.etcd.status)
     seen = max(best.newest, *running, *(each.revision for each in (best, *sources(cluster))))
     was_rewound = any(each.etcd and each.etcd.rewound for each in cluster.etcd_hosts)
-    # Machines that were lost again have no trace of an earlier restore from this backup. Only the time tells the two apart.
+    # Machines that were lost again have no trace of an earlier restore from this backup. Only the time tells the two
+    # apart.
     age = (cluster.now - cluster.backup.index.made).total_seconds() if best.is_archived and cluster.backup else 0
     return seen - best.revision + _BUMP * (2 if was_rewound else 1) + _BUSY * max(0, int(age))
 
 
 def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> str:
-    """The consent that names this source. Refuses without it, and says what would be lost."""
+    """Return the consent that names this source. If it is not given, refuse and say what would be lost."""
     node = best.node
     consent = CONSENT.replace("HOST", node.name)
     if not best.path:
@@ -185,8 +199,8 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
         consent = " ".join((consent, *further))
         if best.kind == "member" and facts_of(node, EtcdFacts).manifest_held and best.revision < best.newest:
             raise Refuse(
-                f"an earlier run has stopped the etcd member of {node.name}, which must start before it is known whose data is the"
-                f" newest",
+                f"an earlier run has stopped the etcd member of {node.name}, "
+                "which must start before it is known whose data is the newest",
                 later=True,
             )
         known = "; ".join(line for f in findings for line in f.evidence)
@@ -206,7 +220,7 @@ def _consent(best: Source, cluster: Cluster, findings: tuple[Finding, ...]) -> s
 
 
 def _further_consents(best: Source) -> list[str]:
-    """Return the consents for what an operator cannot expect who names a source without having seen a report."""
+    """Return the additional consents that a damaged source needs: an operator who names it may not know the damage."""
     is_unprotected = bool(best.unchecked) or (best.salvage is not None and best.salvage.is_unprotected)
     return [_OF_DAMAGED] * (best.kind == "snapshot" and best.has_gaps) + [_UNPROTECTED] * is_unprotected
 
@@ -224,19 +238,19 @@ def _content(best: Source) -> str:
 
 
 def _rolled_back(cluster: Cluster) -> str:
-    """What an operator must know first: it is no ordinary loss."""
+    """Return a warning that names the rolled-back members, or "". It comes first, because this is no ordinary loss."""
     names = [n.name for n in cluster.etcd_hosts if view.condition(n, cluster).is_rolled_back]
     newest = max(sources(cluster), key=lambda each: each.revision, default=None)
     if not names or newest is None:
         return ""
     return (
-        f"the etcd data of {' and '.join(names)} was rolled back, for example to a snapshot of the virtual machine: no quorum with it can "
-        f"be trusted. The highest revision is {newest.revision}, on {newest.node.name}. "
+        f"the etcd data of {' and '.join(names)} was rolled back, for example to a snapshot of the virtual machine: "
+        f"no quorum with it can be trusted. The highest revision is {newest.revision}, on {newest.node.name}. "
     )
 
 
 def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
-    """What the new data is made of. snapshot_only: what the members have is a new, empty cluster."""
+    """Return the best source on this node. Without one, refuse or, with consent, return an empty source."""
     found = next((each for each in sources(cluster, snapshot_only) if each.node is node), None)
     named = str(cluster.settings.get("kuberevive_etcd_snapshot") or "")
     if found is None and named:
@@ -250,8 +264,8 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
     why = (
         "no snapshot was named: set kuberevive_etcd_snapshot to the path of a snapshot on a control plane node"
         if snapshot_only
-        else f"no etcd member has data with which it starts, and no snapshot was found{unread}: copy one to a control plane node, and set "
-        "kuberevive_etcd_snapshot to its path"
+        else f"no etcd member has data with which it starts, and no snapshot was found{unread}: "
+        "copy one to a control plane node, and set kuberevive_etcd_snapshot to its path"
     )
     if snapshot_only and not is_empty:
         raise Refuse(f"{why}{backup_hint(cluster)}")
@@ -264,7 +278,7 @@ def _best(node: Node, cluster: Cluster, snapshot_only: bool) -> Source:
 
 
 def _strangers(facts: EtcdFacts, cluster: Cluster) -> list[str]:
-    """Peer URLs in the member list that no inspected control plane node has."""
+    """Return the peer URLs in the member list that no inspected control plane node has."""
     known = {url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls}
     # Without a list: those that it was started with, and that an API server still uses.
     initial = (Member(url, name, (url,)) for name, url in initial_members(facts.initial_cluster) if url)
@@ -286,39 +300,42 @@ register(
         ),
         undo=Undoing(
             "never",
-            "etcd has other data since then. The earlier data is in the backup directories: restore-etcd.yml can restore it",
+            "etcd has other data since then. The earlier data is in the backup directories: "
+            "restore-etcd.yml can restore it",
         ),
         doc="""Restore a lost etcd quorum from one surviving member.
 
 Stops etcd on all other control plane nodes, and makes the surviving member the only one of its cluster: etcd does that
 itself (C(--force-new-cluster)), with a copy of the data. The copy replaces the data only after it has answered a
-linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup directory.
+linearizable read. Its revision is raised where C(etcdutl) can do that. The previous data is moved to the backup
+directory.
 
-Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the other members
-to another control plane node if not.
+Before that, the data of every member is copied with checksums: to its backup directory if that has room; that of the
+other members to another control plane node if not.
 
-If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a database file or a
-snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one with the highest revision, or
-from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be damaged is not offered again. The backup of
-the run comes last, with the consent C(backup.restore=TIME).
+If no member starts with its data, for example because the write-ahead logs are damaged, new data is made from a
+database file or a snapshot on a control plane node, with C(etcdutl) or C(etcdctl) from the image of etcd: from the one
+with the highest revision, or from the snapshot that C(kuberevive_etcd_snapshot) names. A file that turns out to be
+damaged is not offered again. The backup of the run comes last, with the consent C(backup.restore=TIME).
 
-Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum, also if the
-peer certificate of any member is.
+Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum,
+also if the peer certificate of any member is.
 
-Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the committed requests
-in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also encrypted ones. Where
-that is not possible, it needs C(etcd.objects_unprotected). The original files are only read.
+Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the
+committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also
+encrypted ones. Where that is not possible, it needs C(etcd.objects_unprotected). The original files are only read.
 
-If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the consent
-C(etcd.start_empty) lets the cluster begin anew.
+If the members belong to different clusters, that of the host in the consent continues. If no data is left at all, the
+consent C(etcd.start_empty) lets the cluster begin anew.
 
-The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks for it.
+The same is done if etcd was started without its data, and the cluster is new and empty, and if C(restore-etcd.yml) asks
+for it.
 
 Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
 
-Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with the name of
-the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other members also needs
-C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
+Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with the
+name of the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or other
+members also needs C(etcd.snapshot_foreign), and one of which a part is destroyed C(etcd.snapshot_damaged).
 """,
     )
 )

@@ -1,4 +1,4 @@
-"""Restores a lost etcd quorum: the data of one member becomes that of a cluster with one member; the others are replaced later."""
+"""Restores a lost etcd quorum as a cluster of one member; the other members are replaced later."""
 
 from __future__ import annotations
 
@@ -34,14 +34,18 @@ _RESTORE = (
     "unit_hold.sh image_pin.sh etcd_hold.sh etcd_files.sh etcd_keep.sh etcd_user.sh etcd_tools.sh etcd_restore.sh"
 )
 RESTART_CLIENTS = (
-    "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin once all nodes are "
-    "Ready: kubectl -n kube-system rollout restart daemonset/kube-proxy deployment/coredns (then the network plugin)"
+    "pods that watch the API may wait for changes that are lost. Restart kube-proxy, CoreDNS and the network plugin "
+    "once all nodes are Ready: kubectl -n kube-system rollout restart daemonset/kube-proxy deployment/coredns (then "
+    "the network plugin)"
 )
 _LIMIT = 1800  # seconds: the data is copied
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """An interrupted run is repeated from the beginning: the data of the member is only replaced at the end."""
+    """Prepare the source file if necessary, and restore etcd from the source.
+
+    An interrupted run is repeated from the beginning: the data of the member is only replaced at the end.
+    """
     if why := step.args.get("certificates"):
         raise StepRefused("certificate", f"etcd could not return to service ({why}): repair that first")
     make = next((each for name, each in _MAKERS.items() if step.args.get(name)), None)
@@ -61,6 +65,7 @@ _Made = tuple[dict[str, Any], list[str]]
 
 
 def _of_backup(work: Work, step: Step, place: str) -> _Made:
+    """Copy the snapshot in the run's backup to the node."""
     path = f"{place}/{step.args['database'].removesuffix('.tar.age').replace(' ', '?')}.db"
     with unpacked(work) as unpacker:
         stage(work, unpacker, unpacker.index.snapshot, path)
@@ -68,12 +73,12 @@ def _of_backup(work: Work, step: Step, place: str) -> _Made:
 
 
 def _of_running(work: Work, step: Step, place: str) -> _Made:
-    """Not a copy of its data: its member list may have any name and address."""
+    """Save a snapshot of the running member. A copy of its data would keep a member list with any name and address."""
     return {"database": snapshot_into(work, step.args, place), "source": "snapshot", "foreign": True}, []
 
 
 def _salvaged(work: Work, step: Step, place: str) -> _Made:
-    """The files are only read. Refuses if less is left of them than the operator has agreed to."""
+    """Write a fresh database from the damaged files. Refuse if less is left than the operator has agreed to."""
     origin, path = step.args["database"], f"{place}/salvaged.db"
     try:
         remains = examine(files_on(work, step.host, origin), keys_of(work))
@@ -90,6 +95,7 @@ def _salvaged(work: Work, step: Step, place: str) -> _Made:
 
 
 def _of_nothing(work: Work, step: Step, place: str) -> _Made:
+    """Write an empty database to the node."""
     path = f"{place}/empty.db"
     blank(step.args["bump"], sender(work, path))
     return {"database": path, "origin": path}, []
@@ -99,7 +105,10 @@ _MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged
 
 
 def _restore(work: Work, step: Step, searched: dict[str, Any]) -> Iterator[Part]:
-    """searched: the arguments with the file that still has the list of members."""
+    """Hold the other members, copy their data, restore this member, and verify it.
+
+    searched has the arguments with the file that still contains the member list.
+    """
     yield from copy_held(work, step)
     etcd = EtcdClient(work, step.args)
     own = [str(step.args["peer_endpoint"])]
@@ -112,17 +121,18 @@ def _restore(work: Work, step: Step, searched: dict[str, Any]) -> Iterator[Part]
         # One that was restarted without a quorum answers nothing; the plan has compared the databases.
         status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
         revision = str(status.revision) if status else "0"
+    # Search the file before anything is stopped or replaced.
     others = {
         *step.args["other_urls"],
         *(() if step.args.get("empty") else stored_members(work, searched)),
-    }  # before anything is stopped or replaced
+    }
     # Without a quorum, the whole trial can wait until all others are held: after a failure the data is as it was.
     rehearsal = {**step.args, "rehearsal": "whole" if step.args["has_quorum"] else "tools"}
     yield work.outcome(work.pipe(_RESTORE, rehearsal, _LIMIT), f"try {step.args['database']}")
     if step.args["has_quorum"] and not step.args.get("running"):
         yield later_changes(etcd, step.args["source_revision"])
     with _released(work, step) as held:
-        # Of a member with its data the next run knows by this what it was stopped for, whatever becomes of this one.
+        # This note tells the next run why a member with good data was stopped, even if this run fails.
         note = f"restoring {work.store.run_id} etcd is to be restored from the data on {etcd.peer}"
         for host, args in step.args["others"].items():
             if not args["why"]:
@@ -149,12 +159,13 @@ def _restore(work: Work, step: Step, searched: dict[str, Any]) -> Iterator[Part]
 
 
 def _election(step: Step) -> int:
-    """Seconds in which the member may still elect a leader: none if all others have lost their data."""
+    """Return the seconds to wait for a leader election: 0 if all other members have lost their data."""
     others = step.args["others"].values()
     return 0 if others and all(args["why"] for args in others) else 15
 
 
 def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
+    """Wait until the restored member reads and writes, and say which clients need a restart."""
     own = [str(step.args["peer_endpoint"])]
     if why := wait(180, lambda: etcd.why_unread(own), etcd.progress()):
         raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
@@ -168,7 +179,7 @@ def _prove(etcd: EtcdClient, step: Step, is_bumped: bool) -> Iterator[Part]:
 
 
 def _heard_elsewhere(work: Work, step: Step, urls: list[str]) -> list[str]:
-    """The URLs at which another control plane node hears a process: a firewall may hide it from the first."""
+    """Return the URLs that answer another control plane node: a firewall may hide a process from the step's host."""
     for host, args in step.args["others"].items():
         peer = {"peer": host, **{f"peer_{name}": args[name] for name in ("ca", "cert", "key")}}
         with suppress(AnsibleError, StepRefused):  # this one cannot ask, for example without curl
@@ -180,8 +191,9 @@ def _heard_elsewhere(work: Work, step: Step, urls: list[str]) -> list[str]:
 
 @contextmanager
 def _released(work: Work, step: Step) -> Iterator[list[str]]:
-    """Lets the hosts in the list that this yields start etcd again, if the cluster had a quorum: none where the data may have been
-    replaced. (A failed part ends the step at its yield.)
+    """Yield a list of held hosts, and release them on exit if the cluster had a quorum.
+
+    The caller empties the list once the data may have been replaced. A failed part ends the step at its yield.
     """
     held: list[str] = []
     try:

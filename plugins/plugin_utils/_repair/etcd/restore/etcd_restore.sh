@@ -19,7 +19,7 @@ ETCDCTL_API=3 # dash before 0.5.11 does not export assignments before a function
 export ETCDCTL_API
 KR_TRIAL_PID='' KR_STOPPED='' KR_TAKEN='' KR_MADE='' KR_DAMAGED='' KR_BUMPED=''
 
-# kr_take_program: what the member runs, with its flags and settings: in its image, which ends with it.
+# kr_take_program: copy the running etcd's binary, flags and variables, which are gone once its container stops.
 kr_take_program() {
   kr_some kr_etcd_pids || [ -n "$KR_UNIT" ] || [ "$(kr_kubelet_state)" = active ] ||
     kr_refuse not_running "neither etcd nor the kubelet runs on this node: $(kr_reason kubelet)"
@@ -37,8 +37,8 @@ kr_take_program() {
   fi
 }
 
-# kr_take_config: with --config-file, etcd ignores flags and variables, so the copy needs a file of its own: the
-# member's, without the settings that kr_try adds.
+# kr_take_config: copy the member's --config-file without the settings that kr_try adds. With such a file, etcd ignores
+# flags and variables.
 kr_take_config() {
   kr_file=$(sed -n -e 's/^ETCD_CONFIG_FILE=//p' -e 's/^--*config-file=//p' -e '/^--*config-file$/{n;p;}' \
     "$KR_TRIAL/settings" "$KR_TRIAL/flags" | tail -n 1)
@@ -55,7 +55,7 @@ kr_copy() {
     { rm -rf "$KR_TRIAL/member" && cp -a "$KR_ARG_DATA_DIR/member" "$KR_TRIAL/"; }
 }
 
-# kr_try: the member's own program and flags on the copy. Of a flag that is given twice the last one counts.
+# kr_try: start the member's own program on the copy, as a cluster of one. Of a repeated flag the last one counts.
 kr_try() {
   kr_peer=$(printf '%s\n' "$KR_ARG_PEER_URLS" | head -n 1)
   set --
@@ -74,13 +74,13 @@ kr_try() {
   KR_TRIAL_PID=$!
 }
 
-# kr_ask_trial SECONDS count|keys
+# kr_ask_trial SECONDS count|keys: ask the trial etcd for the number or the names of all keys.
 kr_ask_trial() {
   kr_limit $(($1 + 2)) curl -sf -m $(($1 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_CA" \
     --cert "$KR_ARG_CERT" --key "$KR_ARG_KEY" \
     -d "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"$2_only\":true}" "$KR_ARG_ENDPOINT/v3/kv/range"
 }
-# kr_number NAME: of the last answer.
+# kr_number NAME: print that numeric field of the last answer.
 kr_number() { printf '%s\n' "$kr_said" | sed -n "s/.*\"$1\":\"\([0-9]*\)\".*/\1/p"; }
 kr_reads() { kr_said=$(kr_ask_trial $((10 + KR_BYTES / 104857600)) count) && [ -n "$(kr_number revision)" ]; }
 kr_trial_ended() {
@@ -90,8 +90,9 @@ kr_trial_ended() {
 kr_reads_or_ended() { kr_reads || kr_trial_ended; }
 kr_trial_loaded() { kr_loaded "$KR_TRIAL_PID"; }
 
-# kr_trial_whole: a torn page can cut off the old keys, and etcd starts with the rest. Such a member stays stopped, so
-# that the next run offers another source. The words are /namespaces/kube-system in base64, behind any prefix.
+# kr_trial_whole: fail unless the copy has /namespaces/kube-system (the patterns are its base64 behind any prefix). A
+# torn page can cut off the old keys, and etcd starts with the rest. Such a member stays stopped, so that the next run
+# offers another source.
 kr_trial_whole() {
   kr_ask_trial $((120 + KR_BYTES / 10485760)) keys >"$KR_TRIAL/keys" ||
     kr_fail "the keys of the copy could not be listed"
@@ -103,6 +104,7 @@ kr_trial_whole() {
   kr_fail "$kr_words: this member stays stopped, and the next run offers another source"
 }
 
+# kr_trial_prove: verify the revision and the keys of the trial etcd, then stop it.
 kr_trial_prove() {
   kr_wait_on kr_trial_loaded "$KR_BYTES" 180 "the start of etcd with the copy of its data" kr_reads_or_ended
   kr_reads ||
@@ -117,7 +119,7 @@ kr_trial_prove() {
   KR_TRIAL_PID=
 }
 
-# kr_take_tools: from the image of etcd, which need not run for that; of a unit those of the node.
+# kr_take_tools: copy etcdutl and etcdctl from etcd's image, which need not run for that, or else from the node.
 kr_take_tools() {
   kr_image=$(kr_images_in "$KR_ARG_MANIFEST" "$KR_HELD_ETCD" | head -n 1)
   mkdir "$KR_IMAGE"
@@ -140,7 +142,7 @@ kr_choose_tool() { kr_take_tools; kr_find_restorer; }
 
 kr_minor_version() { sed -n '1s/^[^0-9]*\([0-9]*\.[0-9]*\).*/\1/p'; }
 
-# kr_bump: etcd has replayed its log into the database of the proven copy, whose revision is raised now. Without a
+# kr_bump: raise the revision of the verified copy, into whose database etcd has replayed its log. Without a
 # tool of the same version, or without room, the copy is used as it is, and the kubelets are restarted instead.
 kr_bump() {
   kr_idle=$(kr_df "$KR_TRIAL" 4)
@@ -163,6 +165,7 @@ kr_bump() {
 
 kr_has_kube_system() { tr '\000' '\n' <"$KR_TRIAL/new/member/snap/db" | grep -qF /namespaces/kube-system; }
 
+# kr_from_database: restore KR_ARG_DATABASE into $KR_TRIAL/member, and verify that it is Kubernetes' data.
 kr_from_database() {
   # A snapshot ends with its checksum; a database that was copied has none.
   case $KR_ARG_SOURCE:$(($(stat -L -c %s "$KR_ARG_DATABASE") % 512)) in
@@ -179,8 +182,8 @@ kr_from_database() {
   kr_note "restored ${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}: $kr_keys keys"
 }
 
-# kr_not_restored RC: the file is noted as damaged, so that the next run offers another one; not if time or space ran
-# out.
+# kr_not_restored RC: fail the step. Unless time, space or memory ran out, note the file as damaged, so that the next
+# run offers another one.
 kr_not_restored() {
   kr_words=$(grep -E 'panic|rror' "$KR_TRIAL/log" | head -n 1 | cut -c1-300)
   kr_idle=$(kr_df "$KR_TRIAL" 4) # the log is on the same disk, so it may not say that this is full
@@ -193,11 +196,12 @@ kr_not_restored() {
   kr_fail "$KR_ARG_DATABASE could not be restored: ${kr_words:-it has no keys}; the next run offers another source"
 }
 
-# kr_trial_swap: two renames. If interrupted between them, the second is completed (kr_end_trial).
+# kr_trial_swap: replace the member's data with the new data, by two renames. If the step is interrupted between them,
+# kr_end_trial does the second.
 kr_trial_swap() {
   kr_like=$KR_ARG_DATA_DIR/member
   [ -e "$kr_like" ] || kr_like=$KR_ARG_DATA_DIR
-  # By this the next run knows that the cluster continues here, whatever becomes of this one.
+  # This file tells the next run that the cluster continues here, even if this run fails.
   echo "$KR_RUN $(stat -L -c '%s %Y %n' "${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}")" >"$KR_TRIAL/member/restored-from" ||
     kr_fail "could not write to $KR_TRIAL"
   # Clients that run for longer may wait for changes after revisions that are lost.
@@ -215,6 +219,7 @@ kr_trial_swap() {
   kr_did "made the etcd member of this node the only one of its cluster"
 }
 
+# kr_end_trial: clean up on exit, and release etcd and its API server if this step has stopped or restored them.
 kr_end_trial() {
   if [ -n "$KR_TRIAL_PID" ]; then kill "$KR_TRIAL_PID" 2>/dev/null; wait "$KR_TRIAL_PID" 2>/dev/null; fi
   if [ -n "$KR_TAKEN" ] && [ ! -e "$KR_ARG_DATA_DIR/member" ]; then

@@ -1,4 +1,4 @@
-"""Whose the file is from which etcd is restored. It is asked before anything is stopped."""
+"""Checks which cluster a restore file belongs to, before anything is stopped."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ _FOREIGN = "etcd.snapshot_foreign"  # a consent
 
 
 def scanned(database: str, answer: Answer) -> dict[str, str]:
-    """What a script behind etcd_scan.sh has found there. Refuses unless it has seen all of the file: a part proves no absence."""
+    """Return the results of a search with etcd_scan.sh. Refuse if it is unfinished: a part proves no absence."""
     if answer.late or not answer.done:
         raise StepRefused("unread", f"the search of {database} was not finished: {answer.late or answer.why}")
     return answer.values
 
 
 def stored_members(work: Work, args: dict[str, Any]) -> list[str]:
-    """Peer URLs of others in the file, also of members that were removed: the inventory may lack control plane nodes.
+    """Return the peer URLs of the other members in the file, also of removed ones: the inventory may lack nodes.
 
     Refuses the snapshot of another cluster, and a file that could not be searched.
     """
@@ -42,7 +42,10 @@ def stored_members(work: Work, args: dict[str, Any]) -> list[str]:
 
 
 def _foreign(work: Work, args: dict[str, Any], urls: list[str]) -> str:
-    """By its CA, and by its members. Not by the cluster ID: a snapshot has none, and etcd derives it from the members' addresses."""
+    """Return how the file's CA or members show that it is from another cluster, or "".
+
+    The cluster ID is of no use: a snapshot has none, and etcd derives it from the members' addresses.
+    """
     if not args.get("archived"):  # the CA of a backup was compared when it was opened
         answer = work.pipe("etcd_scan.sh etcd_authority.sh", {"db": args["database"]})
         words = scanned(args["database"], answer).get("authorities", "").split()

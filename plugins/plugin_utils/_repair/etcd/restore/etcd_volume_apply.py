@@ -16,7 +16,10 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """If the run is killed before the manifest is written, the next one releases etcd as it was, and finds the same fault."""
+    """Save a snapshot, hold etcd, and correct --data-dir in the held manifest.
+
+    If the run is killed before the manifest is written, the next one releases etcd and finds the same fault.
+    """
     args = step.args
     flag = re.compile(rf"(--data-dir[= ][\"']?){re.escape(args['old'])}(?![\w./-])")
     text, count = flag.subn(lambda found: found[1] + args["new"], read(work, args["manifest"], "", secret=True))
@@ -25,7 +28,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
             "manifest", f"{args['manifest']} does not have --data-dir={args['old']} exactly once: correct it manually"
         )
     yield snapshot(work, args)
-    # Its process is found by the flag.
+    # The hold finds the process by its old --data-dir.
     yield work.outcome(work.pipe(MEMBER_SCRIPTS, {**args, "data_dir": args["old"]}), step.title)
     held = f"{args['held_dir']}/{args['manifest'].rpartition('/')[2]}"
     yield written(work, text, held, f"its own text, with --data-dir={args['new']}", step.title, "600")

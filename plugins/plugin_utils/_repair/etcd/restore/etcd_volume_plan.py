@@ -25,7 +25,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("its pod does not have exactly one volume for its data: correct the manifest manually")
     if len(facts.members) > 1:
         raise Refuse(
-            "it has joined other members with that data: correct --data-dir manually, then run again to replace the member"
+            "it has joined other members with that data: correct --data-dir manually, "
+            "then run again to replace the member"
         )
     ((outside, inside),) = found.places
     kept = cluster.salvages.get((node.name, f"{outside}/member/snap/db"))
@@ -36,8 +37,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     )
     if not started_empty(cluster) and (kept is None or kept.revision < facts.status.revision):
         raise Refuse(
-            f"etcd is at revision {facts.status.revision}, and {outside} has {has}: save a snapshot, correct --data-dir, and restore the "
-            "snapshot with restore-etcd.yml"
+            f"etcd is at revision {facts.status.revision}, and {outside} has {has}: save a snapshot, "
+            "correct --data-dir, and restore the snapshot with restore-etcd.yml"
         )
     if _CONSENT not in cluster.allow:
         raise Refuse(
@@ -49,7 +50,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """The next phases look at the data in the volume."""
+    """Mark the facts that depend on etcd's data as unknown: later phases inspect the data in the volume."""
     unknown = dict.fromkeys(("etcd", "apiserver", "rbac", "controllers"), "etcd would have other data")
     return replace(node, etcd=None, apiserver=None, rbac=None, controllers=None, sections={**node.sections, **unknown})
 
@@ -66,10 +67,11 @@ register(
         undo=Undoing("never", "etcd would start without its data again"),
         doc="""Let an etcd that has its data only inside its container return to its volume.
 
-Saves a verified snapshot of what it has, stops it and the API server, and sets C(--data-dir) to the path of its volume. A later phase
-starts it if the data there is usable; otherwise it offers the best copy that it finds.
+Saves a verified snapshot of what it has, stops it and the API server, and sets C(--data-dir) to the path of its volume.
+A later phase starts it if the data there is usable; otherwise it offers the best copy that it finds.
 
-Refused if the running etcd has newer data than the volume, and is not a new, empty cluster. Needs the consent C(etcd.data_not_kept).
+Refused if the running etcd has newer data than the volume, and is not a new, empty cluster. Needs the consent
+C(etcd.data_not_kept).
 """,
     )
 )

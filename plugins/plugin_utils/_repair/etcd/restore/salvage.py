@@ -1,4 +1,4 @@
-"""Reads the files of etcd on a node as a stream, and sends a fresh database back. Their content is only in the memory of this process."""
+"""Streams etcd's files from a node, and sends a fresh database back. The controller has them only in memory."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _BLOCK = 4096  # bytes
 
 
 def examine_sources(work: Work, cluster: Cluster, findings: Collection[Finding]) -> bool:
-    """Each file once for a run, if the cluster may have to continue with it. Returns whether there is anything new to judge."""
+    """Examine each file that a restore may need, once in a run. Return whether there is anything new to judge."""
     found, keys = dict(cluster.salvages), cache(partial(keys_of, work))
     for host, path in to_examine(cluster, findings):
         if (host, path) in found and not found[host, path].unexamined:
@@ -43,7 +43,7 @@ def examine_sources(work: Work, cluster: Cluster, findings: Collection[Finding])
 
 
 def files_on(work: Work, host: str, database: str) -> Files:
-    """That file, and the log beside it if it is a member's. Raises AnsibleError."""
+    """Return a reader for that database on the host and, if it is a member's, for its WAL. Raises AnsibleError."""
     answer = work.pipe(_SCRIPT, {"do": "list", "database": database}, 60, at=host)
     completed(work, answer)
     rows = [answer.values[f"file_{number}"] for number in range(len(answer.values))]
@@ -65,7 +65,7 @@ def files_on(work: Work, host: str, database: str) -> Files:
 
 
 def sender(work: Work, path: str) -> Callable[[int, Iterator[bytes]], None]:
-    """What writes a fresh database to that path of the step's host."""
+    """Return a function that writes a fresh database to that path of the step's host."""
 
     def send(size: int, chunks: Iterator[bytes]) -> None:
         args = {"do": "take", "path": path, "number": 0, "staged": path, "size": size, "upto": size}

@@ -60,6 +60,7 @@ def _plugins(keyring: Keyring, masters: dict[str, Node]) -> Iterator[_Plugin]:
 
 
 def _on_node(node: Node, socket: str) -> str:
+    """Translate a socket's path in the API server's pod to the node."""
     if node.apiserver is not None and node.apiserver.manifest is not None:
         with suppress(yaml.YAMLError, ValueError, AttributeError):
             return path_on_node(first_yaml(node.apiserver.manifest.content), socket) or socket
@@ -82,7 +83,8 @@ def _unwrap(
 
 
 def _ask(work: Work, keyring: Keyring, plugin: _Plugin, batch: Sequence[Wrapped]) -> dict[Wrapped, bytes]:
-    """Raises KeyringError if the plugin decrypts none. A gRPC message begins with a zero and its length."""
+    """Have the KMS plugin decrypt a batch of data keys. Raises KeyringError if it decrypts none."""
+    # A gRPC message begins with a zero and its length.
     requests = [base64.b64encode(len(each.request).to_bytes(5, "big") + each.request).decode() for each in batch]
     args = {"socket": plugin.socket, "method": _METHODS[batch[0].version], "requests": requests}
     host, found = plugin.host, {}
