@@ -1,4 +1,4 @@
-"""What configurations and records say together: which configuration decrypts everything, and whether that is proven. Pure."""
+"""Determines which encryption configuration decrypts all records, and whether that is proven. Pure."""
 
 from __future__ import annotations
 
@@ -45,16 +45,17 @@ class Truth:
 
     candidate: Candidate | None = None
     why: str = ""
-    mixed: bool = False  # known keys decrypt everything, but no one configuration does
+    # known keys decrypt everything, but no one configuration does
+    mixed: bool = False
 
 
 def encryption_of(node: Node) -> EncryptionFacts | None:
-    """That API server's configuration, or None: it encrypts nothing, or was not inspected."""
+    """Return the encryption facts of the node's API server, or None if it encrypts nothing or was not inspected."""
     return node.apiserver.encryption if node.apiserver is not None else None
 
 
 def rules_at(node: Node, cluster: Cluster) -> tuple[Rule, ...]:
-    """That API server's configuration, even if only the file as a whole could be read."""
+    """Return the rules of the node's API server: from the probe or, if that withheld them, from the fetched file."""
     facts, proof = encryption_of(node), cluster.encryption
     if facts is None or facts.rules or facts.problem or proof is None:
         return facts.rules if facts is not None else ()
@@ -62,7 +63,7 @@ def rules_at(node: Node, cluster: Cluster) -> tuple[Rule, ...]:
 
 
 def meaning(rules: Iterable[Rule]) -> tuple[str, ...]:
-    """A configuration's meaning, one line for each rule: resources, order of providers, names and fingerprints of keys."""
+    """Describe each rule in one comparable line: resources, order of providers, names and fingerprints of keys."""
     return tuple(f"{' '.join(r.resources)}: {', then '.join(_described(p) for p in r.providers)}" for r in rules)
 
 
@@ -72,7 +73,7 @@ def _described(provider: Provider) -> str:
 
 
 def covers(rules: Sequence[Rule], opened: Iterable[KeyRecords]) -> bool:
-    """Whether an apiserver with these rules reads all of them: it goes by the key's name in the record as well."""
+    """Return whether an API server with these rules decrypts all these records. The key's name must match, too."""
     return all(_reads(rules, each) for each in opened)
 
 
@@ -89,13 +90,13 @@ def _reads(rules: Sequence[Rule], opened: KeyRecords) -> bool:
 
 
 def _includes(name: str, resource: str) -> bool:
-    """Whether a rule's word means that resource."""
+    """Return whether a name or wildcard in a rule matches that resource."""
     group = resource.partition(".")[2]
     return name in (resource, "*.*", f"*.{group}")
 
 
 def ranges(rules: Iterable[Rule], prefix: str) -> dict[str, tuple[str, ...]]:
-    """Resource as the rules name it -> the beginnings of its records' names in etcd. prefix: of --etcd-prefix."""
+    """Map each resource in the rules to the prefixes of its keys in etcd. prefix is the value of --etcd-prefix."""
     root = f"/{prefix.strip('/')}/"
     names = dict.fromkeys(name for rule in rules for name in rule.resources)
     wide = next((name for name in names if name.startswith("*")), "")
@@ -115,12 +116,12 @@ def _places(resource: str) -> tuple[str, ...]:
 
 
 def unfinished(proof: EncryptionProof | None) -> bool:
-    """Whether an earlier run has begun to rewrite records under one key, and an API server still has the keys for that."""
+    """Return whether an API server still has the all-keys configuration of an interrupted rewrite."""
     return proof is not None and any(c.union and c.current for c in proof.candidates)
 
 
 def truth(cluster: Cluster) -> Truth:
-    """What the records prove."""
+    """Return the configuration that the records in etcd prove right, or why none is proven."""
     proof = cluster.encryption
     if proof is None:
         return Truth(why="the records in etcd were not read")
@@ -136,7 +137,8 @@ def truth(cluster: Cluster) -> Truth:
     unread = unknown(proof)
     if unread and proof.closed_count:
         return Truth(
-            why=f"none of the keys that were read decrypts {proof.closed_count} records, and not all keys were read: {unread}"
+            why=f"none of the keys that were read decrypts {proof.closed_count} records, "
+            f"and not all keys were read: {unread}"
         )
     good = [c for c in proof.candidates if c.rules and not c.union and covers(c.rules, (*proof.opened, *proof.others))]
     earlier = [c for c in good if not c.current and c.host != BACKUP]
@@ -147,7 +149,8 @@ def truth(cluster: Cluster) -> Truth:
         if meanings:
             named = ", ".join(f"{c.host}:{c.path}" for c in meanings.values())
             return Truth(
-                why=f"the configurations {named} differ, but each decrypts all records: it is unknown which one is right"
+                why=f"the configurations {named} differ, but each decrypts all records: "
+                "it is unknown which one is right"
             )
     if unread:
         return Truth(
@@ -159,9 +162,9 @@ def truth(cluster: Cluster) -> Truth:
 
 
 def last_keys(node: Node, cluster: Cluster) -> str:
-    """Why this kube-apiserver must not be restarted: its configuration was replaced under it, and it may have the only copy of a key.
+    """Return why this kube-apiserver must not be restarted: its file has changed, and only it may still have a key.
 
-    Empty: nothing would be lost.
+    Return "" if nothing would be lost.
     """
     api, facts, proof = node.apiserver, encryption_of(node), cluster.encryption
     if api is None or facts is None or facts.file is None or not api.started or not api.listening:
@@ -175,19 +178,19 @@ def last_keys(node: Node, cluster: Cluster) -> str:
     )
     return (
         f"{facts.file.path} was changed or removed after kube-apiserver on {node.name} started, and "
-        f"{closed or 'the records in etcd could not be read'}: only this process may still have their key. First save what it "
-        f"decrypts: kubectl --server https://{api.endpoint} get secrets -A -o yaml"
+        f"{closed or 'the records in etcd could not be read'}: only this process may still have their key. "
+        f"First save what it decrypts: kubectl --server https://{api.endpoint} get secrets -A -o yaml"
     )
 
 
 def unknown(proof: EncryptionProof) -> str:
-    """Which masters' configurations were not read, or not understood, and may hold an unknown key."""
+    """Describe the configurations that were not read or not parsed, and may hold an unknown key; or return ""."""
     unparsable = [f"{c.host}: {c.path} cannot be parsed" for c in proof.candidates if c.current and c.problem]
     return "; ".join([*proof.unread, *unparsable])
 
 
 def holders(proof: EncryptionProof, fingerprint: str) -> tuple[str, ...]:
-    """Where a key is known: host:path of every configuration with it."""
+    """Return HOST:PATH of every configuration that has this key."""
     return tuple(
         f"{c.host}:{c.path}"
         for c in proof.candidates

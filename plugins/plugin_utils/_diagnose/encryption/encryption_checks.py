@@ -1,4 +1,4 @@
-"""Checks of encryption at rest: what each master's apiserver is configured to read, compared with the records in etcd."""
+"""Checks of encryption at rest: each API server's configuration, compared with the records in etcd."""
 
 from __future__ import annotations
 
@@ -32,8 +32,8 @@ def missing(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.encryption_config_invalid", on="masters", needs=("apiserver",))
 def invalid(node: Node, cluster: Cluster) -> Verdict | list[Verdict]:
-    """kube-apiserver does not accept the encryption configuration; the reason names the line. Also reported: two keys with the
-    same name, and a resource that does not occur in etcd.
+    """kube-apiserver does not accept the encryption configuration; the reason names the line. Also reported: two keys
+    with the same name, and a resource that does not occur in etcd.
 
     Repair: `encryption_config_sync`.
     """
@@ -53,7 +53,10 @@ def invalid(node: Node, cluster: Cluster) -> Verdict | list[Verdict]:
 
 
 def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
-    """A misspelt resource is silently ignored by an API server, and its objects are stored in plain text."""
+    """Report configured resources without any record in etcd.
+
+    An API server silently ignores a misspelt resource, and stores the objects in plain text.
+    """
     proof = cluster.encryption
     if proof is None or proof.why:
         return Ok()
@@ -61,12 +64,18 @@ def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
     none = [name for name in named if name not in proof.seen]
     if not none:
         return Ok()
-    summary = f"{', '.join(none)} should be encrypted, but etcd contains none: check the name of the resource and its API group"
+    summary = (
+        f"{', '.join(none)} should be encrypted, but etcd contains none: "
+        "check the name of the resource and its API group"
+    )
     return Found("info", summary, (f"etcd on {proof.read_at} was searched for {', '.join(none)}",))
 
 
 def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
-    """An API server accepts that and tries both, but a record only has its key's name. Our own rewrite causes this."""
+    """Report two keys with the same name, unless our own rewrite has put them there.
+
+    An API server accepts that and tries both, but a record only has its key's name.
+    """
     facts, proof = encryption_of(node), cluster.encryption
     if (
         facts is None
@@ -78,7 +87,10 @@ def _two_of_one_name(node: Node, cluster: Cluster) -> Verdict:
         names = [f"{p.kind} key {k.name}" for p in rule.providers for k in p.keys]
         twice = sorted({name for name in names if names.count(name) > 1})
         if twice:
-            summary = f"{facts.file.path} has two keys with the same name, and records in etcd refer to keys by name: {', '.join(twice)}"
+            summary = (
+                f"{facts.file.path} has two keys with the same name, and records in etcd refer to keys by name: "
+                f"{', '.join(twice)}"
+            )
             return Found("warning", summary, (f"{' '.join(rule.resources)}: {', '.join(names)}",))
     return Ok()
 
@@ -102,8 +114,8 @@ def exposed(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.encryption_key_differs", on="masters", needs=("apiserver",))
 def differs(node: Node, cluster: Cluster) -> Verdict:
-    """The encryption configuration of a control plane node is not the one that decrypts the records in etcd. Every known key is
-    tried on them. Configurations are compared by content, keys by fingerprint.
+    """The encryption configuration of a control plane node is not the one that decrypts the records in etcd. Every
+    known key is tried on them. Configurations are compared by content, keys by fingerprint.
 
     Repair: `encryption_config_sync`; refused unless at least three records prove a single configuration.
     """
@@ -210,19 +222,20 @@ def unreadable(node: Node, cluster: Cluster) -> Verdict:
     unread = unknown(proof)
     if unread and proof.closed_count:
         return CouldNotTell(
-            f"none of the keys that were read decrypts {proof.closed_count} records, and not all keys were read: {unread}"
+            f"none of the keys that were read decrypts {proof.closed_count} records, "
+            f"and not all keys were read: {unread}"
         )
     named = [*proof.closed, *(f"{name} (unknown format, or cut off)" for name in proof.unparsable)][:_SHOWN]
     more = (f"and {bad - len(named)} more",) if bad > len(named) else ()
     summary = (
-        f"{bad} records in etcd cannot be decrypted with any key on any control plane node; if a backup contains an older "
-        "encryption configuration, copy it next to the current one and run the diagnosis again"
+        f"{bad} records in etcd cannot be decrypted with any key on any control plane node; if a backup contains an "
+        "older encryption configuration, copy it next to the current one and run the diagnosis again"
     )
     return Found("critical", summary, (*named, *more))
 
 
 def _counted(proof: EncryptionProof | None) -> tuple[str, ...]:
-    """How many records each key decrypts, and where it is known."""
+    """Describe how many records each key decrypts, and which configurations have the key."""
     if proof is None:
         return ()
     lines = [

@@ -1,4 +1,4 @@
-"""Merges the encryption configurations of masters that wrote with different keys: one with all keys, one with the final key. Pure.
+"""Merges the masters' encryption configurations into one with all keys, and one with only the final key. Pure.
 
 These documents contain keys: they are only kept in the memory of one worker process, and never printed.
 """
@@ -35,13 +35,13 @@ class RecordIndex:
     """Which key decrypts which record: names, and the full records whose padding is valid with another key, too."""
 
     def __init__(self, keys: Mapping[tuple[str, str], bytes]) -> None:
-        """keys: (provider, fingerprint) -> key."""
+        """Start an empty index. keys maps (provider, fingerprint) to the key."""
         self._keys = keys
         self._names: dict[tuple[str, str, str, str], list[str]] = {}  # (resource, provider, key's name, fingerprint)
         self._passing: list[tuple[Record, str, tuple[str, ...]]] = []  # record, its key's fingerprint, the others'
 
     def add(self, resource: str, records: Iterable[Record]) -> None:
-        """Add these records, except those that no key decrypts. Raises ValueError if the end of an aescbc record was not read."""
+        """Add the records that a key decrypts. Raises ValueError if the end of an aescbc record was not read."""
         for record in records:
             try:
                 own = opener(record, self._keys)
@@ -55,6 +55,7 @@ class RecordIndex:
                 self._passing.append((record, own, others))
 
     def _passed_by(self, record: Record, own: str) -> tuple[str, ...]:
+        """Return the fingerprints of the wrong keys with which the record's padding is valid, too."""
         if record.provider != "aescbc":  # the others have a MAC
             return ()
         rivals = [(f, key) for (kind, f), key in self._keys.items() if kind == "aescbc" and f != own]
@@ -62,15 +63,18 @@ class RecordIndex:
 
     @property
     def opened(self) -> tuple[KeyRecords, ...]:
-        """How many records of each resource each key decrypts."""
+        """Return how many records of each resource each key decrypts."""
         return tuple(KeyRecords(*mark, len(names)) for mark, names in self._names.items())
 
     def not_under(self, keep: WriteKey) -> list[tuple[str, str]]:
-        """(resource, name in etcd) of all records that are encrypted with another key."""
+        """Return (resource, name in etcd) of all records that are encrypted with another key than keep."""
         return [(mark[0], name) for mark, names in self._names.items() if mark[1:] != keep for name in names]
 
     def accidents(self, keep: WriteKey) -> list[tuple[Record, str]]:
-        """Records under another key, with its fingerprint, that an API server with all keys would decrypt with a wrong one."""
+        """Return the records to rewrite that an API server with all keys would decrypt with a wrong key.
+
+        Each comes with the fingerprint of its right key.
+        """
         if keep[0] != "aescbc":
             return []
         tried = {keep, *(mark[1:] for mark in self._names)}
@@ -83,7 +87,7 @@ class RecordIndex:
 
 
 def base_of(candidates: Iterable[Candidate], opened: Iterable[KeyRecords]) -> Candidate | None:
-    """The configuration whose first key is kept: that of an interrupted run, else the one whose first key decrypts most records."""
+    """Choose the configuration whose first key is kept: an interrupted run's, else the one whose key decrypts most."""
     current = [c for c in candidates if c.current and c.rules and keeper(c)]
     unions = [c for c in current if c.union]
     if unions:
@@ -96,7 +100,7 @@ def base_of(candidates: Iterable[Candidate], opened: Iterable[KeyRecords]) -> Ca
 
 
 def keeper(candidate: Candidate) -> WriteKey | None:
-    """The key that encrypts new records; None: they are not encrypted, or encrypted by a KMS plugin."""
+    """Return the key that encrypts new records, or None if the first provider is identity or kms."""
     first = candidate.rules[0].providers[0]
     return (first.kind, first.keys[0].name, first.keys[0].fingerprint) if first.keys else None
 
@@ -104,7 +108,7 @@ def keeper(candidate: Candidate) -> WriteKey | None:
 def transition_config(
     base: Mapping[str, Any], opened: Iterable[KeyRecords], keys: Mapping[tuple[str, str], bytes]
 ) -> bytes:
-    """The base with all other keys that decrypt records, directly after the provider that encrypts new ones."""
+    """Return the base configuration plus all other keys that decrypt records, directly after its first provider."""
     document = copy.deepcopy(dict(base))
     for rule in document["resources"]:
         behind = 1
@@ -118,7 +122,7 @@ def transition_config(
 
 
 def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
-    """The base with only the final key."""
+    """Return the base configuration with only the final key."""
     document = copy.deepcopy(dict(base))
     for rule in document["resources"]:
         kept = []
@@ -134,7 +138,7 @@ def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
 
 
 def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) -> bytes:
-    """A complete aescbc record, re-encrypted with the other key. Raises ValueError if the first key does not decrypt it."""
+    """Decrypt a whole aescbc record with key, and encrypt it with keep. Raises ValueError if key does not fit."""
     record = read(name, value)
     if record.provider != "aescbc" or not opens(record, key):
         raise ValueError(f"{name} changed after it was read")

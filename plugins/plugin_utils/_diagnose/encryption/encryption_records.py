@@ -1,7 +1,8 @@
 """Determines which key decrypts which record in etcd, from the first block of the record. Pure; keys are never printed.
 
-Formats: k8s.io/apiserver, pkg/storage/value/encrypt (aes, secretbox, envelope). Plain text begins with "k8s\\0" (protobuf) or
-"{" (JSON) and text, so a key that yields either is the right one: one of 4 billion wrong keys does so by accident.
+Formats: k8s.io/apiserver, pkg/storage/value/encrypt (aes, secretbox, envelope). Plain text begins with "k8s\\0"
+(protobuf) or "{" (JSON) and text, so a key that yields either is the right one: one of 4 billion wrong keys does so by
+accident.
 """
 
 from __future__ import annotations
@@ -32,16 +33,21 @@ _LISTED = 50  # names that are kept; the counts include all
 class Record:
     """One value in etcd, as far as it was read."""
 
-    name: str  # its key in etcd
-    provider: str  # aescbc | aesgcm | secretbox | kms | identity (plain text) | unknown
-    key_name: str = ""  # from the prefix; for kms, the name of the plugin
-    version: str = ""  # of the provider's format
+    # its key in etcd
+    name: str
+    # aescbc | aesgcm | secretbox | kms | identity (plain text) | unknown
+    provider: str
+    # from the prefix; for kms, the name of the plugin
+    key_name: str = ""
+    # of the provider's format
+    version: str = ""
     body: bytes = field(default=b"", repr=False)
-    tail: bytes = field(default=b"", repr=False)  # its last bytes, two blocks at least; empty: not read
+    # its last bytes, two blocks at least; empty: not read
+    tail: bytes = field(default=b"", repr=False)
 
 
 def read(name: str, value: bytes, tail: bytes = b"") -> Record:
-    """Parses the prefix of a value."""
+    """Parse the prefix of a value."""
     if value.startswith((_PROTOBUF, b"{")):
         return Record(name, "identity")
     if not value.startswith(_MARK):
@@ -58,7 +64,7 @@ def read(name: str, value: bytes, tail: bytes = b"") -> Record:
 
 
 def opens(record: Record, key: bytes) -> bool:
-    """Whether this key decrypts it. Raises ValueError if the record is truncated or the key has a wrong length."""
+    """Return whether the key decrypts the record. Raises ValueError for a truncated record or a wrong key length."""
     body = record.body
     if len(body) < NEEDED[record.provider]:
         raise ValueError(f"{record.name}: {len(body)} bytes are not enough to check a key")
@@ -75,12 +81,15 @@ def opens(record: Record, key: bytes) -> bool:
 
 
 def opener(record: Record, keys: Mapping[tuple[str, str], bytes]) -> str:
-    """Fingerprint of the first of the keys, (provider, fingerprint) -> key, that decrypts it, or empty. Raises ValueError, see opens."""
+    """Return the fingerprint of the first key that decrypts the record, or "". Raises ValueError as opens() does."""
     return next((print_ for (kind, print_), key in keys.items() if kind == record.provider and opens(record, key)), "")
 
 
 def fits_by_padding(record: Record, key: bytes) -> bool:
-    """Whether kube-apiserver accepts this key: AES-CBC has no MAC, and with one in 255 wrong keys the padding is valid."""
+    """Return whether kube-apiserver would accept this key for the record.
+
+    AES-CBC has no MAC, and with one in 255 wrong keys the padding is valid.
+    """
     if record.provider != "aescbc":
         return opens(record, key)
     if len(record.tail) < 2 * _BLOCK:
@@ -91,7 +100,7 @@ def fits_by_padding(record: Record, key: bytes) -> bool:
 
 
 def _secretbox(key: bytes, nonce: bytes) -> bytes:
-    """Nonce, authenticator and the first block of the key stream: the result of encrypting zeros."""
+    """Encrypt zeros, which yields the nonce, the authenticator and the first block of the key stream."""
     try:
         from nacl.secret import SecretBox  # noqa: PLC0415  # only clusters with secretbox need it
     except ImportError:
@@ -110,12 +119,12 @@ def _xor(one: bytes, other: bytes) -> bytes:
 
 
 def _json(plain: bytes) -> bool:
-    """Custom resources are stored as JSON, whose first block is text."""
+    """Return whether a decrypted block begins like JSON, in which custom resources are stored."""
     return plain.startswith(b'{"') and all(32 <= byte < 127 for byte in plain)
 
 
 def _kms_key(record: Record) -> str:
-    """The key ID of KMS v2: field 2 of the protobuf message after the prefix; empty if it was not read."""
+    """Return " key ID" of a KMS v2 record (field 2 of its protobuf message), or "" if that was not read."""
     place, body = 0, record.body
     while record.version == "v2" and place < len(body):
         tag, place = _varint(body, place)
@@ -142,7 +151,10 @@ class RecordCount:
     """Counts the records, so that only one page of them is kept in memory."""
 
     def __init__(self, keys: Mapping[tuple[str, str], bytes]) -> None:
-        """keys: (provider, fingerprint) -> key. Their names are ignored: two keys with the same name are the fault to find."""
+        """Start at zero. keys maps (provider, fingerprint) to the key.
+
+        Key names are ignored: two keys with the same name are the fault to find.
+        """
         self._keys = keys
         self._opened: dict[tuple[str, str, str, str], int] = {}
         self._kms: dict[str, int] = {}
@@ -154,7 +166,7 @@ class RecordCount:
         self.unparsable_count = 0
 
     def add(self, resource: str, records: Iterable[Record]) -> None:
-        """Count these."""
+        """Count each record under the key or provider that decrypts it, or as unreadable."""
         for record in records:
             self.seen[resource] = None
             if record.provider in ("identity", "kms"):
@@ -191,15 +203,15 @@ class RecordCount:
 
     @property
     def opened(self) -> tuple[KeyRecords, ...]:
-        """Which key opens how many records of which resource."""
+        """Return how many records of each resource each key decrypts."""
         return tuple(KeyRecords(*mark, count) for mark, count in self._opened.items())
 
     @property
     def others(self) -> tuple[KeyRecords, ...]:
-        """Records that are not encrypted with a local key."""
+        """Return the counts of records in plain text or encrypted by KMS."""
         return tuple(KeyRecords(*mark, count) for mark, count in self._others.items())
 
     @property
     def kms(self) -> tuple[str, ...]:
-        """Records that only a KMS plugin decrypts."""
+        """Describe how many records each KMS plugin has encrypted."""
         return tuple(f"{plugin}: {count} records" for plugin, count in self._kms.items())

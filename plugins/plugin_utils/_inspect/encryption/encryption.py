@@ -1,6 +1,7 @@
-"""Facts of encryption at rest: an EncryptionConfiguration as the apiserver would read it, its keys known by fingerprint only.
+"""Facts of encryption at rest: an EncryptionConfiguration as the API server reads it, with fingerprints for keys.
 
-Source: https://kubernetes.io/docs/reference/config-api/apiserver-config.v1/ and apiserver's pkg/apis/apiserver/validation.
+Source: https://kubernetes.io/docs/reference/config-api/apiserver-config.v1/ and apiserver's
+pkg/apis/apiserver/validation.
 """
 
 from __future__ import annotations
@@ -42,21 +43,23 @@ class Key:
     """One key of a provider."""
 
     name: str
-    fingerprint: str  # sha256 of the decoded key, hex
+    # sha256 of the decoded key, hex
+    fingerprint: str
 
 
 @dataclass(frozen=True)
 class Provider:
-    """aescbc, aesgcm, secretbox with keys; identity and kms without."""
+    """One encryption provider. aescbc, aesgcm and secretbox have keys; identity and kms have none."""
 
     kind: str
     keys: tuple[Key, ...] = ()
-    name: str = ""  # of a KMS plugin
+    # of a KMS plugin
+    name: str = ""
 
 
 @dataclass(frozen=True)
 class Rule:
-    """Which resources are written by the first of which providers."""
+    """Resources and their providers. The first provider encrypts new records."""
 
     resources: tuple[str, ...]
     providers: tuple[Provider, ...]
@@ -66,13 +69,19 @@ class Rule:
 class EncryptionFacts:
     """What one master's apiserver is configured to read."""
 
-    path: str  # of the flag, as the process sees it
-    file: FileFact | None = None  # on the node, without its content; None: nothing is mounted there
-    reloads: bool = False  # --encryption-provider-config-automatic-reload
-    prefix: str = "/registry"  # --etcd-prefix
+    # of the flag, as the process sees it
+    path: str
+    # on the node, without its content; None: nothing is mounted there
+    file: FileFact | None = None
+    # --encryption-provider-config-automatic-reload
+    reloads: bool = False
+    # --etcd-prefix
+    prefix: str = "/registry"
     rules: tuple[Rule, ...] = ()
-    problem: str = ""  # why the apiserver would refuse it, with the line
-    withheld: str = ""  # why it could not be read here: a form in which keys might have been sent
+    # why the apiserver would refuse it, with the line
+    problem: str = ""
+    # why it could not be read here: a form in which keys might have been sent
+    withheld: str = ""
 
 
 @dataclass(frozen=True)
@@ -81,19 +90,24 @@ class Candidate:
 
     host: str
     path: str
-    current: bool  # an apiserver is configured to read this one
+    # an apiserver is configured to read this one
+    current: bool
     rules: tuple[Rule, ...] = ()
-    problem: str = ""  # why no apiserver would take it
-    union: bool = False  # made by a run of ours for the time of a rewrite
+    # why no apiserver would take it
+    problem: str = ""
+    # it has the keys of all masters, and was written by a run for the time of a rewrite
+    union: bool = False
 
 
 @dataclass(frozen=True)
 class KeyRecords:
     """Records that one key decrypts."""
 
-    resource: str  # as the configurations name it
+    # as the configurations name it
+    resource: str
     provider: str
-    key_name: str  # as the records say it; of kms the plugin's name
+    # as the records say it; of kms the plugin's name
+    key_name: str
     fingerprint: str
     count: int
 
@@ -103,23 +117,31 @@ class EncryptionProof:
     """Which key decrypts how many of the records that etcd holds. No key and no content is in it."""
 
     at: datetime
-    why: str = ""  # why there is no proof; the rest is empty then
-    read_at: str = ""  # the master whose etcd was read
+    # why there is no proof; the rest is empty then
+    why: str = ""
+    # the master whose etcd was read
+    read_at: str = ""
     revision: str = ""
     opened: tuple[KeyRecords, ...] = ()
-    others: tuple[KeyRecords, ...] = ()  # records that no local key is for: identity (plain text) and kms (by plugin)
-    kms: tuple[str, ...] = ()  # "<version> <plugin>[ key <id>]: <count> records"
-    closed: tuple[str, ...] = ()  # names of what no known key decrypts, the first of them
+    # records that no local key is for: identity (plain text) and kms (by plugin)
+    others: tuple[KeyRecords, ...] = ()
+    # "<version> <plugin>[ key <id>]: <count> records"
+    kms: tuple[str, ...] = ()
+    # names of what no known key decrypts, the first of them
+    closed: tuple[str, ...] = ()
     closed_count: int = 0
-    unparsable: tuple[str, ...] = ()  # names of what is in no known format, the first of them
+    # names of what is in no known format, the first of them
+    unparsable: tuple[str, ...] = ()
     unparsable_count: int = 0
-    seen: tuple[str, ...] = ()  # resources, as the configurations name them, of which there is any record
+    # resources, as the configurations name them, of which there is any record
+    seen: tuple[str, ...] = ()
     candidates: tuple[Candidate, ...] = ()
-    unread: tuple[str, ...] = ()  # "<host>: why its configurations could not be read"
+    # "<host>: why its configurations could not be read"
+    unread: tuple[str, ...] = ()
 
     @property
     def encrypted(self) -> int:
-        """Records that a local key should decrypt."""
+        """Return the number of records that a local key should decrypt."""
         return sum(o.count for o in self.opened) + self.closed_count
 
 
@@ -128,7 +150,7 @@ class ConfigRefused(Exception):
 
 
 def parse(section: Section) -> EncryptionFacts | None:
-    """None if no flag is set."""
+    """Build the encryption facts from the probe's section; return None if the API server has no such flag."""
     path = section.value("encryption_path")
     if not path:
         return None
@@ -152,7 +174,7 @@ def parse(section: Section) -> EncryptionFacts | None:
 
 
 def read_document(text: str) -> Any:
-    """The YAML as values. Raises ConfigRefused, with the line and without any of the text."""
+    """Parse the YAML. Raises ConfigRefused, with the line number and without any of the text."""
     try:
         return first_yaml(text)
     except yaml.MarkedYAMLError as error:
@@ -163,7 +185,7 @@ def read_document(text: str) -> Any:
 
 
 def rules_of(document: Any) -> tuple[Rule, ...]:
-    """What it says, with every key's fingerprint in the key's place. Raises ConfigRefused."""
+    """Validate a configuration whose keys were replaced by fingerprints, and return its rules. Raises ConfigRefused."""
     if not isinstance(document, dict) or (document.get("apiVersion"), document.get("kind")) not in _KINDS:
         raise ConfigRefused("it is not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
     return tuple(_rule(number, entry) for number, entry in enumerate(_list(document, "resources", "it"), 1))
@@ -185,7 +207,7 @@ def _rule(number: int, entry: Any) -> Rule:
 
 def _provider(where: str, entry: Any) -> Provider:
     if not isinstance(entry, dict) or len(entry) != 1:
-        # "- aescbc:" with "keys:" beside it instead of below it is what this mostly is.
+        # The usual cause is "keys:" beside "- aescbc:" instead of below it.
         named = ", ".join(map(str, entry)) if isinstance(entry, dict) else repr(entry)
         raise ConfigRefused(f"{where} must contain exactly one provider, but contains {named}: check the indentation")
     (kind, content), *__ = entry.items()

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# The EncryptionConfiguration that the apiserver is set to read, with the fingerprint of every key in the key's place.
+# Reports the EncryptionConfiguration that the API server is set to read, with each key replaced by its fingerprint.
 
-# kr_mounted MANIFEST PATH: where that path of the first container is on the node; nothing if it is on no hostPath.
+# kr_mounted MANIFEST PATH: print where that path of the container is on the node; nothing if it is on no hostPath.
 kr_mounted() {
   # An object in a list of JSON begins with a brace that stands behind no key.
   sed 's/{/\n{\n/g; s/[},]/\n/g' "$1" | awk -v path="$2" '
@@ -33,7 +33,7 @@ kr_mounted() {
     }'
 }
 
-# kr_fingerprint KEY: of the key that this base64 stands for. The key is in no command line: printf is the shell's own.
+# kr_fingerprint KEY: print the SHA-256 and length of a base64 key. printf is a builtin, so no command line shows it.
 kr_fingerprint() {
   if [ $((${#1} % 4)) -ne 0 ] || ! printf %s "$1" | base64 -d >/dev/null 2>&1; then printf 'no-base64'; return; fi
   kr_bytes=$(printf %s "$1" | base64 -d 2>/dev/null | wc -c)
@@ -41,8 +41,8 @@ kr_fingerprint() {
   printf 'sha256-%s-%d' "${kr_hash%% *}" "$kr_bytes"
 }
 
-# kr_keyless FILE: line by line what is known to hold no key; a key's line with its fingerprint.
-# Anything else stays here.
+# kr_keyless FILE: print the lines that are known to hold no key, and the lines of keys with their fingerprints.
+# Any other line stays on the node.
 # guard:            kr_keyless FILE
 # leaves the node:  apiVersion: apiserver.config.k8s.io/v1
 # leaves the node:  - resources:\n  - secrets

@@ -1,4 +1,4 @@
-"""Encryption at rest on several masters: fetches configurations with their keys, reads records page by page, writes a configuration."""
+"""Fetches encryption configurations with their keys, reads etcd's records page by page, and writes configurations."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ class NotRead(Exception):
 
 
 class EncryptionClient:
-    """For one step; the keys are only in its keyring."""
+    """One step's access to the masters' configurations and to etcd's records. Keys are only in its keyring."""
 
     def __init__(self, work: Work) -> None:
         self.work = work
         self.keyring = Keyring()
 
     def fetch(self, host: str, path: str) -> None:
-        """Adds all configurations of that master to the keyring. Raises KeyringError."""
+        """Add all configurations of that master to the keyring. Raises KeyringError."""
         if host == BACKUP:
             self._fetch_saved()
             return
@@ -43,7 +43,7 @@ class EncryptionClient:
             self.keyring.unread[host] = f"only 40 of its {answer.values['cut']} configurations were read"
 
     def _fetch_saved(self) -> None:
-        """That of the first master in the backup: its trial has shown that each one has all keys."""
+        """Add the first configuration in the backup to the keyring: its trial showed that each has all keys."""
         backup = self.work.store.backup()
         for machine in [each for each in (backup.index.machines if backup else ()) if each.encryption][:1]:
             try:
@@ -54,8 +54,8 @@ class EncryptionClient:
     def put(self, args: Mapping[str, Any], what: str, content: bytes, title: str) -> Part:
         """Write the configuration on a master and restart its kube-apiserver.
 
-        what: its description for the operator; title: of the step. args: those of restart_args and of the file, and host if it is
-        not the step's own.
+        what: its description for the operator; title: of the step. args: those of restart_args and of the file, and
+        host if it is not the step's own.
         """
         at, sent = str(args.get("host") or ""), {**args, "what": what, "content": coded(content)}
         written = self.work.outcome(self.work.pipe("api.sh encryption_config.sh", sent, at=at), title)
@@ -67,7 +67,7 @@ class EncryptionClient:
     def records(
         self, peer: Mapping[str, Any], places: Mapping[str, tuple[str, ...]]
     ) -> Iterator[tuple[str, list[Record], str]]:
-        """(resource, up to 5000 records, revision), all of the same revision. Raises NotRead."""
+        """Yield (resource, up to 5000 records, revision) from etcd, all at the same revision. Raises NotRead."""
         revision = ""
         for resource, prefixes in places.items():
             for prefix in prefixes:
@@ -88,7 +88,7 @@ def _of_peer(args: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def record_of(line: str) -> Record:
-    """Parses a line of encryption_scan.sh."""
+    """Parse a line of encryption_scan.sh."""
     __, name, head, tail = (*line.split(" "), "", "", "")[:4]
     text = base64.b64decode(name).decode("utf-8", errors="replace")
     return read(text, _bytes(head), b"" if tail in ("", "-") else _bytes(tail))

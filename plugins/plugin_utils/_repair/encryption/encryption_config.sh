@@ -6,7 +6,8 @@
 # Optional: content file mode owner what
 kr_same() { [ -f "$KR_ARG_FILE" ] && [ "$(base64 <"$KR_ARG_FILE" | tr -d '\n')" = "$KR_ARG_CONTENT" ]; }
 
-# kr_put_noted <content: as keys_put.sh does, so that the next run restarts kube-apiserver if this one is interrupted.
+# kr_put_noted <content: write the file and note that as keys_put.sh does, so that the next run restarts kube-apiserver
+# if this one is interrupted.
 kr_put_noted() {
   kr_stage "${KR_ARG_FILE%/*}" "$KR_ARG_FILE" "$KR_ARG_MODE" "$KR_ARG_OWNER"
   kr_tick

@@ -1,4 +1,4 @@
-"""Restores the encryption configuration of an API server from the master whose keys decrypt all records, and restarts it."""
+"""Restores an API server's encryption configuration from the master whose keys decrypt all records."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """The configuration is only kept in the memory of this process."""
+    """Save a snapshot, copy the proven configuration through memory only, and restart kube-apiserver."""
     args = dict(step.args)
     proven = from_plain(Candidate, dict(args.pop("proven")))
     yield snapshot(work, args)
@@ -33,7 +33,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _proven(keyring: Keyring, proven: Candidate) -> bytes:
-    """Its content. Refuses if it has changed since it was verified."""
+    """Return the content of the proven configuration. Refuse if it has changed since it was verified."""
     now = next((c for c in keyring.candidates() if (c.host, c.path) == (proven.host, proven.path)), None)
     if now is None or now.rules != proven.rules:
         raise StepRefused("changed", f"{proven.path} on {proven.host} changed after it was verified: run again")

@@ -3,7 +3,7 @@
 # KR_ARG_FILE: the one the apiserver is configured to read (others are beside it).
 # Requires: file
 
-# kr_configurations: paths, the apiserver's own first; what runs of ours moved away counts as well.
+# kr_configurations: print the API server's file, then the files beside it, then the backups of earlier runs.
 kr_configurations() {
   echo "$KR_ARG_FILE"
   for kr_f in "${KR_ARG_FILE%/*}"/* "${KR_ARG_FILE%/*}"/.[!.]* /var/lib/kuberevive/*/files"$KR_ARG_FILE"* \
@@ -12,7 +12,7 @@ kr_configurations() {
   done
 }
 
-# kr_chosen: those that are valid candidates by content and size.
+# kr_chosen: print the paths whose size and content fit an EncryptionConfiguration.
 kr_chosen() {
   kr_configurations | while IFS= read -r kr_f; do
     [ -f "$kr_f" ] && kr_size=$(stat -L -c %s "$kr_f" 2>/dev/null) || continue

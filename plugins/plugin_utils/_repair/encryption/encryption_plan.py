@@ -43,7 +43,7 @@ def _plan_sync(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
 def _put_args(
     node: Node, facts: EncryptionFacts, path: str, source: Candidate | None, cluster: Cluster
 ) -> dict[str, Any]:
-    """The arguments of EncryptionClient.put for a master. Refuses if its API server cannot be restarted."""
+    """Return the arguments of EncryptionClient.put for a master. Refuses if its API server cannot be restarted."""
     keep_keys(node, cluster)
     mode, owner = _owned(facts, source, cluster)
     return {
@@ -57,7 +57,7 @@ def _put_args(
 
 
 def _owned(facts: EncryptionFacts, source: Candidate | None, cluster: Cluster) -> tuple[str, str]:
-    """Mode and owner: of the old file, else of the source, else 600 and root."""
+    """Return mode and owner for the new file: those of the old file, else of the source, else 600 and root."""
     if source is None:
         return "600", "root:root"
     other = encryption_of(cluster.node(source.host)) if source.current else None
@@ -68,25 +68,25 @@ def _owned(facts: EncryptionFacts, source: Candidate | None, cluster: Cluster) -
 
 
 def _not_mixed(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """If the masters wrote with different keys, no single configuration is right."""
+    """Return False if the masters wrote with different keys, so that no single configuration is right."""
     found = truth(cluster)
     return found.candidate is not None or not found.mixed
 
 
 def _has_text(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Then somebody may have added a key to it."""
+    """Return whether the configuration file has content, to which somebody may have added a key."""
     facts = encryption_of(node)
     return facts is not None and facts.file is not None and facts.file.state == "ok"
 
 
 def _is_proven(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Then the modification time is the only reason for a restart."""
+    """Return whether the node has the proven configuration, so that only its modification time suggests a restart."""
     found = truth(cluster).candidate
     return found is not None and meaning(rules_at(node, cluster)) == meaning(found.rules)
 
 
 def _synced(node: Node, args: Mapping[str, Any]) -> Node:
-    """Its configuration is the one that decrypts the records."""
+    """Predict the node's facts after it has received the proven configuration."""
     facts = encryption_of(node)
     if facts is None or facts.file is None or node.apiserver is None:
         return node
@@ -100,7 +100,8 @@ def _synced(node: Node, args: Mapping[str, Any]) -> Node:
 def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     if outside := ", ".join(m.name for m in cluster.masters if m.outside):
         raise Refuse(
-            f"the API servers of all control plane nodes must be restarted, but --limit excludes {outside}: run without it"
+            f"the API servers of all control plane nodes must be restarted, but --limit excludes {outside}: "
+            "run without it"
         )
     proof, peer = cluster.encryption, _serving(cluster)
     if proof is None or peer is None:
@@ -123,7 +124,7 @@ def _plan_rewrite(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _not_merged(proof: EncryptionProof) -> str:
-    """Why the configurations of the masters cannot be merged into one with all keys, or empty."""
+    """Return why the configurations of the masters cannot be merged into one with all keys, or ""."""
     current = [c for c in proof.candidates if c.current]
     rules = [rule for c in current for rule in c.rules]
     kinds = {p.kind for rule in rules for p in rule.providers}
@@ -137,7 +138,10 @@ def _not_merged(proof: EncryptionProof) -> str:
         return "some records are encrypted by a KMS plugin"
     unseen = sorted({name for rule in rules for name in rule.resources} - set(proof.seen))
     if unseen:
-        return f"etcd contains no records of {', '.join(unseen)}; they may be stored under another prefix, and their key would be lost"
+        return (
+            f"etcd contains no records of {', '.join(unseen)}; they may be stored under another prefix, "
+            "and their key would be lost"
+        )
     plain = any(o.provider == "identity" for o in proof.others)
     if plain and not all(any(p.kind == "identity" for p in rule.providers) for rule in rules):
         return "some records are not encrypted, and not all configurations can read them (provider identity)"
@@ -145,7 +149,7 @@ def _not_merged(proof: EncryptionProof) -> str:
 
 
 def _serving(cluster: Cluster) -> Node | None:
-    """The master on which the records are read and rewritten."""
+    """Choose the master that reads and rewrites the records: its API server listens, and its etcd has the quorum."""
     known = etcd_membership.reference(cluster)
     for node in (known, *cluster.masters) if known is not None else ():
         serves = node.apiserver is not None and node.apiserver.listening
@@ -155,7 +159,7 @@ def _serving(cluster: Cluster) -> Node | None:
 
 
 def _master_args(node: Node, proof: EncryptionProof, cluster: Cluster) -> dict[str, Any]:
-    """The arguments of the parts that run on one master. Refuses if that is impossible."""
+    """Return the arguments of the parts that run on one master. Refuses if that is impossible."""
     facts = encryption_of(node)
     if not node.reachable or facts is None or facts.file is None or node.apiserver is None:
         raise Refuse("the encryption configuration of its kube-apiserver could not be read")

@@ -6,7 +6,7 @@
 # Requires: records
 # Optional: ca confs
 
-# kr_rewrite RESOURCE NAMESPACE NAME: empty if done, or gone meanwhile; else why not.
+# kr_rewrite RESOURCE NAMESPACE NAME: read the object and write it back. Print why that failed, unless it is deleted.
 kr_rewrite() {
   if [ "$1" != "$KR_KNOWN" ]; then
     KR_KNOWN=$1 KR_ROOT=$(kr_root "$1") || { echo "$KR_ROOT"; return; }
@@ -29,14 +29,14 @@ kr_rewrite() {
   done
 }
 
-# kr_short TEXT: the code and curl's message, nothing of a body.
+# kr_short TEXT: print the HTTP code and curl's message, but nothing of the body.
 kr_short() { printf '%s\n' "$1" | grep -E '^(@code=[0-9]*|curl: .*)$' | tr '\n' ' '; }
 
 KR_CONF=$(for kr_c in $KR_ARG_CONFS; do if [ -s "$kr_c" ]; then echo "$kr_c"; break; fi; done)
 [ -n "$KR_CONF" ] ||
   kr_refuse no_admin "there is no admin kubeconfig ($KR_ARG_CONFS) on this node to rewrite records with"
 kr_have curl || kr_refuse no_curl "there is no curl on this node to query kube-apiserver with: install it"
-# The CA to trust is now known, and whether this curl can use the key.
+# Find out which CA to trust, and whether this curl can use the key.
 # shellcheck disable=SC2016 # said when asked
 kr_try 'kr_get "$KR_ARG_CA" 20 "$KR_URL/version"'
 kr_nss || :

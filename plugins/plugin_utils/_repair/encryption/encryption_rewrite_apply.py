@@ -1,7 +1,8 @@
 """Re-encrypts records that masters wrote with different keys, so that one key decrypts all of them.
 
-First, all masters get a configuration with all keys, then the records are rewritten, then all masters get the configuration with
-only the final key. Each part checks the current state, so the next run continues after an interrupted one.
+First, all masters get a configuration with all keys, then the records are rewritten, then all masters get the
+configuration with only the final key. Each part checks the current state, so the next run continues after an
+interrupted one.
 """
 
 from __future__ import annotations
@@ -34,7 +35,7 @@ _PATIENCE = 1800  # seconds that such a batch may take
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Errors are reported without the message of unknown exceptions, which could contain a key."""
+    """Save a snapshot and re-encrypt the records. Hide the text of unknown exceptions, which could contain a key."""
     yield snapshot(work, step.args)
     try:
         yield from _Rewrite(work, step).parts()
@@ -61,7 +62,7 @@ class _Rewrite(EncryptionClient):
         self.todo: list[tuple[str, str]] = []  # (resource, name in etcd) that are encrypted with another key
 
     def parts(self) -> Iterator[Part]:
-        """In this order, each after the previous one has finished."""
+        """Give all masters all keys, rewrite the records, then leave only the final key."""
         for place in self.places:
             self.fetch(place["host"], place["file"])
         yield self._read()
@@ -88,7 +89,7 @@ class _Rewrite(EncryptionClient):
         return self.keyring.document(self.base.host, self.base.path)
 
     def _read(self) -> Part:
-        """Finds the records that need the final key. Those that a wrong key would decrypt by accident are rewritten immediately."""
+        """Find the records that need the final key. Rewrite at once those that a wrong key decrypts by accident."""
         keys = self.keyring.keys()
         index = making.RecordIndex(keys)
         for resource, records, __ in self.records(self.args, self.args["places"]):
@@ -102,7 +103,7 @@ class _Rewrite(EncryptionClient):
         return did(bool(lines), *lines)
 
     def _choose(self, opened: tuple[KeyRecords, ...]) -> None:
-        """Selects the final key, once for all parts."""
+        """Select the final key, once for all parts."""
         candidates = self.keyring.candidates()
         self.base = making.base_of(candidates, opened)
         if self.base is None:
@@ -114,7 +115,10 @@ class _Rewrite(EncryptionClient):
         self.everywhere = all(making.keeper(c) == self.keep for c in candidates if c.current and c.rules)
 
     def _settle_accident(self, record: Record, key: bytes, keep: bytes) -> str:
-        """AES-CBC has no MAC: an API server with all keys would decrypt this record with a wrong one."""
+        """Re-encrypt one record directly in etcd, and return a line for the report.
+
+        AES-CBC has no MAC: an API server with all keys would decrypt this record with a wrong one.
+        """
         name = etcd_gateway.coded(record.name)
         for __ in range(5):
             found = self._ask("/v3/kv/range", {"key": name})
@@ -143,7 +147,7 @@ class _Rewrite(EncryptionClient):
         return reply.data
 
     def _rewrite(self) -> Part:
-        """Through the API, in batches, with progress lines."""
+        """Rewrite the pending records through the API, in batches, with progress lines."""
         place = next(p for p in self.places if p["host"] == self.args["peer"])
         began, done, failed = time.monotonic(), 0, []
         for batch in _batches(self.todo):
@@ -162,7 +166,7 @@ class _Rewrite(EncryptionClient):
         return did(bool(done), *([f"rewrote {done} records through kube-apiserver"] if done else []))
 
     def _put(self, place: dict[str, Any], what: str, content: bytes) -> Part:
-        """On that master; each line of the report begins with its name."""
+        """Write a configuration on one master and restart its API server. Prefix the report's lines with the host."""
         done = self.put(place, what, content, self.title)
         lines = [*done.lines, *([f"the old file is in {done.backup}"] if done.backup else [])]
         return replace(done, lines=tuple(f"{place['host']}: {line}" for line in lines), backup="")
@@ -174,7 +178,7 @@ def _batches(todo: list[tuple[str, str]]) -> Iterator[list[tuple[str, str]]]:
 
 
 def _of_api(places: dict[str, list[str]], resource: str, name: str) -> str:
-    """RESOURCE NAMESPACE NAME of a record."""
+    """Convert a key in etcd to "RESOURCE NAMESPACE NAME"."""
     prefix = next(p for p in places[resource] if name.startswith(p))
     space, slash, own = name[len(prefix) :].rpartition("/")
     return f"{resource} {space if slash else '-'} {own}"

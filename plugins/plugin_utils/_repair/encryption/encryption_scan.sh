@@ -7,7 +7,7 @@
 # Optional: count end peer_ca peer_cert peer_endpoint peer_key revision start
 KR_BYTES=4000000 # of base64 that one page should have
 
-# kr_page FROM LIMIT: curl's message follows the answer, and {@cut if it did not come whole.
+# kr_page FROM LIMIT: print one page of records, then curl's message, and {@cut if the page is incomplete.
 kr_page() {
   kr_limit 40 curl -sS -m $((30 * KR_FACTOR)) --noproxy '*' --cacert "$KR_ARG_PEER_CA" --cert "$KR_ARG_PEER_CERT" \
     --key "$KR_ARG_PEER_KEY" -X POST \
@@ -15,8 +15,8 @@ kr_page() {
     "$KR_ARG_PEER_ENDPOINT/v3/kv/range" 2>&1 </dev/null || printf '{@cut'
 }
 
-# kr_cut: records to stdout; of the page as a whole one line to stderr: RECORDS BYTES MORE REVISION
-# LAST, or ! and what was said.
+# kr_cut: shorten a page to one line for each record. Print a summary to stderr: RECORDS BYTES MORE REVISION LAST, or !
+# and the error.
 kr_cut() {
   awk -F'"' '
     BEGIN { RS = "{"; n = size = more = 0; revision = last = "" }
