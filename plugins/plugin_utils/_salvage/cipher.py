@@ -110,7 +110,7 @@ class Keys:
         return _behind(body[:end], _cbc(key, name, body[end:]))  # as Kubernetes before 1.25 writes it
 
     def _of_kms_v2(self, plugin: str, name: bytes, body: bytes) -> Opened:
-        """body: the message EncryptedObject."""
+        """Decrypt a KMS v2 value, whose body is the message EncryptedObject."""
         message = first(body, (0, len(body)))
         data, key_id, source = (body[slice(*part(message, each))] for each in (1, 2, 3))
         if not (data and key_id and source):
@@ -128,6 +128,7 @@ class Keys:
 
 
 def _behind(head: bytes, inner: Opened) -> Opened:
+    """Return the decrypted value with a seal function that prepends head."""
     return Opened(inner.plain, lambda plain: head + inner.seal(plain))
 
 

@@ -1,4 +1,4 @@
-"""Writes a bbolt file from its first byte to its last, so that it can go straight to a node. It ends with its SHA-256, like a snapshot."""
+"""Writes a bbolt file sequentially, so that it can be streamed to a node. Like a snapshot, it ends with its SHA-256."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _FREE_LIST, _META, _IS_BUCKET = 0x10, 4, 1
 
 
 class _Bucket:
-    """Its leaves on consecutive pages, and its branches behind them. sizes: each key, and the most bytes of its value."""
+    """The layout of a bucket: consecutive leaves, then branches. sizes has each key and its value's maximum size."""
 
     def __init__(self, sizes: Sequence[tuple[bytes, int]], page: int, flags: int = 0) -> None:
         self._keys, self._flags = [key for key, __ in sizes], flags
@@ -37,7 +37,7 @@ class _Bucket:
         self.root, self.end = level[0][1], page
 
     def data(self, values: Iterable[bytes]) -> Iterator[bytes]:
-        """values: in the order of the keys."""
+        """Yield the bucket's pages, given the values in the order of the keys."""
         pairs = zip(self._keys, values, strict=True)
         for page, pages, count in self._leaves:
             own, heads, after = list(islice(pairs, count)), [], 0
@@ -55,7 +55,7 @@ def _pages(size: int) -> int:
 
 
 def _groups(sizes: Sequence[int], least: int) -> list[tuple[int, int]]:
-    """Entries and bytes of each node. bbolt needs at least two children in a branch."""
+    """Pack entries into nodes; return the count and bytes of each. bbolt needs at least two children in a branch."""
     found = [(0, HEAD.size)]
     for number, size in enumerate(sizes):
         count, used = found[-1]
@@ -79,7 +79,10 @@ def _branch(page: int, pages: int, children: Sequence[tuple[bytes, int]]) -> byt
 
 
 class Fresh:
-    """versions: the keys of the bucket "key" in their order, each with the most bytes of its value. buckets: all others."""
+    """A new database whose layout and size are known before its values are read.
+
+    versions has the sorted keys of the bucket "key", each with its value's maximum size. buckets has all others.
+    """
 
     def __init__(self, versions: Sequence[tuple[bytes, int]], buckets: Mapping[bytes, Mapping[bytes, bytes]]) -> None:
         self._small = {name: dict(sorted(pairs.items())) for name, pairs in buckets.items()}
@@ -92,7 +95,7 @@ class Fresh:
         self.size = self._top.end * _PAGE + hashlib.sha256().digest_size
 
     def data(self, versions: Iterable[bytes]) -> Iterator[bytes]:
-        """versions: their values."""
+        """Yield the file in chunks, with its checksum, given the values of the bucket "key"."""
         digest, waiting = hashlib.sha256(), bytearray()
         for part in self._parts(versions):
             waiting += part

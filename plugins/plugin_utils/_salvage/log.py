@@ -1,4 +1,4 @@
-"""The write-ahead log of etcd: the requests in it, up to what raft has committed. Only records with a right checksum count."""
+"""Reads the requests and the commit index in etcd's write-ahead log. Only records with a right checksum count."""
 
 from __future__ import annotations
 
@@ -29,14 +29,14 @@ class Put(NamedTuple):
 
 
 class Delete(NamedTuple):
-    """Removes one, or all up to the end."""
+    """Deletes one key or, if end is set, the range from key to end."""
 
     key: bytes
     end: bytes
 
 
 class Compare(NamedTuple):
-    """That a number of an object is equal to this one. target: 0 its count of versions, 1 its first revision, 2 its last."""
+    """Tests that a key's version count (target 0), creation revision (1) or last revision (2) equals number."""
 
     key: bytes
     target: int
@@ -44,7 +44,7 @@ class Compare(NamedTuple):
 
 
 class Txn(NamedTuple):
-    """If all comparisons hold, the one list; else the other."""
+    """A transaction: applies `then` if all comparisons hold, else `otherwise`."""
 
     compares: tuple[Compare, ...]
     then: tuple[Request, ...]
@@ -52,16 +52,17 @@ class Txn(NamedTuple):
 
 
 class Lease(NamedTuple):
-    """Grants one for so many seconds; None revokes it, with its objects."""
+    """Grants a lease or, if seconds is None, revokes it and deletes its objects."""
 
     id: int
     seconds: int | None
 
 
 class Alarm(NamedTuple):
-    """Raises or disarms one. While there is any, nothing can be written."""
+    """Raises or disarms an alarm. While any alarm is raised, nothing can be written."""
 
-    which: tuple[int, int]  # member and kind
+    # member and kind
+    which: tuple[int, int]
     is_raised: bool
 
 
@@ -74,20 +75,21 @@ Request = Put | Delete | Txn | Lease | Alarm | Unknown
 
 @dataclass
 class Log:
-    """What could be read."""
+    """The readable entries of the write-ahead log, and its commit index."""
 
-    entries: list[tuple[int, Request | None]] = field(default_factory=list)  # by index; None: it changes no object
+    # by index; None: it changes no object
+    entries: list[tuple[int, Request | None]] = field(default_factory=list)
     commit: int = 0
 
     def add(self, index: int, request: Request | None) -> None:
-        """A new leader overwrites what was not committed."""
+        """Append an entry, and drop those from its index on: a new leader overwrites what was not committed."""
         while self.entries and self.entries[-1][0] >= index:
             self.entries.pop()
         self.entries.append((index, request))
 
 
 def read(stream: Stream, files: Files) -> Log:
-    """Raises Hopeless."""
+    """Parse all files of the write-ahead log, and skip damaged records. Raises Hopeless."""
     log, base = Log(), files.database
     for size in files.logs:
         if size > _LARGEST:
@@ -103,6 +105,7 @@ def read(stream: Stream, files: Files) -> Log:
 
 
 def _take(log: Log, kind: int, data: bytes, span: Span, base: int) -> None:
+    """Add a record's entry or commit index to the log."""
     if kind == _STATE:
         log.commit = max(log.commit, number(first(data, span), 3))
     elif kind == _ENTRY:
@@ -111,6 +114,7 @@ def _take(log: Log, kind: int, data: bytes, span: Span, base: int) -> None:
 
 
 def _extend() -> Callable[[int, bytes], int]:
+    """Import the function that continues a CRC-32C. Raises Hopeless if its package is missing."""
     try:
         extend: Callable[[int, bytes], int] = importlib.import_module("google_crc32c").extend
     except ImportError:
@@ -121,7 +125,10 @@ def _extend() -> Callable[[int, bytes], int]:
 
 
 def _records(data: bytes) -> Iterator[tuple[int, Span]]:
-    """Each checksum continues the one before. After damage, a record only counts if it continues one that was found."""
+    """Yield kind and position of each record with a right checksum.
+
+    Each checksum continues the one before. After damage, a record only counts if it continues one that was found.
+    """
     extend, at, budget = _extend(), 0, 4 * len(data)
     written = len(data.rstrip(b"\0"))  # etcd allocates 64 MB in advance, and to search them takes seconds
     before: int | None = None
@@ -141,7 +148,7 @@ def _records(data: bytes) -> Iterator[tuple[int, Span]]:
 
 
 def _record(data: bytes, at: int) -> tuple[int, int, Span, int] | None:
-    """Kind, checksum, data, and where the next one begins."""
+    """Parse the record at that offset into kind, checksum, data span and next offset, or return None."""
     head = int.from_bytes(data[at : at + 8], "little")
     length, padding = head & (1 << 56) - 1, (head >> 56) & 7
     if at % 8 or not length or (length + padding) % 8 or at + 8 + length > len(data):
@@ -154,7 +161,10 @@ def _record(data: bytes, at: int) -> tuple[int, int, Span, int] | None:
 
 
 def _request(data: bytes, span: Span, base: int) -> Request | None:
-    """Of the message InternalRaftRequest. One of the old API, which Kubernetes does not use, has the field 2."""
+    """Parse an InternalRaftRequest; return None if it affects no object, lease or alarm.
+
+    Field 2 marks a request of the old API, which Kubernetes does not use.
+    """
     message = first(data, span)
     if 2 in message:
         return None
@@ -168,7 +178,7 @@ def _request(data: bytes, span: Span, base: int) -> Request | None:
 
 
 def _change(kind: int, data: bytes, span: Span, base: int, depth: int) -> Request:
-    """kind: as in the message RequestOp."""
+    """Parse a put, delete or transaction. kind is its field number in the message RequestOp."""
     if kind == 4:
         return _txn(data, span, base, depth) if depth < _DEEPEST else Unknown()
     message = first(data, span)

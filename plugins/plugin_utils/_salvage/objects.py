@@ -24,13 +24,15 @@ class _Reference(NamedTuple):
     uid: str
     kind: str
     name: str
-    raw: bytes = b""  # as it is written in protobuf
+    # as it is written in protobuf
+    raw: bytes = b""
 
 
 class _Object(NamedTuple):
     uid: str
     owners: tuple[_Reference, ...] = ()
-    claim: _Reference | None = None  # of a volume that is deleted with it
+    # of a volume that is deleted with it
+    claim: _Reference | None = None
     # The reclaim policy of a volume, unless that is Retain.
     policy: str = ""
     # The node of a pod that has not ended.
@@ -39,10 +41,12 @@ class _Object(NamedTuple):
 
 @dataclass
 class Protection:
-    """What has to be changed."""
+    """The objects to change so that no controller deletes them, and those that cannot be protected."""
 
-    orphans: dict[bytes, tuple[_Reference, ...]] = field(default_factory=dict)  # objects, each with its lost owners
-    volumes: dict[bytes, _Reference] = field(default_factory=dict)  # each with its lost claim
+    # objects, each with its lost owners
+    orphans: dict[bytes, tuple[_Reference, ...]] = field(default_factory=dict)
+    # each with its lost claim
+    volumes: dict[bytes, _Reference] = field(default_factory=dict)
     # All other volumes that get the policy Retain, each with the policy that it had.
     retained: dict[bytes, str] = field(default_factory=dict)
     # Objects whose key is missing, or whose form is unknown.
@@ -52,12 +56,12 @@ class Protection:
 
     @property
     def unread(self) -> int:
-        """The number of objects that could not be checked."""
+        """Return the number of objects that could not be checked."""
         return len(self.closed)
 
     @property
     def lost(self) -> list[str]:
-        """The objects that others name."""
+        """Return kind and name of the lost owners and claims that other objects refer to."""
         references = [*(each for own in self.orphans.values() for each in own), *self.volumes.values()]
         return sorted({f"{each.kind} {each.name}" for each in references})
 
@@ -91,7 +95,7 @@ class Protection:
 
 
 def kind_of(key: bytes) -> str:
-    """secrets, or cert-manager.io/certificates; empty: it is no object of Kubernetes."""
+    """Return the key's resource, such as secrets or cert-manager.io/certificates, or "" if it names no object."""
     __, __, group, resource, *rest = (*key.decode(errors="replace").split("/"), "", "", "", "")
     if not key.startswith(b"/") or not resource:
         return ""
@@ -100,12 +104,12 @@ def kind_of(key: bytes) -> str:
 
 
 def name_of(key: bytes) -> str:
-    """Without the prefix that all have."""
+    """Return the key as text, without its first component (/registry/)."""
     return key.decode(errors="replace").removeprefix("/").partition("/")[2]
 
 
 def protection(values: Iterable[tuple[bytes, bytes]], has_gaps: bool = False) -> Protection:
-    """Return what has to be changed. values: all objects by their keys, decrypted where that is possible.
+    """Find the objects whose owner, claim or node is lost. values has all objects, decrypted where possible.
 
     has_gaps: changes are lost, so every volume is retained. A lost change may have set that policy, or have scaled up
     the StatefulSet that would now delete its claims; and an operator may delete the claims of a lost custom resource.
@@ -125,7 +129,7 @@ def protection(values: Iterable[tuple[bytes, bytes]], has_gaps: bool = False) ->
             dependents[key] = read
 
     def is_lost(reference: _Reference) -> bool:
-        """The UID of an encrypted one is unknown, so it goes by its name, and by the beginning of its kind."""
+        """Return whether the object is missing. An encrypted one has no known UID, so name and kind are matched."""
         return (
             reference.uid not in uids and (reference.kind.lower()[:4], posixpath.basename(reference.name)) not in hidden
         )
@@ -144,6 +148,7 @@ def protection(values: Iterable[tuple[bytes, bytes]], has_gaps: bool = False) ->
 
 
 def _read(value: bytes, is_volume: bool) -> _Object | None:
+    """Parse an object's UID and references; return None if the value is unreadable."""
     with suppress(Malformed, ValueError, TypeError, KeyError, AttributeError, RecursionError):
         if value.startswith(PROTOBUF):
             return _of_protobuf(value, is_volume)
@@ -176,7 +181,7 @@ def _of_protobuf(data: bytes, is_volume: bool) -> _Object:
 
 
 def _with_policy(volume: _Object, policy: str, uid: str, name: str) -> _Object:
-    """uid and name: of its claim."""
+    """Add the reclaim policy and the claim (uid, name) to a volume whose policy is Delete or Recycle."""
     if policy not in ("Delete", "Recycle"):
         return volume
     return volume._replace(policy=policy, claim=_Reference(uid, "PersistentVolumeClaim", name) if uid else None)

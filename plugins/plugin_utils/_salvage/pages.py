@@ -1,7 +1,7 @@
 """The pages of a bbolt file, whether its tree still leads to them or not.
 
-A page begins with its own number, its kind, its count of entries, and the count of further pages that it takes. Only the two meta pages
-have a checksum, so damage shows in what does not fit together.
+A page begins with its own number, its kind, its count of entries, and the count of further pages that it takes. Only
+the two meta pages have a checksum, so damage shows in what does not fit together.
 """
 
 from __future__ import annotations
@@ -34,9 +34,8 @@ __all__ = [
 MAGIC = 0xED0CDAED
 BRANCH, LEAF = 1, 2
 HEAD = struct.Struct("<QHHI")
-META = struct.Struct(
-    "<IIIIQQQQQ"
-)  # magic, version, page size, flags, root, sequence, free list, pages in use, transaction
+# magic, version, page size, flags, root, sequence, free list, pages in use, transaction
+META = struct.Struct("<IIIIQQQQQ")
 _SIZES = (4096, 8192, 16384, 32768, 65536)
 _LARGEST = 1 << 26  # bytes of a node: a few values of the largest size that etcd takes
 _SMALL = 1 << 18  # bytes of a node of the other buckets
@@ -48,31 +47,37 @@ _BITMAPS = (b"/ranges/serviceips", b"/ranges/secondaryserviceips", b"/ranges/ser
 class Version(NamedTuple):
     """One change of one object."""
 
-    place: bytes  # its key in the bucket: the revision
+    # its key in the bucket: the revision
+    place: bytes
     key: bytes
-    value: Value | None  # None: it was deleted
-    writes: int = 0  # etcd's "version"
+    # None: it was deleted
+    value: Value | None
+    # etcd's "version"
+    writes: int = 0
     lease: int = 0
 
     @property
     def revision(self) -> int:
-        """Of the change."""
+        """Return the revision of this change."""
         return revision_of(self.place)
 
 
 @dataclass(frozen=True, slots=True)
 class Leaf:
-    """It has versions, or, in another bucket, pairs."""
+    """A leaf node: versions of objects in the bucket "key", key-value pairs in any other."""
 
     pages: int
-    versions: tuple[Version | None, ...] = ()  # None: that entry is damaged
-    pairs: tuple[tuple[bytes, bytes, int], ...] = ()  # key, value, and where the value lies
-    lost: tuple[bytes, ...] = ()  # the objects whose entry is damaged, where that is known
+    # None: that entry is damaged
+    versions: tuple[Version | None, ...] = ()
+    # key, value, and where the value lies
+    pairs: tuple[tuple[bytes, bytes, int], ...] = ()
+    # the objects whose entry is damaged, where that is known
+    lost: tuple[bytes, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class Branch:
-    """The first key and the page of each child."""
+    """A branch node: the first key and the page of each child."""
 
     pages: int
     children: tuple[tuple[bytes, int], ...]
@@ -80,9 +85,10 @@ class Branch:
 
 @dataclass
 class Pages:
-    """All that look whole by themselves."""
+    """All nodes of the file that look valid on their own, by page number."""
 
-    roots: list[int] = field(default_factory=list)  # by the valid meta pages, the newest first
+    # by the valid meta pages, the newest first
+    roots: list[int] = field(default_factory=list)
     nodes: dict[int, Leaf | Branch] = field(default_factory=dict)
 
     def discard(self, values: Collection[Value | None]) -> None:
@@ -94,12 +100,12 @@ class Pages:
 
 
 def revision_of(place: bytes) -> int:
-    """The main part of it."""
+    """Return the main revision in a key of the bucket "key"."""
     return int.from_bytes(place[:8], "big")
 
 
 def fnv(data: bytes) -> int:
-    """The checksum of a meta page: FNV-1a."""
+    """Return the checksum of a meta page: FNV-1a."""
     found = 0xCBF29CE484222325
     for byte in data:
         found = (found ^ byte) * 0x100000001B3 & 0xFFFFFFFFFFFFFFFF
@@ -107,7 +113,7 @@ def fnv(data: bytes) -> int:
 
 
 def scan(stream: Stream, size: int) -> Pages:
-    """Raises Hopeless."""
+    """Read every page of the database, and collect the valid nodes and roots. Raises Hopeless."""
     head = stream.get(0, min(size, 1 << 22))
     page = _page_size(head)
     metas = sorted(filter(None, (_meta(head, at) for at in (0, page))), key=lambda meta: -meta[8])
@@ -127,7 +133,7 @@ def scan(stream: Stream, size: int) -> Pages:
 
 
 def inline(bucket: bytes, at: int) -> Leaf | None:
-    """The entries of a small bucket, which follow its header. at: where that lies."""
+    """Parse the leaf that a small bucket stores after its header, or return None. at is the bucket's file offset."""
     if len(bucket) < 32 or HEAD.unpack_from(bucket, 16)[1] != LEAF:
         return None
     count = HEAD.unpack_from(bucket, 16)[2]
@@ -143,7 +149,7 @@ def _meta(head: bytes, at: int) -> tuple[int, ...] | None:
 
 
 def _page_size(head: bytes) -> int:
-    """Without a meta page, the one with which most pages have their own number."""
+    """Return the page size from a meta page, else the size with which most pages begin with their own number."""
     if meta := next(filter(None, (_meta(head, at) for at in (0, *_SIZES))), None):
         return meta[2]
     fits = {size: sum(HEAD.unpack_from(head, n * size)[0] == n for n in range(2, len(head) // size)) for size in _SIZES}
@@ -165,7 +171,7 @@ def _branch(data: bytes, count: int, pages: int) -> Branch | None:
 
 
 def _leaf(data: bytes, count: int, base: int, page: int) -> Leaf | None:
-    """base: where it lies. Its entries follow each other without a gap."""
+    """Parse the leaf at file offset base; return None unless its entries follow each other without a gap."""
     entries, end = [], HEAD.size * (1 + count)
     for at in range(HEAD.size, HEAD.size * (1 + count), HEAD.size):
         __, start, key, value = struct.unpack_from("<IIII", data, at)
@@ -188,6 +194,7 @@ def _leaf(data: bytes, count: int, base: int, page: int) -> Leaf | None:
 
 
 def _is_place(key: bytes) -> bool:
+    """Return whether the key has the form of a revision, with or without the tombstone mark."""
     return key[8:9] == b"_" and key[17:] in (b"", b"t") and len(key) >= 17
 
 
@@ -197,13 +204,13 @@ def _is_head(data: bytes, at: int, place: int) -> bool:
 
 
 def _key(data: bytes, start: int, end: int) -> bytes:
-    """Of a damaged entry, if its beginning is there."""
+    """Return the object's key from a damaged entry if its beginning is intact, else b""."""
     key = data[start + 2 : start + 2 + data[start + 1]] if start + 2 < end and data[start] == 0x0A else b""
     return key if start + 2 + len(key) <= end and key.startswith(b"/") and b"\0" not in key else b""
 
 
 def _version(data: bytes, start: int, middle: int, end: int, base: int) -> Version | None:
-    """Of the message mvccpb.KeyValue."""
+    """Parse an entry, a mvccpb.KeyValue; return None if it is damaged."""
     place = data[start:middle]
     try:
         message = first(data, (middle, end))
@@ -222,7 +229,10 @@ def _version(data: bytes, start: int, middle: int, end: int, base: int) -> Versi
 
 
 def _has_hole(data: bytes, begin: int, end: int, base: int) -> bool:
-    """Whether a part of the value was never written. Text and encrypted data have no sector of zeros; other values may have a few."""
+    """Return whether a part of the value was never written.
+
+    Text and encrypted data have no sector of zeros; other values may have a few.
+    """
     unit = _SECTOR if data.startswith((b"{", b"k8s:enc:"), begin) else _SIZES[0]
     zeros = bytes(unit)
     for at in range(begin + -(base + begin) % unit, end, unit):

@@ -1,7 +1,8 @@
 """The newest state of each object: that of the database, and what the log adds behind its end and in its gaps.
 
-The log has requests, also those that failed, and no revisions. Kubernetes names the revision that it replaces in each request, so the first
-request that names one has succeeded, and any other has failed. That needs no count of revisions, which one lost object would put out.
+The log has requests, also those that failed, and no revisions. Kubernetes names the revision that it replaces in each
+request, so the first request that names one has succeeded, and any other has failed. That needs no count of revisions,
+which one lost object would throw off.
 """
 
 from __future__ import annotations
@@ -30,34 +31,44 @@ class Item(NamedTuple):
     value: Value | None
     writes: int
     lease: int
-    revision: int  # of one from the log: its own is higher
+    # for an item from the log, a lower bound
+    revision: int
     is_logged: bool = False
-    is_sure: bool = True  # of one from the log: it was made at a time of which the database has lost changes
+    # for an item from the log: it was written at a time of which the database has lost changes
+    is_sure: bool = True
 
 
 @dataclass
 class State:
-    """The result."""
+    """The objects and leases after the replay, and what is still missing."""
 
-    items: dict[bytes, Item]  # the objects that exist
-    leases: dict[int, int] = field(default_factory=dict)  # seconds of each
-    gaps: Gaps = field(default_factory=Gaps)  # those that the log does not cover
-    revision: int = 0  # about the last
-    changes: int = 0  # objects that the log has written or deleted
-    left_out: int = 0  # requests that are not known to be committed, or are not understood
-    has_end: bool = False  # the log goes on from the last change of the database, without a hole
+    # the objects that exist
+    items: dict[bytes, Item]
+    # the TTL of each lease in seconds, by ID
+    leases: dict[int, int] = field(default_factory=dict)
+    # those that the log does not cover
+    gaps: Gaps = field(default_factory=Gaps)
+    # the approximate last revision
+    revision: int = 0
+    # objects that the log has written or deleted
+    changes: int = 0
+    # requests that are not known to be committed, or are not understood
+    left_out: int = 0
+    # the log goes on from the last change of the database, without a hole
+    has_end: bool = False
     # Values of the database that differ from their copy in the log, which has checksums.
     altered: set[Value] = field(default_factory=set)
 
 
 def replayed(tree: Tree, log: Log) -> State:
-    """Linear in the size of both, but for sorting."""
+    """Apply the log's committed requests to the database's state. Takes linear time, except for sorting."""
     last = END if _is_alone(tree) else max(log.commit, tree.applied or 0)
     entries = [each for each in log.entries if each[0] <= last]
     anchors = _anchors(tree.versions, entries)
     applied = tree.applied if tree.applied is not None else END if tree.versions else 0
     holes = [at for at in range(len(entries)) if not at or entries[at][0] != entries[at - 1][0] + 1]
-    unbroken = holes[-1] if holes else 0  # from here on
+    # The log has no hole from this position on.
+    unbroken = holes[-1] if holes else 0
     is_cut = bool(entries) and (entries[unbroken][0] > applied + 1 or entries[-1][0] < log.commit)
     gaps = Gaps((*tree.gaps.ranges, *[(tree.revision + 1, END)] * is_cut))
     machine, following = _Machine(tree, gaps), 0
@@ -96,14 +107,17 @@ def _altered(versions: Sequence[Version], entries: Sequence[tuple[int, Request |
 
 
 def _is_alone(tree: Tree) -> bool:
-    """The only voter commits all that is in its log, and may have answered before it has noted that."""
+    """Return whether the cluster has a single voter.
+
+    That voter commits all that is in its log, and may have answered before it has noted the commit.
+    """
     with suppress(ValueError, AttributeError, RecursionError):
         return sum(not json.loads(each).get("isLearner") for each in tree.buckets.get(b"members", {}).values()) == 1
     return False
 
 
 def _changes(request: Request | None) -> Iterator[Put | Delete]:
-    """That it may make."""
+    """Yield each put and delete that this request could apply."""
     if isinstance(request, Put | Delete):
         yield request
     elif isinstance(request, Txn):
@@ -112,7 +126,7 @@ def _changes(request: Request | None) -> Iterator[Put | Delete]:
 
 
 def _anchors(versions: Sequence[Version], entries: Sequence[tuple[int, Request | None]]) -> list[tuple[int, int]]:
-    """Positions in the log with their revisions: where it writes a value that the database has, exactly once.
+    """Match log positions to revisions, by puts of a value that the database has exactly once.
 
     The same value may have been sent at other times, so only the longest series counts in which the revisions rise.
     """
@@ -121,9 +135,8 @@ def _anchors(versions: Sequence[Version], entries: Sequence[tuple[int, Request |
         mark = (version.key, value.size, value.checksum)
         known[mark] = 0 if mark in known else version.revision
     ends: list[int] = []
-    chains: list[
-        tuple[int, int, object]
-    ] = []  # the last anchor of the best series of each length, and the series before it
+    # the last anchor of the best series of each length, and the series before it
+    chains: list[tuple[int, int, object]] = []
     for at, (__, request) in enumerate(entries):
         puts = (each for each in _changes(request) if isinstance(each, Put))
         if revision := next(filter(None, (known.get((p.key, p.value.size, p.value.checksum)) for p in puts)), 0):
@@ -138,7 +151,7 @@ def _anchors(versions: Sequence[Version], entries: Sequence[tuple[int, Request |
 
 
 class _Machine:
-    """Applies requests. floor and ceiling: the revision of the present one is above the first, and at most the second."""
+    """Applies the log's requests. The revision of the current request is above floor, and at most ceiling."""
 
     def __init__(self, tree: Tree, gaps: Gaps) -> None:
         self._tree, self._gaps = tree, gaps
@@ -157,23 +170,23 @@ class _Machine:
         self.floor, self.ceiling, self.later, self.unknown = 0, END, 0, 0
 
     def leave_database(self) -> None:
-        """From here on, the requests are newer than all that it has."""
+        """Note that all further requests are newer than the database, and take over its alarms."""
         if not self._is_behind_database:
             self._alarms = {_numbers(key) for key in self._tree.buckets.get(b"alarm", {})}
         self._is_behind_database, self.floor = True, max(self.floor, self._tree.revision)
 
     def objects(self) -> Iterator[tuple[bytes, Item]]:
-        """Those that exist in the end."""
+        """Return the objects that exist after the replay."""
         items = self._stored | {key: item for key, item in self._logged.items() if item.is_sure}
         return ((key, item) for key, item in items.items() if item.value is not None)
 
     def changes(self) -> int:
-        """How many differ from the database."""
+        """Count the objects that the log has written or deleted."""
         sure = ((key, item) for key, item in self._logged.items() if item.is_sure)
         return sum(bool(item.value or (key in self._stored and self._stored[key].value)) for key, item in sure)
 
     def apply(self, request: Request) -> None:
-        """One entry."""
+        """Apply the request of one log entry."""
         if isinstance(request, Unknown):
             self.unknown += self._is_missing()
         elif isinstance(request, Alarm):
@@ -198,13 +211,17 @@ class _Machine:
             self._write([Delete(key, b"") for key in own], request)
 
     def _is_missing(self) -> bool:
-        """Whether the database may lack a change of this time. One that it has not lost and does not have has failed."""
+        """Return whether the database may lack the current request's change.
+
+        If nothing of this time is lost, a request whose change is not in the database has failed.
+        """
         return self.floor >= self._tree.revision or self._gaps.meets(self.floor + 1, self.ceiling)
 
     def _item(self, key: bytes) -> Item | None:
         return self._logged.get(key) or self._stored.get(key)
 
     def _chosen(self, request: Request) -> Iterator[Put | Delete]:
+        """Yield the puts and single deletes that the request makes in the current state."""
         if isinstance(request, Txn):
             for each in request.then if all(map(self._holds, request.compares)) else request.otherwise:
                 yield from self._chosen(each)
@@ -218,6 +235,7 @@ class _Machine:
             self.unknown += self._is_missing()
 
     def _holds(self, compare: Compare) -> bool:
+        """Return whether a transaction's comparison was true, as far as the surviving versions show."""
         item = self._item(compare.key)
         exists = item is not None and item.value is not None
         if not compare.number or compare.target == 0:
@@ -258,7 +276,7 @@ class _Machine:
 
 
 def _is_same(change: Put | Delete, stored: Item, before: Item | None) -> bool:
-    """Whether it is the request that has made the version of the database."""
+    """Return whether this change wrote the version that the database has."""
     return (
         before is stored
         and isinstance(change, Put)
@@ -269,7 +287,7 @@ def _is_same(change: Put | Delete, stored: Item, before: Item | None) -> bool:
 
 
 def _numbers(message: bytes) -> tuple[int, int]:
-    """Its fields 1 and 2."""
+    """Return the numeric fields 1 and 2 of a protobuf message, or zeros if it is malformed."""
     with suppress(Malformed):
         found = first(message, (0, len(message)))
         return number(found, 1), number(found, 2)

@@ -1,4 +1,4 @@
-"""Puts the parts together: what is left of a member's files, and the database that is made of it."""
+"""Runs a salvage: examines what is left of a member's files, and writes a fresh database from that."""
 
 from __future__ import annotations
 
@@ -29,12 +29,13 @@ _EMPTY = (b"alarm", b"members", b"members_removed")  # the restore writes the me
 _KEPT = (b"auth", b"authRoles", b"authUsers", b"cluster")
 # Each attempt at an earlier version of a damaged value reads the files once more.
 _ATTEMPTS = 4
-_HOUR = 3600  # seconds of a lease whose own are lost
+# The TTL in seconds for a lease whose own TTL is lost.
+_HOUR = 3600
 
 
 @dataclass
 class Remains:
-    """Where each object lies in the files."""
+    """The surviving objects of a member, and where each lies in the files."""
 
     files: Files
     tree: Tree
@@ -43,7 +44,7 @@ class Remains:
     keys: Keys = field(default_factory=Keys)
 
     def summary(self) -> Salvage:
-        """For the operator."""
+        """Summarize for the operator what is saved, lost and changed."""
         tree, state = self.tree, self.state
         open_gaps = state.gaps
         newer = {
@@ -92,7 +93,7 @@ class Remains:
         return item is not None and not item.is_logged and item.revision == revision
 
     def values(self, stream: Stream) -> Iterator[tuple[bytes, bytes]]:
-        """Each object, in the order of the stream. Raises Hopeless if the files are no longer what they were."""
+        """Yield key and value of each object, in the order of the stream. Raises Hopeless if the files have changed."""
         for key, _item, value in self._ordered():
             data = stream.get(value.at, value.size) if value.size else b""
             if zlib.crc32(data) != value.checksum:
@@ -106,10 +107,11 @@ class Remains:
         )
 
     def write(self, above: int, take: Callable[[int, Iterator[bytes]], None]) -> None:
-        """Hands the size and the bytes of a fresh database to take.
+        """Hand the size and the bytes of a fresh database to take.
 
-        Its objects get new revisions above that one, in the order in which they are read, so that nothing has to be sorted on a disk.
-        Values do not contain their revision, and all earlier ones count as compacted: each client lists its objects again.
+        Its objects get new revisions above that one, in the order in which they are read, so that nothing has to be
+        sorted on a disk. Values do not contain their revision, and all earlier ones count as compacted: each client
+        lists its objects again.
         """
         ordered, first = self._ordered(), max(above, self.state.revision) + 1
         heads = [
@@ -140,6 +142,7 @@ class Remains:
         return opened.seal(self.protection.applied(key, opened.plain))
 
     def _buckets(self, last: int) -> dict[bytes, dict[bytes, bytes]]:
+        """Build all buckets except "key", for a database that is compacted up to the revision last."""
         old, used = self.tree.buckets, {item.lease for item in self.state.items.values()} - {0}
         meta = {
             key: value
@@ -163,7 +166,10 @@ class Remains:
 
 
 def examine(files: Files, keys: Keys | None = None) -> Remains:
-    """Read the files twice, and again after data keys were fetched or garbage was found. Raises Hopeless."""
+    """Find the newest intact version of each object in the files. Raises Hopeless.
+
+    The files are read twice, and again after data keys were fetched or garbage was found.
+    """
     read: list[tuple[Pages, wal.Log]] = []
     files.read(lambda stream: read.append((scan(stream, files.database), wal.read(stream, files))))
     if not read:
@@ -179,7 +185,7 @@ def examine(files: Files, keys: Keys | None = None) -> Remains:
 
 
 def _without_garbage(files: Files, pages: Pages, log: wal.Log, keys: Keys) -> Remains:
-    """Treat a value that does not parse like a destroyed entry: the log or an earlier version takes its place."""
+    """Find the objects, and replace each value that does not parse with one from the log or an earlier version."""
     sieve, given_up, attempts = Sieve(keys), set[bytes](), Counter[bytes]()
 
     def check(stream: Stream) -> None:
@@ -204,13 +210,16 @@ def _without_garbage(files: Files, pages: Pages, log: wal.Log, keys: Keys) -> Re
 
 
 def blank(above: int, take: Callable[[int, Iterator[bytes]], None]) -> None:
-    """As Remains.write, for a cluster that begins anew. etcd's tool takes no database without a key."""
+    """Write an empty database as Remains.write does. It has one key, because etcd's tool takes none without."""
     nothing = Files(0, (), lambda use: use(Stream(iter(()))))
     Remains(nothing, Tree(), State({b"/kuberevive/started-empty": Item(Value(0, 0, 0), 1, 0, 0)})).write(above, take)
 
 
 def _best(files: Files, pages: Pages, log: wal.Log) -> Remains:
-    """A disk may have stored the last meta page, and not the pages that it names. The tree before it is whole then."""
+    """Replay the log on the newest tree, or on the previous tree if that loses less.
+
+    A disk may have stored the last meta page, and not the pages that it names. The previous tree is whole then.
+    """
     tree = trees.read(pages, next(iter(pages.roots), None))
     found = Remains(files, tree, replayed(tree, log))
     if found.state.gaps.ranges and len(pages.roots) > 1:
@@ -223,6 +232,7 @@ def _best(files: Files, pages: Pages, log: wal.Log) -> Remains:
 
 
 def _place(revision: int) -> bytes:
+    """Encode a revision as a key of the bucket "key"."""
     return struct.pack(">Q", revision) + b"_" + bytes(8)
 
 

@@ -1,4 +1,4 @@
-"""The files of a member, one after the other. They stay on their node, and are read from the beginning for each pass."""
+"""A member's files as one stream. They stay on their node, and are read from the beginning for each pass."""
 
 from __future__ import annotations
 
@@ -18,17 +18,18 @@ class Value(NamedTuple):
 
     at: int
     size: int
-    checksum: int  # CRC-32
+    # CRC-32
+    checksum: int
 
 
 class Stream:
-    """Keeps in memory only what lies behind the last position that was asked for."""
+    """A forward-only reader, which drops all bytes before the last requested offset."""
 
     def __init__(self, chunks: Iterator[bytes]) -> None:
         self._chunks, self._buffer, self._start = chunks, bytearray(), 0
 
     def get(self, at: int, size: int) -> bytes:
-        """at: never before that of an earlier call."""
+        """Return size bytes at that offset, which must not be lower than in an earlier call. Raises Hopeless."""
         while True:
             past = min(at - self._start, len(self._buffer))
             del self._buffer[:past]
@@ -44,8 +45,10 @@ class Stream:
 
 @dataclass(frozen=True)
 class Files:
-    """read: one pass, which hands all their bytes to a function."""
+    """The sizes of a member's files, and `read`, which streams all their bytes to a function once for each call."""
 
-    database: int  # bytes
-    logs: Sequence[int]  # bytes of each file of the write-ahead log, the oldest first
+    # bytes
+    database: int
+    # bytes of each file of the write-ahead log, the oldest first
+    logs: Sequence[int]
     read: Callable[[Callable[[Stream], None]], None]

@@ -55,6 +55,7 @@ def _messages() -> dict[str, dict[int, str]]:
 
 
 def _walk(data: bytes, span: Span, nested: dict[int, str]) -> None:
+    """Check a message and its nested messages. Raises ValueError if one is malformed."""
     for number, value, __ in fields(data, span):
         if (name := nested.get(number)) is None:
             continue

@@ -1,4 +1,4 @@
-"""What the tree of one transaction still has, and which revisions are missing in it."""
+"""Walks the bbolt tree of one transaction, and finds the surviving versions and the missing revisions."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ class Gaps:
         self._ends = [high for __, high in self.ranges]
 
     def meets(self, low: int, high: int) -> bool:
-        """Whether one of these revisions is in a range."""
+        """Return whether any revision from low to high is in a gap."""
         at = bisect_left(self._ends, low)
         return low <= high and at < len(self._ends) and self.ranges[at][0] <= high
 
     def has(self, revision: int) -> bool:
-        """The same for one."""
+        """Return whether the revision is in a gap."""
         return self.meets(revision, revision)
 
 
@@ -43,40 +43,50 @@ class Gaps:
 class Tree:
     """The state of the database."""
 
-    versions: list[Version] = field(default_factory=list)  # by revision
-    buckets: dict[bytes, dict[bytes, bytes]] = field(default_factory=dict)  # the others, if they are whole
+    # by revision
+    versions: list[Version] = field(default_factory=list)
+    # the intact buckets other than "key"
+    buckets: dict[bytes, dict[bytes, bytes]] = field(default_factory=dict)
     gaps: Gaps = field(default_factory=Gaps)
-    compacted: int = END  # up to this revision, etcd has removed all but the newest version of each object
-    doubtful: set[bytes] = field(default_factory=set)  # places of versions that may be of deleted objects
-    hints: list[Version] = field(default_factory=list)  # versions that may have been on a damaged page
-    lost: set[bytes] = field(default_factory=set)  # objects of which a version was on one
+    # up to this revision, etcd has removed all but the newest version of each object
+    compacted: int = END
+    # places of versions that may be of deleted objects
+    doubtful: set[bytes] = field(default_factory=set)
+    # versions that may have been on a damaged page
+    hints: list[Version] = field(default_factory=list)
+    # objects of which a version was on a damaged page
+    lost: set[bytes] = field(default_factory=set)
 
     @property
     def applied(self) -> int | None:
-        """The index of the last entry of the log that is in it."""
+        """Return the index of the last log entry that the database has applied, or None."""
         value = self.buckets.get(b"meta", {}).get(b"consistent_index")
         return int.from_bytes(value, "big") if value else None
 
     @property
     def revision(self) -> int:
-        """The highest that is known."""
+        """Return the highest known revision."""
         return max(self.versions[-1].revision if self.versions else 0, self.compacted % END)
 
 
 @dataclass
 class _Walk:
-    """Through one bucket."""
+    """A walk through one bucket, which collects its leaves and its damaged key ranges."""
 
     pages: Pages
     seen: set[int]
-    leaves: list[tuple[Leaf, bytes, bytes]] = field(
-        default_factory=list
-    )  # each with its first key and that of the next
-    damaged: list[tuple[bytes, bytes, int]] = field(default_factory=list)  # the same, and the depth
-    depth: int | None = None  # of the leaves
+    # each with its first key and that of the next
+    leaves: list[tuple[Leaf, bytes, bytes]] = field(default_factory=list)
+    # the same, and the depth
+    damaged: list[tuple[bytes, bytes, int]] = field(default_factory=list)
+    # of the leaves
+    depth: int | None = None
 
     def down(self, page: int, low: bytes = b"", high: bytes = b"", depth: int = 0) -> None:
-        """A node that does not begin with the key that its parent names is what an earlier transaction wrote there."""
+        """Collect the leaves below a page, or note its key range as damaged.
+
+        A node that does not begin with the key that its parent names is left from an earlier transaction.
+        """
         node = self.pages.nodes.get(page) if page not in self.seen and depth < _DEEPEST else None
         keys = _keys(node) if node is not None else []
         begins = not low or (isinstance(node, Leaf) and node.versions[:1] == (None,)) or keys[:1] == [low]
@@ -99,7 +109,7 @@ def _keys(node: Leaf | Branch) -> list[bytes]:
 
 
 def read(pages: Pages, root: int | None) -> Tree:
-    """root: None if both meta pages are destroyed."""
+    """Read the buckets and versions below a root page. root is None if both meta pages are destroyed."""
     tree, seen = Tree(), set[int]()
     top, walks = _Walk(pages, seen), dict[bytes, _Walk]()
     if root is not None:
@@ -121,11 +131,12 @@ def read(pages: Pages, root: int | None) -> Tree:
 
 
 def _range(low: bytes, high: bytes) -> _Range:
-    """One revision can have changes on both sides of the border between two pages."""
+    """Convert a range of keys to revisions. One revision can have changes on both sides of a page border."""
     return revision_of(low), revision_of(high) - (not any(high[9:17])) if high else END
 
 
 def _fill(tree: Tree, walk: _Walk) -> None:
+    """Set the tree's versions and gaps from the walk, and fill gaps from leaves that the walk did not reach."""
     found = {each.place: each for leaf, __, __ in walk.leaves for each in leaf.versions if each}
     tree.lost = {key for leaf, __, __ in walk.leaves for key in leaf.lost}
     damaged = Gaps((*(_range(low, high) for low, high, __ in walk.damaged), *_within_leaves(walk)))
@@ -148,7 +159,7 @@ def _fill(tree: Tree, walk: _Walk) -> None:
 
 
 def _within_leaves(walk: _Walk) -> Iterator[_Range]:
-    """Around each damaged entry."""
+    """Yield the range of revisions around each damaged entry of a leaf."""
     for leaf, low, high in walk.leaves:
         if leaf.pairs:  # of another bucket
             yield _range(low, high)
@@ -162,13 +173,16 @@ def _within_leaves(walk: _Walk) -> Iterator[_Range]:
 
 
 def _missing(versions: Iterable[Version], compacted: int) -> list[_Range]:
-    """Since the last compaction, every revision has a version. The first one of a new database is 2."""
+    """Return the ranges of revisions after the last compaction that have no version. A new database begins at 2."""
     revisions = sorted({each.revision for each in versions if each.revision > compacted})
     return [(one + 1, other - 1) for one, other in pairwise((max(compacted, 1), *revisions)) if other > one + 1]
 
 
 def _not_compacted(leaves: list[Leaf], wanted: Gaps) -> Iterator[Version]:
-    """No version is ever inserted between two others. So one that lies between two neighbours of any leaf was removed since."""
+    """Return the versions in these leaves that fall into the gaps, and are not known to be compacted.
+
+    No version is ever inserted between two others. So one that lies between two neighbours of any leaf was removed.
+    """
     neighbours = (pair for leaf in leaves for pair in pairwise(leaf.versions))
     removed = Gaps((one.revision + 1, other.revision - 1) for one, other in neighbours if one and other)
     versions = (each for leaf in leaves for each in leaf.versions if each)

@@ -1,4 +1,4 @@
-"""The wire format of protobuf, as far as etcd and Kubernetes use it. Positions instead of copies, because values are large."""
+"""The protobuf wire format, as far as etcd and Kubernetes use it. Values are large, so spans stand in for copies."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def _varint(data: bytes, at: int, end: int) -> tuple[int, int]:
 
 
 def fields(data: bytes, span: Span) -> Iterator[tuple[int, int | Span, int]]:
-    """Of each its number, its value, and where it ends. Raises Malformed."""
+    """Yield the number, the value or span, and the end offset of each field. Raises Malformed."""
     at, end = span
     while at < end:
         tag, at = _varint(data, at, end)
@@ -43,12 +43,12 @@ def fields(data: bytes, span: Span) -> Iterator[tuple[int, int | Span, int]]:
 
 
 def first(data: bytes, span: Span) -> dict[int, int | Span]:
-    """By number, for a message without repeated fields."""
+    """Parse a message into its fields by number. Of a repeated field, only the last value is kept."""
     return {field: value for field, value, __ in fields(data, span)}
 
 
 def number(message: dict[int, int | Span], field: int) -> int:
-    """0 if it is left out."""
+    """Return an integer field, or 0 if it is absent. Raises Malformed."""
     value = message.get(field, 0)
     if isinstance(value, tuple):
         raise Malformed
@@ -56,7 +56,7 @@ def number(message: dict[int, int | Span], field: int) -> int:
 
 
 def part(message: dict[int, int | Span], field: int) -> Span:
-    """Empty if it is left out."""
+    """Return the span of a bytes or message field, empty if it is absent. Raises Malformed."""
     value = message.get(field, (0, 0))
     if not isinstance(value, tuple):
         raise Malformed
@@ -64,7 +64,7 @@ def part(message: dict[int, int | Span], field: int) -> Span:
 
 
 def coded(field: int, value: int | bytes) -> bytes:
-    """One field."""
+    """Encode one field with its tag."""
     if isinstance(value, int):
         return _coded(field << 3) + _coded(value)
     return _coded(field << 3 | 2) + _coded(len(value)) + value
@@ -79,7 +79,7 @@ def _coded(value: int) -> bytes:
 
 
 def replaced(data: bytes, path: tuple[int, ...], change: dict[bytes, bytes | None]) -> bytes:
-    """The message with other values in the fields that this path leads to; None removes one. All other bytes stay."""
+    """Replace values of the nested field at that path as change maps them; None removes one. All other bytes stay."""
     parts, begin = [], 0
     for field, value, end in fields(data, (0, len(data))):
         old = data[value[0] : value[1]] if field == path[0] and isinstance(value, tuple) else None
