@@ -73,7 +73,7 @@ class Keys:
             try:
                 for (provider, __), key in self.local.items():
                     if provider == record.provider and opens(record, key):
-                        return _behind(value[: -len(record.body)], _CIPHERS[provider](key, name, record.body))
+                        return _with_prefix(value[: -len(record.body)], _CIPHERS[provider](key, name, record.body))
             except RuntimeError as error:  # a Python package is missing
                 self.problems.add(str(error))
         raise NoKey
@@ -98,7 +98,7 @@ class Keys:
         if plugin is None or record.version not in ("v1", "v2"):
             raise NoKey
         of_version = self._of_kms_v1 if record.version == "v1" else self._of_kms_v2
-        return _behind(heads[plugin], of_version(plugin, name, value[len(heads[plugin]) :]))
+        return _with_prefix(heads[plugin], of_version(plugin, name, value[len(heads[plugin]) :]))
 
     def _of_kms_v1(self, plugin: str, name: bytes, body: bytes) -> Opened:
         end = 2 + int.from_bytes(body[:2], "big")
@@ -106,8 +106,8 @@ class Keys:
             raise Malformed
         key = self._data_key(Wrapped(plugin, "v1", coded(1, b"v1beta1") + coded(2, body[2:end])))
         with suppress(ValueError):
-            return _behind(body[:end], _gcm(key, name, body[end:]))
-        return _behind(body[:end], _cbc(key, name, body[end:]))  # as Kubernetes before 1.25 writes it
+            return _with_prefix(body[:end], _gcm(key, name, body[end:]))
+        return _with_prefix(body[:end], _cbc(key, name, body[end:]))  # as Kubernetes before 1.25 writes it
 
     def _of_kms_v2(self, plugin: str, name: bytes, body: bytes) -> Opened:
         """Decrypt a KMS v2 value, whose body is the message EncryptedObject."""
@@ -123,11 +123,11 @@ class Keys:
         key, info = self._data_key(Wrapped(plugin, "v2", request)), data[: _INFO * number(message, 5)]
         if info:  # the data key is a seed: one block of HKDF-Expand
             key = hmac.digest(key, info + b"\1", "sha256")
-        inner = _behind(info, _gcm(key, name, data[len(info) :]))
+        inner = _with_prefix(info, _gcm(key, name, data[len(info) :]))
         return Opened(inner.plain, lambda plain: replaced(body, (1,), {data: inner.seal(plain)}))
 
 
-def _behind(head: bytes, inner: Opened) -> Opened:
+def _with_prefix(head: bytes, inner: Opened) -> Opened:
     """Return the decrypted value with a seal function that prepends head."""
     return Opened(inner.plain, lambda plain: head + inner.seal(plain))
 

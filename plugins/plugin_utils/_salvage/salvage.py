@@ -24,7 +24,7 @@ from .wire import coded
 __all__ = ["Remains", "blank", "examine"]
 
 _LISTED = 200
-_PASSING = ("", "events", "leases", "masterleases", "peerserverleases")  # kinds whose loss matters to nobody
+_TRANSIENT = ("", "events", "leases", "masterleases", "peerserverleases")  # kinds whose loss matters to nobody
 _EMPTY = (b"alarm", b"members", b"members_removed")  # the restore writes the members
 _KEPT = (b"auth", b"authRoles", b"authUsers", b"cluster")
 # Each attempt at an earlier version of a damaged value reads the files once more.
@@ -120,7 +120,7 @@ class Remains:
         ]
         tails = [coded(6, item.lease) if item.lease else b"" for _key, item, _value in ordered]
         sizes = [
-            (_place(first + n), len(heads[n]) + 6 + self._room(key, value) + len(tails[n]))
+            (_revision_key(first + n), len(heads[n]) + 6 + self._room(key, value) + len(tails[n]))
             for n, (key, _item, value) in enumerate(ordered)
         ]
         fresh = Fresh(sizes, self._buckets(first + len(ordered) - 1))
@@ -151,8 +151,8 @@ class Remains:
         }
         meta |= {
             b"consistent_index": struct.pack(">Q", 1),
-            b"finishedCompactRev": _place(last),
-            b"scheduledCompactRev": _place(last),
+            b"finishedCompactRev": _revision_key(last),
+            b"scheduledCompactRev": _revision_key(last),
         }
         leases = {
             struct.pack(">Q", each): coded(1, each) + coded(2, self.state.leases.get(each) or _HOUR) for each in used
@@ -231,13 +231,13 @@ def _best(files: Files, pages: Pages, log: wal.Log) -> Remains:
     return found
 
 
-def _place(revision: int) -> bytes:
+def _revision_key(revision: int) -> bytes:
     """Encode a revision as a key of the bucket "key"."""
     return struct.pack(">Q", revision) + b"_" + bytes(8)
 
 
 def _names(keys: Iterable[bytes]) -> list[str]:
-    return sorted(name_of(key) for key in keys if kind_of(key) not in _PASSING)
+    return sorted(name_of(key) for key in keys if kind_of(key) not in _TRANSIENT)
 
 
 def _volumes_first(name: str) -> tuple[bool, str]:

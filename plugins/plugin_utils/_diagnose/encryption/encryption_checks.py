@@ -46,13 +46,13 @@ def invalid(node: Node, cluster: Cluster) -> Verdict | list[Verdict]:
         return CouldNotTell(facts.withheld)
     why = facts.problem or ("" if facts.file.state == "ok" else f"it is {facts.file.state}")
     if not why:
-        return [_two_of_one_name(node, cluster), _nothing_of(node, cluster)]
+        return [_two_of_one_name(node, cluster), _unused_resources(node, cluster)]
     summary = f"kube-apiserver does not accept {facts.file.path}: {why}"
     evidence = f"{facts.file.size} bytes, mode {facts.file.mode}"
     return Found("critical", summary, (evidence,))
 
 
-def _nothing_of(node: Node, cluster: Cluster) -> Verdict:
+def _unused_resources(node: Node, cluster: Cluster) -> Verdict:
     """Report configured resources without any record in etcd.
 
     An API server silently ignores a misspelt resource, and stores the objects in plain text.

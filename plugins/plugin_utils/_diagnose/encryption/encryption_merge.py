@@ -129,7 +129,7 @@ def final_config(base: Mapping[str, Any], keep: WriteKey) -> bytes:
         for provider in rule["providers"]:
             ((kind, content),) = provider.items()
             if "keys" in (content or {}):
-                content["keys"] = [k for k in content["keys"] if (kind, k["name"], _print(k["secret"])) == keep]
+                content["keys"] = [k for k in content["keys"] if (kind, k["name"], _fingerprint(k["secret"])) == keep]
                 if not content["keys"]:
                     continue
             kept.append({kind: content})
@@ -154,7 +154,7 @@ def rewritten(name: str, value: bytes, key: bytes, keep: bytes, keep_name: str) 
 
 def _has(rule: Mapping[str, Any], opened: KeyRecords) -> bool:
     return any(
-        key["name"] == opened.key_name and _print(key["secret"]) == opened.fingerprint
+        key["name"] == opened.key_name and _fingerprint(key["secret"]) == opened.fingerprint
         for provider in rule["providers"]
         for kind, content in provider.items()
         if kind == opened.provider
@@ -162,5 +162,5 @@ def _has(rule: Mapping[str, Any], opened: KeyRecords) -> bool:
     )
 
 
-def _print(secret: str) -> str:
+def _fingerprint(secret: str) -> str:
     return hashlib.sha256(base64.b64decode(secret)).hexdigest()

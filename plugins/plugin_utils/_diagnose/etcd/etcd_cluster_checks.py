@@ -229,7 +229,7 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("it was not requested")
     known = [n.etcd for n in cluster.etcd_hosts if n.etcd is not None]
     is_named = cluster.settings.get("kuberevive_etcd_snapshot") or any(facts.snapshot_named for facts in known)
-    if not is_named and (view.reference(cluster) is None or any(_has_allowed(n, cluster) for n in cluster.etcd_hosts)):
+    if not is_named and (view.reference(cluster) is None or any(_is_restored(n, cluster) for n in cluster.etcd_hosts)):
         return NotApplicable("no snapshot was named: a lost quorum is restored from the best source")
     if any(facts.has_restored for facts in known) or cluster.would("etcd_quorum_restore"):
         return Ok()
@@ -238,7 +238,7 @@ def restore_asked(node: Node, cluster: Cluster) -> Verdict:
     return Found("info", "etcd is to be restored from a snapshot", evidence)
 
 
-def _has_allowed(node: Node, cluster: Cluster) -> bool:
+def _is_restored(node: Node, cluster: Cluster) -> bool:
     """Return whether the node's data was already restored from the source that the consent names."""
     path = "?".join(node.etcd.restored.split()[3:]) if node.etcd else ""
     if cluster.backup is not None and path.endswith(

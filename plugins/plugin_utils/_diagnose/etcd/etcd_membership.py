@@ -184,19 +184,21 @@ def _by_disk(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
         return Condition(node, "unusable", (DIFFERS,), differs=True)
     if not facts.data_there and facts.wal_files:
         line = f"{where} does not exist, but its WAL is in {facts.wal_dir} ({facts.wal_files} files)"
-        return Condition(node, "unusable", (line, *_listing(facts)))
+        return Condition(node, "unusable", (line, *_member_count_error(facts)))
     if not facts.data_there:
         away = elsewhere(node, facts)
-        return Condition(node, "empty", (f"{where} does not exist", *away, *_listing(facts)), disposable=not away)
+        return Condition(
+            node, "empty", (f"{where} does not exist", *away, *_member_count_error(facts)), disposable=not away
+        )
     if facts.wal_files == 0:
         line = f"{facts.wal_dir} contains no *.wal file; {where}/snap/db: {facts.db_size} bytes, {_used(facts)} in use"
         nothing = facts.db_size == 0 or is_blank(facts)
         away = elsewhere(node, facts)
-        evidence = (line, *away, *_listing(facts))
+        evidence = (line, *away, *_member_count_error(facts))
         return Condition(node, "empty" if nothing else "unusable", evidence, disposable=nothing and not away)
     if facts.linearizable:
         return _answering(node, facts, cluster)
-    return _begun_anew(node, facts, cluster) or _by_words(node, facts, cluster)
+    return _begun_anew(node, facts, cluster) or _by_log(node, facts, cluster)
 
 
 def _begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition | None:
@@ -212,13 +214,13 @@ def _begun_anew(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition | N
         return None
     if facts.wal_end is None:
         line = f"its database is blank, and the end of its log in {facts.wal_dir} could not be read"
-        return Condition(node, "unknown", (line,)) if _by_words(node, facts, cluster).state == "good" else None
+        return Condition(node, "unknown", (line,)) if _by_log(node, facts, cluster).state == "good" else None
     away = elsewhere(node, facts)
     line = f"it was started on an empty directory: its database is blank, and its log ends at {facts.wal_end}"
     return Condition(node, "empty", (line, *away), disposable=not away) if 0 < facts.wal_end.index <= listed else None
 
 
-def _by_words(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
+def _by_log(node: Node, facts: EtcdFacts, cluster: Cluster) -> Condition:
     """Judge a member that has files but serves no read, by its log and by a peer's member list."""
     said = log_verdict(facts)
     if said is not None and is_inconsistent([said.line]) and inconsistent_consent(node.name) in cluster.allow:
@@ -354,7 +356,7 @@ def _used(facts: EtcdFacts) -> str:
     return f"{facts.db_used} bytes" if facts.db_used >= 0 else "an unknown part"
 
 
-def _listing(facts: EtcdFacts) -> tuple[str, ...]:
+def _member_count_error(facts: EtcdFacts) -> tuple[str, ...]:
     """Return the last log line about an unequal member count, if any."""
     return tuple(shown(line) for line in facts.log_tail if "member count is unequal" in line)[-1:]
 

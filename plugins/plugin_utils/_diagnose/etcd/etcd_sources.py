@@ -113,7 +113,7 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
         each
         for node in cluster.etcd_hosts
         if node.reachable and node.etcd
-        for each in _of(node, cluster, snapshot_only)
+        for each in _sources_on(node, cluster, snapshot_only)
     ]
     found += _archived(cluster)
     # Drop the snapshots that the new, empty cluster has saved of itself.
@@ -276,7 +276,7 @@ def _rank(source: Source, highest: int, cluster: Cluster) -> tuple[bool, bool, i
     )
 
 
-def _of(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
+def _sources_on(node: Node, cluster: Cluster, snapshot_only: bool) -> Iterator[Source]:
     """Yield the sources on one node: its member or database file, and its snapshots."""
     facts = facts_of(node, EtcdFacts)
     state = condition(node, cluster).state

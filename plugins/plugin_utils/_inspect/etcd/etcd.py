@@ -239,9 +239,9 @@ def parse(section: Section) -> EtcdFacts:
         rewound=section.number("rewound"),
         ending=ending_of(section, "words", bool(unit)),
     )
-    facts = _of_unit(facts, section) if manifest is None else _with_flags(facts)
+    facts = _with_unit_flags(facts, section) if manifest is None else _with_flags(facts)
     facts = replace(facts, blocked=blocked(section, facts.blocked.user))
-    return _with_answers(_with_reason(_with_data(facts, section), section), section)
+    return _with_answers(_with_hold_note(_with_data(facts, section), section), section)
 
 
 def _inside(path: str, directory: str) -> bool:
@@ -273,12 +273,12 @@ def _with_flags(facts: EtcdFacts) -> EtcdFacts:
         data_unmounted=_is_unmounted(pod, container, configured.data_dir),
         blocked=Blocked(user=user_of(pod, container)),
         rejoinable=_OWN_LINE.search(facts.manifest.content if facts.manifest else "") is not None,
-        data_dir=_place(pod, container, configured.data_dir),
-        wal_dir=_place(pod, container, configured.wal_dir),
+        data_dir=_path_on_node(pod, container, configured.data_dir),
+        wal_dir=_path_on_node(pod, container, configured.wal_dir),
     )
 
 
-def _of_unit(facts: EtcdFacts, section: Section) -> EtcdFacts:
+def _with_unit_flags(facts: EtcdFacts, section: Section) -> EtcdFacts:
     """Add the settings from the flags of the systemd unit."""
     flags = flag_values(section.all("flag"))
     return replace(
@@ -317,7 +317,7 @@ def _is_unmounted(pod: dict[str, Any], container: dict[str, Any], path: str) -> 
     return bool(mounts and path) and not f"{posixpath.normpath(posixpath.join('/', path))}/".startswith(kept)
 
 
-def _place(pod: dict[str, Any], container: dict[str, Any], path: str) -> str:
+def _path_on_node(pod: dict[str, Any], container: dict[str, Any], path: str) -> str:
     """Translate a path of the container to the node; append ": no hostPath" if its volume is no plain hostPath."""
     sources = {v.get("name"): (v.get("hostPath") or {}).get("path", "") for v in pod["spec"].get("volumes") or []}
     mounts = {str(m.get("mountPath", "")).rstrip("/"): m for m in container.get("volumeMounts") or []}
@@ -377,7 +377,7 @@ def _not_looked_at(facts: EtcdFacts, directory: str, wal: str) -> str:
     return ""
 
 
-def _with_reason(facts: EtcdFacts, section: Section) -> EtcdFacts:
+def _with_hold_note(facts: EtcdFacts, section: Section) -> EtcdFacts:
     """Add the state and evidence that a hold noted, if the data has not changed since.
 
     The note has: state, WAL files, bytes of the database, time, evidence. The state "restoring" also counts with

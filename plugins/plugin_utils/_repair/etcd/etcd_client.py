@@ -154,7 +154,7 @@ class EtcdClient:
         try:
             yield
         finally:
-            self._give_up(held)
+            self._unlock(held)
 
     def _lock(self, held: list[str], seconds: int) -> str:
         """Try once to take the lock, and put the ID of its lease into held. Return the reason of a failure, or ""."""
@@ -175,10 +175,10 @@ class EtcdClient:
         held[:] = [lease]
         if answer.ok and answer.data.get("succeeded"):
             return ""
-        self._give_up(held)
+        self._unlock(held)
         return f"another run is changing the etcd members: {_holder(answer)}" if answer.ok else answer.error
 
-    def _give_up(self, held: list[str]) -> None:
+    def _unlock(self, held: list[str]) -> None:
         """Release the lock by revoking its lease."""
         with suppress(AnsibleError, StepRefused):  # the lease expires anyway
             self.ask_peer("/v3/lease/revoke", json.dumps({"ID": held[0]}))

@@ -76,8 +76,8 @@ kr_rejoin_manifest() {
   fi
 }
 
-# kr_mount_manifest: set the flags for joining, and move the manifest back to the manifests directory.
-kr_mount_manifest() {
+# kr_release_manifest: set the flags for joining, and move the manifest back to the manifests directory.
+kr_release_manifest() {
   kr_src=$KR_HELD_ETCD
   [ -e "$kr_src" ] || kr_src=$KR_ARG_MANIFEST
   kr_rejoin_manifest "$kr_src" "$KR_ARG_HELD_DIR"
@@ -88,7 +88,7 @@ kr_start() {
   kr_clear
   if kr_uid=$(kr_etcd_uid); then kr_give_data_dir "$kr_uid"; fi
   if [ -n "$KR_UNIT" ]; then kr_start_unit; return; fi
-  kr_mount_manifest
+  kr_release_manifest
   kr_kubelet_start
   kr_wait 30 "the kubelet to start etcd" kr_some kr_etcd_pids && return 0
   kr_limit 90 systemctl restart kubelet || kr_fail "the kubelet could not be restarted"

@@ -43,13 +43,13 @@ class EtcdMembers(EtcdClient):
 
     def gate(self) -> None:
         """Wait for a quorum: the cluster may still be starting after its kubelets were started."""
-        why = wait(180, self._closed, self.progress())
+        why = wait(180, self._why_unsafe, self.progress())
         if why:
             raise StepRefused(
                 "quorum", f"etcd was not ready for this change within {scaled(180)} s, queried on {self.peer}: {why}"
             )
 
-    def _closed(self, without: Sequence[str] = ()) -> str:
+    def _why_unsafe(self, without: Sequence[str] = ()) -> str:
         """Return why the member must not be removed now, or "".
 
         without has the peer URLs of that member; the default is the step's own.
@@ -77,7 +77,7 @@ class EtcdMembers(EtcdClient):
         """Remove the lost member and add it again as a learner, so that the quorum is never at risk."""
         with self.list_locked(self.db_size()):
             if not self.args.get("readd"):
-                self._agreed()
+                self._require_same_data()
             change = self._change()
             if change.remove:
                 yield did(True, self._remove(change.remove))
@@ -86,7 +86,7 @@ class EtcdMembers(EtcdClient):
 
     def _change(self) -> decide.Change:
         """Return the required change of the member list. Refuse if it is unsafe, or another run has interfered."""
-        why = self._closed()
+        why = self._why_unsafe()
         if why:
             raise StepRefused("quorum", why)
         status = gateway.status(self.ask_peer("/v3/maintenance/status"))
@@ -111,7 +111,7 @@ class EtcdMembers(EtcdClient):
             raise StepRefused("changed", why)
         return change
 
-    def _agreed(self) -> None:
+    def _require_same_data(self) -> None:
         """Refuse unless the remaining members have the same data.
 
         Otherwise the member to be replaced may have the right data, and fail to start because of theirs.
@@ -191,7 +191,7 @@ class EtcdMembers(EtcdClient):
             entry = self.movable()
             if set(entry.peer_urls) == set(wanted):
                 return did(False, f"etcd member {entry.name} already has its new peer URL")
-            if why := self._closed(entry.peer_urls):
+            if why := self._why_unsafe(entry.peer_urls):
                 raise StepRefused("quorum", why)
             answer = self.ask_peer("/v3/cluster/member/update", json.dumps({"ID": entry.id, "peerURLs": wanted}), 20)
             if not any(m.id == entry.id and set(m.peer_urls) == set(wanted) for m in self.members()):
@@ -211,12 +211,12 @@ class EtcdMembers(EtcdClient):
             return did(False, f"etcd member {entry.name} is already a voting member")
         member = entry.id
         progress = EtcdProgress(self.work, self.work.host, str(self.args.get("data_dir") or ""), self.db_size())
-        if why := wait(120, lambda: self._promoted(member), progress):
+        if why := wait(120, lambda: self._try_promote(member), progress):
             stalled = f"is not in sync with the leader, and has made no progress for {scaled(120)} s"
             return Part(failed=f"the new etcd member {member} {stalled}: {why}{progress.restarts}")
         return did(True, f"promoted etcd member {self.args['name']} to a voting member")
 
-    def _promoted(self, member: str) -> str:
+    def _try_promote(self, member: str) -> str:
         """Try to promote the learner through the peer, then through the leader. Return the error, or ""."""
         body = json.dumps({"ID": member})
         answer = self.ask_peer("/v3/cluster/member/promote", body, 10)
@@ -308,7 +308,7 @@ class EtcdMembers(EtcdClient):
                 )
             yield snapshot(self.work, self.args)
             with self.list_locked():
-                why = self._closed(entry.peer_urls)
+                why = self._why_unsafe(entry.peer_urls)
                 if why:
                     raise StepRefused("quorum", why)
                 removed = self._remove(entry.id)

@@ -17,10 +17,10 @@ from .etcd_source import scanned
 __all__ = ["later_changes", "same_history"]
 
 _COMPARED = 20  # changes: a single one may be the renewal of the same lease in both histories
-_PASSING = ("/events/", "/leases/", "/masterleases/", "/peerserverleases/")
+_TRANSIENT = ("/events/", "/leases/", "/masterleases/", "/peerserverleases/")
 _SHOWN = 200
 _PAGE = 500  # keys, as in a list of kubectl: etcd reads their values, too
-_TOLD = 100  # pages between two lines for the operator
+_PROGRESS_EVERY = 100  # pages between two lines for the operator
 
 
 class _Unlisted(Exception):
@@ -37,7 +37,7 @@ def later_changes(etcd: EtcdClient, revision: int) -> Part:
         return did(False, unlisted)
     later = (each["key"] for each in _keys(etcd) if _changed(each) > revision)
     keys = (base64.b64decode(key).decode(errors="replace") for key in later)
-    lost = (key for key in keys if not key.removeprefix("/registry").startswith(_PASSING))
+    lost = (key for key in keys if not key.removeprefix("/registry").startswith(_TRANSIENT))
     try:
         shown, more = " ".join(islice(lost, _SHOWN)), sum(1 for __ in lost)
     except _Unlisted as error:
@@ -98,7 +98,7 @@ def _keys(etcd: EtcdClient, revision: int = 0) -> Iterator[dict[str, str]]:
             return
         page["key"] = gateway.coded(base64.b64decode(keys[-1]["key"]) + b"\0")
         listed += len(keys)
-        if listed % (_PAGE * _TOLD) == 0:
+        if listed % (_PAGE * _PROGRESS_EVERY) == 0:
             etcd.work.say("etcd", f"listed {listed} of {listed - len(keys) + (gateway.count(answer) or 0)} keys")
 
 
