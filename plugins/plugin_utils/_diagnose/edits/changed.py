@@ -1,4 +1,4 @@
-"""Where no message of a component points to a line of its configuration, a recent change does."""
+"""Name recently changed lines in a finding when no error message points to a line of the configuration."""
 
 from __future__ import annotations
 
@@ -24,22 +24,24 @@ _LAYERS = {
     "kube-controller-manager": ("controllers",),
     "kube-scheduler": ("controllers",),
 }
-_FIRST_START = "--initial-cluster"  # a running etcd is past these flags, and the replacement of a member sets them
-_NAMED = 3  # lines in the summary
+_FIRST_START = "--initial-cluster"  # a running etcd ignores these flags, and replacing a member sets them
+_NAMED = 3  # the most lines that a summary names
 
 
 class _Edit(NamedTuple):
     component: str
     path: str
-    lines: list[Difference]  # none: there is nothing to compare it with
+    # empty if no reference has the file
+    lines: list[Difference]
 
     def is_in(self, finding: Finding) -> bool:
+        """Return whether the finding mentions the edited file or one of the edited flags."""
         words = (self.path, *(one.key for one in self.lines if one.key.startswith("--")))
         return any(word in text for word in words for text in (finding.summary, *finding.evidence))
 
 
 def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
-    """On each node with a problem, the root cause also names the lines that were changed last."""
+    """Return the findings, with the recently changed lines added to the summary of each node's root cause."""
     if not any(node.history for node in cluster.hosts):
         return findings
     roots: dict[str, list[Finding]] = {}
@@ -56,8 +58,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
         edits = _unexplained(cluster, node)
         for edit in sorted(edits, key=lambda edit: not any(edit.is_in(finding) for finding in grave)):
             own = [finding for finding in grave if _layer(finding) in _LAYERS[edit.component]]
-            # An edit may show in another component: etcd on another port stops kube-apiserver. If only its date is known, it
-            # merely explains that its own component does not work.
+            # An edit may show in another component: etcd on another port stops kube-apiserver. An edit of which only
+            # the date is known can only explain why its own component is down.
             others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
             about = next(chain(filter(edit.is_in, grave), others), None)
             if about and about not in told:
@@ -70,7 +72,7 @@ def _layer(finding: Finding) -> str:
 
 
 def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
-    """The edits to which no message points: those of broken components first, then the newest.
+    """Return the recent edits that no error message points to: edits of broken components first, then the newest.
 
     A file that is lost as a whole has findings of its own.
     """
@@ -90,6 +92,7 @@ def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
 
 
 def _named(edit: _Edit) -> str:
+    """Describe the edit for a summary: "--etcd-servers (line 24) in PATH"."""
     words = list(
         dict.fromkeys(f"{d.key or 'text'} ({'removed at ' * (d.new is None)}line {d.line})" for d in edit.lines)
     )

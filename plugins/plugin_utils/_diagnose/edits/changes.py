@@ -1,4 +1,4 @@
-"""What changed before a component broke, and how its configuration differs from one that is known to work. Pure."""
+"""Find what changed before a component broke, and how its files differ from ones that are known to work. Pure."""
 
 from __future__ import annotations
 
@@ -31,51 +31,63 @@ _LONG = 30  # seconds for which a container must have run to count as working
 class Event:
     """Something that happened on the node."""
 
-    at: int  # epoch seconds on the node
+    # epoch seconds on the node
+    at: int
     kind: Literal["file", "package", "reboot", "worked", "stopped"]
-    subject: str = ""  # the path, or the name of the package or of the component
-    detail: str = ""  # of a package: its old and its new version; of a file: its state, unless it is ok
+    # the path, or the name of the package or of the component
+    subject: str = ""
+    # a package's old and new version, or a file's state unless that is ok
+    detail: str = ""
 
 
 @dataclass(frozen=True)
 class Reference:
-    """A configuration that is known to work. Of a backup it is only known that the file once was so."""
+    """A configuration that is known to work. A backup only proves that the file once had this content."""
 
     source: Source
-    where: str  # the path of the backup, the name of the peer or of the object, or the ID of the container
-    files: tuple[str, ...]  # paths of the component's files that it was compared with
-    differences: tuple[Difference, ...]  # by file and line; none: these files are as in the reference
-    at: int = 0  # when it was in use; 0: now, or unknown
-    added: tuple[str, ...] = ()  # files that the reference does not have: all their lines are differences
+    # the path of the backup, the name of the peer or of the object, or the ID of the container
+    where: str
+    # paths of the component's files that were compared with this reference
+    files: tuple[str, ...]
+    # sorted by file and line; empty if the files equal the reference
+    differences: tuple[Difference, ...]
+    # when the reference was in use; 0 means now, or unknown
+    at: int = 0
+    # files that the reference does not have: all their lines are differences
+    added: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
 class Changes:
     """All that is known about the past of one component on one node. Empty if the node had no second look."""
 
-    files: tuple[ConfigFile, ...] = ()  # its manifest or unit first
-    events: tuple[Event, ...] = ()  # the oldest first
-    references: tuple[Reference, ...] = ()  # the most reliable first: the node's own past before a peer
-    recent: tuple[str, ...] = ()  # paths of the files that changed shortly before it broke, the newest first
+    # the manifest or unit comes first
+    files: tuple[ConfigFile, ...] = ()
+    # the oldest first
+    events: tuple[Event, ...] = ()
+    # the most reliable first: the node's own past before a peer
+    references: tuple[Reference, ...] = ()
+    # paths of the files that changed shortly before the component broke, the newest first
+    recent: tuple[str, ...] = ()
 
     def best(self, path: str) -> Reference | None:
-        """The most reliable reference that has that file."""
+        """Return the most reliable reference that has this file, or None."""
         return next((each for each in self.references if path in each.files), None)
 
     @property
     def suspects(self) -> tuple[tuple[Reference, Difference], ...]:
-        """The differences in the files that changed recently: of each file those from the best reference that has it."""
+        """Return the differences between each recently changed file and its best reference."""
         best = {path: self.best(path) for path in self.recent}
         return tuple((by, one) for path, by in best.items() if by for one in by.differences if one.file == path)
 
 
 def files_of(node: Node, component: str) -> tuple[ConfigFile, ...]:
-    """The files of one of COMPONENTS, without the cost of comparing them."""
+    """Return the component's configuration files, without the cost of comparing them."""
     return node.history.files.get(component, ()) if node.history else ()
 
 
 def changes_of(cluster: Cluster, node: Node, component: str) -> Changes:
-    """component: one of COMPONENTS."""
+    """Return the files, recent events and references of one of COMPONENTS on this node."""
     return _changes_of(cluster, node.name, component) if files_of(node, component) else Changes()
 
 
@@ -85,7 +97,7 @@ def _changes_of(cluster: Cluster, host: str, component: str) -> Changes:
     history = node.history or History()
     # The drop-in with which a repair holds a unit is no edit, and no reference has it.
     files = tuple(f for f in (*files_of(node, component), *_lost_drop_ins(history, component)) if _name(f.path) != HOLD)
-    # Of a file that is empty or missing, all lines are known: it has none.
+    # An empty or missing file can be compared, too: it is known to have no lines.
     texts = [f for f in files if f.form != "other" and f.state in ("ok", "empty", "missing", "nul")]
     texts = [f for f in texts if not (is_yaml(f.form) and f.text.lstrip().startswith("{"))]  # JSON comes as one line
     backups = [pair for file in texts for pair in _backups(history, file)]
@@ -123,7 +135,7 @@ def _name(path: str) -> str:
 
 
 def _lost_drop_ins(history: History, component: str) -> Iterator[ConfigFile]:
-    """Those that the peer has, if their directory has changed here."""
+    """Yield the peer's files that this node lacks, if their drop-in directory here has changed recently."""
     own = {_name(file.path) for file in history.files.get(component, ())}
     for file in history.peers[component].files if component in history.peers else ():
         changed = history.directories.get(file.path.rpartition("/")[0], 0)
@@ -132,6 +144,7 @@ def _lost_drop_ins(history: History, component: str) -> Iterator[ConfigFile]:
 
 
 def _own_past(history: History, component: str, files: list[ConfigFile]) -> Iterator[Reference]:
+    """Yield the references for a manifest from the node's own past: a mirror pod, and a container that still runs."""
     manifest = next((file for file in files if file.form == "manifest"), None)
     if manifest is None:
         return
@@ -155,7 +168,7 @@ def _own_past(history: History, component: str, files: list[ConfigFile]) -> Iter
 
 
 def _is_last_edit(history: History, file: ConfigFile) -> bool:
-    """Whether it is the last configuration of the node that was changed, today, and not by one of our repairs."""
+    """Return whether the file is the node's last changed configuration, edited within a day and not by a repair."""
     others = (f for files in history.files.values() for f in files if f.form != "other" and f.state != "missing")
     ours = (copy for copy in history.copies.get(file.path, ()) if copy.path.endswith(file.path))
     is_repaired = any(0 <= file.changed - copy.changed <= _STEP for copy in ours)
@@ -165,7 +178,10 @@ def _is_last_edit(history: History, file: ConfigFile) -> bool:
 
 
 def _backups(history: History, file: ConfigFile) -> Iterator[tuple[Reference, bool]]:
-    """Each with whether somebody has made it for this edit. Ours and kubeadm's hold what a repair or an upgrade replaced."""
+    """Yield each differing backup of the file as a reference, with whether somebody made the backup for this edit.
+
+    Our backups and kubeadm's were not made for it: they hold what a repair or an upgrade replaced.
+    """
     for copy in history.copies.get(file.path, ()):
         is_whole = copy.state == "ok" and (not is_yaml(file.form) or isinstance(parsed(copy.text), dict))
         if is_whole and copy.sha256 != file.sha256:
@@ -176,6 +192,7 @@ def _backups(history: History, file: ConfigFile) -> Iterator[tuple[Reference, bo
 
 
 def _of_peer(cluster: Cluster, node: Node, peer: Peer | None, files: list[ConfigFile]) -> Iterator[Reference]:
+    """Yield the peer's files as a reference, with this node's names and addresses filled in."""
     if peer is None:
         return
     theirs = {key: file for file in peer.files for key in (_name(file.path), file.path)}
@@ -199,7 +216,10 @@ def _of_peer(cluster: Cluster, node: Node, peer: Peer | None, files: list[Config
 
 
 def _of_archive(cluster: Cluster, node: Node, component: str, files: list[ConfigFile]) -> Iterator[Reference]:
-    """The backup of this run. Not after an upgrade of the component, whose changes are no mistake."""
+    """Yield the backup archive given to this run as a reference.
+
+    Yield nothing if a Kubernetes package was upgraded since: the changes of an upgrade are no mistake.
+    """
     machine = saved(node, cluster)
     if cluster.backup is None or machine is None:
         return
@@ -228,6 +248,7 @@ def _of_archive(cluster: Cluster, node: Node, component: str, files: list[Config
 
 
 def _of_configmap(history: History, files: list[ConfigFile]) -> Iterator[Reference]:
+    """Yield the ConfigMap kubelet-config as a reference for the kubelet's configuration."""
     file = next((each for each in files if each.form == "yaml"), None)
     if file is None or history.stored is None or not history.stored.kubelet_config:
         return

@@ -1,4 +1,4 @@
-"""The components that a node runs, what was seen of each, and which of them do not work. Pure."""
+"""Find the components of a node that do not work, and collect the facts about each failure. Pure."""
 
 from __future__ import annotations
 
@@ -30,44 +30,52 @@ __all__ = [
 
 RUNTIME = "runtime"  # containerd or Docker, whichever the kubelet uses
 _UNIT_AGAIN = 60  # seconds in which systemd has started a failing unit again
-_LATELY = 30  # seconds; a component that reaches no API server says so every few
+_LATELY = 30  # seconds; a component that reaches no API server logs that every few seconds
 
 
 @dataclass(frozen=True)
 class Seen:
     """A component that does not work."""
 
-    name: str  # for the operator
+    # as shown to the operator
+    name: str
     is_pod: bool
-    runs: bool  # it has a process
+    # the component has a process
+    runs: bool
     ending: Ending
-    log: tuple[str, ...] = ()  # what its layer has read of its current log anyway, the newest line last
-    file: ConfigFile | None = None  # its manifest or configuration, if the first look has the text
-    is_stopped: bool = False  # nothing tries to start it, so its last words may be of any age
-    since: int = 0  # of a pod: when the kubelet started, which has not tried anything that ended before
-    cut_off: str = ""  # the line in which it says that it reaches no API server
-    cut_off_at: int = 0  # epoch seconds of that line; 0: unknown
+    # the log lines that the component's own section has read anyway, the newest last
+    log: tuple[str, ...] = ()
+    # the manifest or configuration, if the first look has the text
+    file: ConfigFile | None = None
+    # nothing tries to start the component, so its last log lines may be of any age
+    is_stopped: bool = False
+    # for a pod, when the kubelet started: a run that ended earlier was not started by this kubelet
+    since: int = 0
+    # the log line which says that the component reaches no API server
+    cut_off: str = ""
+    # epoch seconds of that line; 0: unknown
+    cut_off_at: int = 0
 
 
 def control_plane_facts(node: Node, component: str) -> EtcdFacts | ApiserverFacts | Controller | None:
-    """Of etcd or one of the three control plane components. None: it was not inspected."""
+    """Return the facts of etcd or of a control plane component, or None if the component was not inspected."""
     controller = node.controllers.controller(component) if node.controllers is not None else None
     return {"etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, controller)
 
 
 def unit_of(node: Node, component: str) -> str:
-    """The systemd unit that runs it. Empty for a static pod, and if it was not inspected."""
+    """Return the component's systemd unit, or "" for a static pod and for a component that was not inspected."""
     facts = node.runtime if component == RUNTIME else control_plane_facts(node, component)
     return "kubelet" if component == "kubelet" else facts.unit if facts is not None else ""
 
 
 def broken(cluster: Cluster, node: Node) -> tuple[str, ...]:
-    """The components that the node should run, and that do not work there. One that was not inspected is not among them."""
+    """Return the names of the inspected components that the node should run, and that do not work."""
     return tuple(name for name in COMPONENTS if seen_of(cluster, node, name) is not None)
 
 
 def seen_of(cluster: Cluster, node: Node, component: str) -> Seen | None:
-    """None: it works, or was not inspected."""
+    """Return the facts about a failed component, or None if the component works or was not inspected."""
     if component == RUNTIME:
         return _runtime(node)
     if component == "kubelet":
@@ -81,7 +89,10 @@ def seen_of(cluster: Cluster, node: Node, component: str) -> Seen | None:
 
 
 def server_has_run_since(cluster: Cluster, node: Node, component: str, moment: int) -> bool:
-    """Whether what it connects to works, and has not been started since then: so that is not why it failed."""
+    """Return whether the component's server (etcd or the API server) works, and was started well before `moment`.
+
+    If so, an outage of that server does not explain the component's failure.
+    """
     if component == "kube-apiserver":
         etcd = node.runtime.container("etcd") if node.runtime is not None else None
         fsyncs = node.etcd.fsyncs if node.etcd is not None else None
@@ -138,10 +149,8 @@ def _kubelet(cluster: Cluster, facts: KubeletFacts) -> Seen | None:
     return Seen("the kubelet", False, True, Ending(), file=file, cut_off=line) if line and _all_serve(cluster) else None
 
 
-_GO_WORDS = {
-    "refused": "connection refused",
-    "timed out": "i/o timeout",
-}  # the rules know errors as Go programs say them
+# The rules match errors in the words of Go programs.
+_GO_WORDS = {"refused": "connection refused", "timed out": "i/o timeout"}
 
 
 def _etcd(node: Node) -> Seen | None:
@@ -186,5 +195,5 @@ def _controller(cluster: Cluster, node: Node, each: Controller) -> Seen | None:
         return Seen(each.name, not each.unit, True, each.ending, cut_off=each.refusal_line, cut_off_at=at)
     before = each.ending.runs[1] if len(each.ending.runs) > 1 else None
     found = match(before.words[-1]) if before is not None and before.words and before.code else None
-    # With the same manifest, it fails on the same setting again.
+    # With the same manifest, the new container will fail on the same setting again.
     return seen if found is not None and found.rule.check in ("flag", "setting", "file") else None

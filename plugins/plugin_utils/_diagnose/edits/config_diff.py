@@ -29,19 +29,23 @@ class Difference:
     """
 
     file: str
-    line: int  # in the file as it is now, from 1
-    key: str  # the flag (--etcd-servers), or the path of the setting (authentication.x509.clientCAFile)
-    old: str | None  # the whole line of the reference, with this node's own names and addresses; None: it was added
-    new: str | None  # the whole line as it is now, without secrets; None: it was removed
+    # in the file as it is now, from 1
+    line: int
+    # the flag (--etcd-servers), or the path of the setting (authentication.x509.clientCAFile)
+    key: str
+    # the whole line of the reference, with this node's own names and addresses; None: it was added
+    old: str | None
+    # the whole line as it is now, without secrets; None: it was removed
+    new: str | None
 
     @property
     def is_restorable(self) -> bool:
-        """Whether the old line is known in full: it is not if it had a secret."""
+        """Return whether the old line is known in full, that is, has no blanked secret."""
         return BLANKED not in (self.old or "")
 
 
 def parsed(text: str) -> object:
-    """None if it is no YAML."""
+    """Return the first YAML document of the text, or None if the text does not parse."""
     try:
         return first_yaml(text)
     except (yaml.YAMLError, ValueError):
@@ -51,7 +55,7 @@ def parsed(text: str) -> object:
 def differences(
     file: ConfigFile, old_text: str, ignored: Callable[[Line], bool] = lambda __: False
 ) -> list[Difference]:
-    """What turns the file into the old text again. ignored: lines of either that are not compared."""
+    """Return the lines in which the file differs from the old text, leaving out those that `ignored` selects."""
     old, new = ([x for x in said_in(text, file.form) if not ignored(x)] for text in (old_text, file.text))
     # Two files that parse may be indented in different styles. In one that does not, each blank may be the mistake.
     is_exact = is_yaml(file.form) and parsed(file.text) is None
@@ -78,7 +82,7 @@ def differences(
 
 
 def _place(line: Line | None) -> tuple[object, ...] | None:
-    """Of a line that means the same anywhere in its list or file: a flag, or a setting of the top level."""
+    """Return path and value of a line whose position does not matter (a flag, a top-level setting), else None."""
     if line is None:
         return None
     is_free = line.flag or (len(line.path) == 1 and line.value and not line.value.startswith(("[", "=", ":", "|", ">")))
@@ -86,7 +90,10 @@ def _place(line: Line | None) -> tuple[object, ...] | None:
 
 
 def _paired(old: list[Line], new: list[Line], before: int) -> Iterator[tuple[Line | None, Line | None, int]]:
-    """Old line, new line, and its number. Lines with the same key are a pair, others only if as many were replaced."""
+    """Yield (old line, new line, line number) for a changed block.
+
+    Lines with the same key form a pair; other lines only do if as many were added as removed.
+    """
     was, now = ([line.flag or line.path[-1:] for line in side] for side in (old, new))
     for __, i, j, k, m in SequenceMatcher(None, was, now, autojunk=False).get_opcodes():
         if j - i == m - k:
@@ -104,7 +111,7 @@ def _difference(file: ConfigFile, old: Line | None, new: Line | None, number: in
 
 
 def _key(form: Form, old: Line | None, new: Line | None) -> str:
-    """Of a line with several flags, the first that differs."""
+    """Return the name of the changed flag or setting; in a line with several flags, the first flag that differs."""
     before, now = ({found[0]: found[1] for found in _FLAG.finditer(line.text if line else "")} for line in (old, new))
     flags = [flag for one, other in ((now, before), (before, now)) for word, flag in one.items() if word not in other]
     if flag := next(iter(flags), new.flag if new else ""):

@@ -24,22 +24,26 @@ _FLAG = re.compile(r"""(?<![\w/.-])(--?[A-Za-z][\w.-]*)(?:=([^\s"']*|"[^"]*")|[ 
 _ASSIGNED = re.compile(r"""\s*(?:export\s+)?([A-Za-z_]\w*)\s*=\s*(.*)""")
 _VARIABLE = re.compile(r"""([A-Za-z_]\w*)=([^\s"']*)""")
 _CONTAINER = re.compile(r"^spec\.(?:containers\.[^.]+\.)?")
-_MOST = 5000  # places of one file; aliases can make a small document endless
+_MOST = 5000  # the most places read from one file; YAML aliases can make a small document endless
 
 
 @dataclass(frozen=True)
 class Place:
     """A line of a component's configuration."""
 
-    file: str  # path on the node
-    line: int  # from 1; 0: the file as a whole
-    key: str  # a flag with its dashes, a setting with dots between its levels, or a variable; empty: only the line is known
-    value: str = ""  # without secrets
+    # path on the node
+    file: str
+    # from 1; 0: the file as a whole
+    line: int
+    # a flag with its dashes, a setting with dots between its levels, or a variable; empty if only the line is known
+    key: str
+    # without secrets
+    value: str = ""
 
 
 @lru_cache(maxsize=256)
 def places_in(file: ConfigFile) -> tuple[Place, ...]:
-    """In the order of their lines. Empty for YAML and JSON that cannot be parsed."""
+    """Return the file's flags, settings and variables in line order; nothing for YAML or JSON that does not parse."""
     if file.form in ("manifest", "yaml", "kubeconfig", "json"):
         try:
             found = _of_document(file, first_nodes(file.text))
@@ -51,13 +55,13 @@ def places_in(file: ConfigFile) -> tuple[Place, ...]:
 
 @lru_cache(maxsize=256)
 def syntax_error(file: ConfigFile) -> tuple[Place, str] | None:
-    """Where the file cannot be parsed, and why. None: it can, or its form has no parser."""
+    """Return the place and reason of the file's syntax error, or None if the file parses or its form has no parser."""
     found = unparsable(file.form, file.text) if file.text.strip() else None
     return (Place(file.path, found[0], ""), found[1]) if found else None
 
 
 def unparsable(form: str, text: str, load: Callable[[str], object] = first_nodes) -> tuple[int, str] | None:
-    """The line (0: unknown) at which the parser of that form gives up, and why. load: the parser of YAML."""
+    """Return the line (0 if unknown) at which parsing fails and the reason, or None. `load` parses YAML."""
     try:
         if form == "json":
             json.loads(text)
@@ -68,7 +72,7 @@ def unparsable(form: str, text: str, load: Callable[[str], object] = first_nodes
     except json.JSONDecodeError as error:
         return error.lineno, error.msg
     except yaml.MarkedYAMLError as error:
-        # Of a key without a colon, or an open quote, the parser only notices the consequence, lines later.
+        # The parser notices a missing colon or an open quote only lines later.
         began = error.context_mark if "while scanning" in (error.context or "") else None
         mark = began or error.problem_mark
         return mark.line + 1 if mark else 0, error.problem or ""
@@ -79,7 +83,7 @@ def unparsable(form: str, text: str, load: Callable[[str], object] = first_nodes
 
 
 def _of_document(file: ConfigFile, node: yaml.Node | None, path: str = "") -> Iterator[Place]:
-    """Items of a list are called by their names: volumes.k8s-certs.hostPath.path."""
+    """Yield the places below a YAML node. List items are keyed by name: volumes.k8s-certs.hostPath.path."""
     if isinstance(node, yaml.MappingNode):
         for name, value in node.value:
             below = f"{path}.{name.value}".lstrip(".")
@@ -102,6 +106,7 @@ def _of_document(file: ConfigFile, node: yaml.Node | None, path: str = "") -> It
 
 
 def _short(file: ConfigFile, path: str) -> str:
+    """Return the key without a manifest's leading "spec." or "spec.containers.NAME."."""
     return _CONTAINER.sub("", path) if file.form == "manifest" else path
 
 
@@ -114,7 +119,7 @@ def _of_toml(path: str, lines: list[Line]) -> Iterator[Place]:
 
 
 def _of_unit(path: str, lines: list[Line]) -> Iterator[Place]:
-    """Of a unit or a file of variables. Flags are often the value of a variable, or on continued lines."""
+    """Yield the places of a unit or environment file, including flags inside variables and on continued lines."""
     for number, line in ((each.number, each.text) for each in lines):
         if assigned := _ASSIGNED.match(line):
             value = assigned[2].strip("\"' ")

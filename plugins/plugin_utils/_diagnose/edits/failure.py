@@ -1,4 +1,4 @@
-"""Why a component of a node does not work: its last fatal message, how it ended, and which lines of its files that is about. Pure."""
+"""Explain why a component does not work: its last fatal message, how it ended, and the lines at fault. Pure."""
 
 from __future__ import annotations
 
@@ -26,25 +26,30 @@ class Failure:
     """Why one component does not work."""
 
     component: str
-    message: str = ""  # its last fatal message, without time and source location; empty: it left none
-    ended: str = ""  # "exit code 1", "killed for lack of memory"; empty: unknown
+    # the last fatal message, without time and source location; empty if there is none
+    message: str = ""
+    # "exit code 1", "killed for lack of memory"; empty: unknown
+    ended: str = ""
     rule: Rule | None = None
-    places: tuple[Place, ...] = ()  # the most likely first; only if is_own
-    line: str = ""  # the message as it was logged
-    subject: str = ""  # "kube-apiserver exits"
-    cause: str = ""  # in words; empty: it is unknown, or what it last said no longer holds
-    is_own: bool = (
-        False  # it fails like this again, however long one waits, and however healthy the other components are
-    )
+    # the lines at fault, the most likely first; empty unless is_own
+    places: tuple[Place, ...] = ()
+    # the message as it was logged
+    line: str = ""
+    # "kube-apiserver exits"
+    subject: str = ""
+    # in words; empty if the cause is unknown, or the last message is outdated
+    cause: str = ""
+    # the component will fail like this again, however long one waits and however healthy the other components are
+    is_own: bool = False
 
     @property
     def headline(self) -> str:
-        """The summary of a finding; empty if there is no cause."""
+        """Return the summary for a finding, or "" if no cause is known."""
         return f"{self.subject}: {self.cause}" if self.cause else ""
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """The places, as evidence."""
+        """Return each place as a line of evidence: "FILE:LINE: KEY=VALUE"."""
         return tuple(
             f"{p.file}{f':{p.line}' * bool(p.line)}{f': {p.key}' * bool(p.key)}{f'={p.value}' * bool(p.value)}"
             for p in self.places
@@ -52,14 +57,14 @@ class Failure:
 
     @property
     def evidence(self) -> tuple[str, ...]:
-        """The message, how it ended, the places and the advice."""
+        """Return the evidence for a finding: the message, how the run ended, the places and the advice."""
         ended = f"it ended: {self.ended}" if self.ended else ""
         advice = self.rule.advice if self.rule is not None and self.is_own else ""
         return tuple(filter(None, (self.line, ended, *self.lines, advice)))
 
 
 def failure_of(cluster: Cluster, node: Node, component: str) -> Failure | None:
-    """None: it works, or was not inspected."""
+    """Return why the component does not work, or None if it works or was not inspected."""
     is_of_cluster = cluster.node(node.name) is node
     return _kept(cluster, node.name, component) if is_of_cluster else _failure(cluster, node, component)
 
@@ -90,7 +95,7 @@ def _failure(cluster: Cluster, node: Node, component: str) -> Failure | None:
 
 
 def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile, ...]) -> Failure | None:
-    """What is wrong with a manifest whatever any log says."""
+    """Return a failure that the manifest alone proves, whatever the logs say, or None."""
     manifest = next((file for file in files if file.form == "manifest"), None)
     if manifest is None:
         return None
@@ -115,6 +120,7 @@ def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile
 def _explained(
     failure: Failure, cluster: Cluster, node: Node, seen: Seen, said: LastWords, files: tuple[ConfigFile, ...]
 ) -> Failure:
+    """Return the failure, completed with the matching rule, the lines at fault and the cause."""
     found = match(said.line) or match(said.ended)
     if found and said.is_of_kubelet and found.rule.check == "server":  # a registry or a network plugin
         found = None
@@ -133,13 +139,17 @@ def _explained(
 
 
 def _if_abnormal(said: LastWords) -> str:
+    """Return how the run ended if that was by a signal or a non-zero exit code, else ""."""
     return said.ended if said.run is not None and (said.run.signal or said.run.code) else ""
 
 
 def _cause(
     rule: Rule | None, words: dict[str, str], message: str, places: tuple[Place, ...], files: tuple[ConfigFile, ...]
 ) -> str:
-    """The rule's if all its names have values, else the message. A place is only named if no other is as likely."""
+    """Return the rule's cause with its placeholders filled in, or the message if a placeholder has no value.
+
+    A place is only named if no other place is as likely.
+    """
     is_clear = len(places) == 1 or len({place.key for place in places}) == 1 or bool(places and words.get("what"))
     where = _where(places[0], files) if is_clear else ""
     words = {**words, "message": message, "place": where, "value": places[0].value if is_clear else ""}
@@ -151,6 +161,7 @@ def _cause(
 
 
 def _where(place: Place, files: tuple[ConfigFile, ...]) -> str:
+    """Describe a place for the operator: "--flag (line 12 of its manifest)"."""
     is_manifest = any(file.path == place.file and file.form == "manifest" for file in files)
     name = "its manifest" if is_manifest else place.file
     at = f"line {place.line} of {name}" if place.line else f"in {name}" if place.key else name

@@ -1,4 +1,7 @@
-"""What is examined on the node before a rule is believed: its column "check". A log may be older than a repair. Pure."""
+"""Confirm a matched failure rule against the node's facts, because a log may be older than a repair. Pure.
+
+The column "check" of failure_rules.yml names one of EXAMINATIONS.
+"""
 
 from __future__ import annotations
 
@@ -27,8 +30,10 @@ class Case:
     files: tuple[ConfigFile, ...]
     message: str
     subject: str
-    places: tuple[Place, ...]  # that the message names
-    is_edited: bool  # one of them has changed lately
+    # the lines that the message names
+    places: tuple[Place, ...]
+    # one of these lines has changed recently
+    is_edited: bool
 
 
 @dataclass(frozen=True)
@@ -37,7 +42,8 @@ class Result:
 
     is_own: bool
     places: tuple[Place, ...] = ()
-    words: Mapping[str, str] = field(default_factory=dict)  # for the rule's cause
+    # for the rule's cause
+    words: Mapping[str, str] = field(default_factory=dict)
 
 
 def _nothing(case: Case) -> Result:
@@ -49,7 +55,7 @@ def _setting(case: Case) -> Result:
 
 
 def _syntax(case: Case) -> Result:
-    """Our parser's line is preferred: containerd names none, and Go's YAML often the one before."""
+    """Locate a syntax error, preferably with our parser: containerd names no line, and Go often the line before."""
     named = [file for file in case.files if file.path in case.message]
     for file in named or case.files:
         if error := syntax_error(file):
@@ -61,6 +67,7 @@ def _syntax(case: Case) -> Result:
 
 
 def _absent_path(case: Case) -> Result:
+    """Blame the required EnvironmentFile lines whose files do not exist."""
     paths = case.seen.ending.paths
     named = (place for file in case.files for place in places_in(file) if place.key == "EnvironmentFile")
     absent = [p for p in named if p.value not in paths and not _line(case, p).partition("=")[2].startswith("-")]
@@ -72,7 +79,7 @@ def _line(case: Case, place: Place) -> str:
 
 
 def _mounts(case: Case) -> list[tuple[Place, Place]]:
-    """Of a pod: where each volume is in the container, and where on the host."""
+    """Return the mountPath and the hostPath of each volume that the pod mounts."""
     places = {p.key: p for file in case.files if file.form == "manifest" for p in places_in(file)}
     every = (p for file in case.files if file.form == "manifest" for p in places_in(file))
     inner = ((p, re.fullmatch(r"volumeMounts\.([^.]+)\.mountPath", p.key)) for p in every)
@@ -84,6 +91,7 @@ def _holds(directory: Place, path: str) -> bool:
 
 
 def _file(case: Case) -> Result:
+    """Check whether the file that the message names is missing, or is not mounted where the pod looks for it."""
     path, paths, mounts = case.subject, case.seen.ending.paths, _mounts(case)
     if not case.places or not paths:
         return Result(False)
@@ -106,6 +114,7 @@ def _file(case: Case) -> Result:
 
 
 def _access(case: Case) -> Result:
+    """Blame the settings that run the component as another user than root."""
     every = (place for file in case.files for place in places_in(file))
     users = tuple(p for p in every if re.search(r"(?:runAsUser|^User)$", p.key) and p.value not in ("0", "root"))
     # The owner of etcd's data has a check and a repair of its own.
@@ -114,6 +123,7 @@ def _access(case: Case) -> Result:
 
 
 def _port(case: Case) -> Result:
+    """Check whether another process listens on the component's port."""
     etcd = case.node.etcd if case.component == "etcd" else None
     holder = etcd.blocked.port if etcd is not None else case.seen.ending.port_holder
     is_itself = case.seen.runs and holder.startswith(f"{case.component[:15]} ")  # the kernel cuts the names
@@ -121,17 +131,19 @@ def _port(case: Case) -> Result:
 
 
 def _lock(case: Case) -> Result:
+    """Check whether a process holds the lock on etcd's data."""
     holder = case.node.etcd.blocked.lock if case.node.etcd is not None else ""
     return Result(bool(holder), (), {"holder": holder})
 
 
 def _address(case: Case) -> Result:
+    """Check whether the node lacks the address that the message names."""
     own = {address for __, address in case.node.kubelet.addresses} if case.node.kubelet is not None else set()
     return Result(bool(own) and case.subject not in own, case.places)
 
 
 def _socket(case: Case) -> Result:
-    """A runtime that is down explains itself."""
+    """Check whether the configured runtime socket is wrong, and not just absent because the runtime is down."""
     runtime, others = case.node.runtime, case.cluster.nodes
     if runtime is None or not case.places or case.subject in case.seen.ending.paths:
         return Result(False)
@@ -140,11 +152,13 @@ def _socket(case: Case) -> Result:
 
 
 def _server(case: Case) -> Result:
+    """Check whether the component misses its server because of its own settings, and not because of an outage."""
     words = {"server": "etcd" if case.component == "kube-apiserver" else "the API server"}
     if case.component == "etcd":
         return Result(False, (), {"server": "its peer"})
     if case.component == "kubelet":
-        # Workers share one address, so another one is a mistake. The kubelet of a control plane node may use its own API server.
+        # Workers share one address, so a different address is a mistake. The kubelet of a control plane node may use
+        # its own API server.
         servers = {n.name: n.kubelet.kubeconfig_server for n in case.cluster.workers if n.kubelet is not None}
         own = servers.pop(case.node.name, "")
         is_odd = bool(own and servers) and own not in servers.values()
@@ -158,12 +172,12 @@ def _memory(case: Case) -> Result:
 
 
 def _probe(case: Case) -> Result:
-    """A probe that was not edited fails because something else does, and repairs stop containers, too."""
+    """Blame a pod's probe only if it was edited: other faults fail probes, too, and repairs stop containers."""
     return Result(case.is_edited, case.places)
 
 
 EXAMINATIONS: dict[str, Callable[[Case], Result]] = {
-    "nothing": _nothing,  # it is not about the configuration
+    "nothing": _nothing,  # the failure is not about the configuration
     "flag": _setting,  # the program rejects its command line
     "setting": _setting,
     "syntax": _syntax,

@@ -1,4 +1,4 @@
-"""Which lines of a configuration a message is about: those with the flags, keys, paths and values that it names. Pure."""
+"""Find the configuration lines whose flags, keys, paths or values an error message names. Pure."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from .config_lines import Place, places_in
 
 __all__ = ["named_places"]
 
-# How strongly each kind of mention speaks for a line.
+# The score that each kind of mention gives a line.
 _SUBJECT, _KEY, _VALUE, _ABOUT, _CHANGED = 8, 4, 3, 3, 6
 _MOST = 5
 # Messages name these for other reasons: they say which file or program is meant.
@@ -26,9 +26,9 @@ def named_places(
     about: str = "",
     changed: Collection[tuple[str, int]] = (),
 ) -> tuple[Place, ...]:
-    """Those that it speaks for most. subject, about: see failure_rules.yml. changed: lines that were edited lately.
+    """Return the lines that match the message best; among equal lines the last first, as it overrides the others.
 
-    Of lines that it speaks for equally, the last comes first: it overrides the others.
+    failure_rules.yml explains `subject` and `about`. `changed` holds the recently edited lines.
     """
     read = {file.path for file in files if places_in(file)}
     words = {_plain(word) for word in re.findall(r"[\w-]+", message) if _COMPOUND.search(word) or word[0] == "-"}
@@ -49,7 +49,7 @@ def named_places(
 
 
 def _plain(name: str) -> str:
-    """One setting has several spellings: --max-pods, maxPods, MaxPods, max_pods."""
+    """Normalize a setting's name, so that --max-pods, maxPods, MaxPods and max_pods are equal."""
     return re.sub(r"[-_]", "", name).lower()
 
 
@@ -67,7 +67,7 @@ def _is_subject(place: Place, subject: str) -> bool:
 
 
 def _parts(value: str) -> Iterator[str]:
-    """The value, its items, and of a URL its address, host or path."""
+    """Yield the value, its list items, and the address, host or path of each URL among them."""
     yield value
     for item in re.split(r"[,=<\s]+", value):
         yield (item := item.strip("[]{}\"'"))
@@ -81,7 +81,7 @@ def _is_quoted(word: str, message: str) -> bool:
 
 
 def _is_named(part: str, message: str) -> bool:
-    """Short values and ordinary words are in many messages, so they only count in quotes."""
+    """Return whether the message names this value. Short values and ordinary words are common, so they need quotes."""
     if not part or boolean(part.lower()) is not None:
         return False
     if len(part) < 4 or re.fullmatch(r"[A-Z]?[a-z-]+", part):

@@ -18,7 +18,8 @@ __all__ = ["Match", "Rule", "cleaned", "last_is", "match", "rules"]
 _WRAPPED = re.compile(r'^"(?P<what>[^"]+)" err=(?:"(?P<error>(?:[^"\\]|\\.)*)"?.*|< (?P<lines>.*))$')
 _ZAP_ERROR = re.compile(r'^(?:discovery failed|listener failed) error="(.*)"$')
 _NOISE = re.compile(
-    r"^(?:Error: |panic: |fatal error: |containerd: |\S+\.service: |failed to run Kubelet: |Operation for .*?\. Error: )+"
+    r"^(?:Error: |panic: |fatal error: |containerd: |\S+\.service: |failed to run Kubelet: "
+    r"|Operation for .*?\. Error: )+"
     r"|, path: &TypeMeta\S*|\[core\] (?:\[[^]]*\] ?)?|, BalancerAttributes: \{[^}]*\}[^}]*\}[^}]*\} ?"
     r'|, please check config file| in scheme "[^"]*"| \(UniqueName: .*\(UID: ?(?:"\w+")?\) '
     r"|failed to load kubelet config file, path: \S+ error: "
@@ -28,7 +29,7 @@ _HEADLINE = 400  # characters
 
 @dataclass(frozen=True)
 class Rule:
-    """One known way to fail. The table explains the fields."""
+    """One known way to fail. failure_rules.yml explains the fields."""
 
     name: str
     pattern: str
@@ -49,13 +50,13 @@ class Match:
 
 @cache
 def rules() -> tuple[Rule, ...]:
-    """In the order in which they are tried."""
+    """Load the rules, in the order in which they are tried."""
     return tuple(Rule(**row) for row in load_yaml(Path(__file__).with_suffix(".yml").read_text(encoding="utf-8")))
 
 
 @lru_cache(maxsize=1024)
 def match(line: str) -> Match | None:
-    """The first rule for a line as its program wrote it."""
+    """Return the first rule that matches a raw log line, with its groups, or None."""
     text = _unescaped(line)
     for rule in rules():
         if found := re.search(rule.pattern, text):
@@ -64,13 +65,13 @@ def match(line: str) -> Match | None:
 
 
 def last_is(name: str, log: Sequence[str]) -> Match | None:
-    """The match of the last line, if it is by the rule of that name."""
+    """Return the match of the log's last line if the rule with this name matches that line, else None."""
     found = match(log[-1]) if log else None
     return found if found is not None and found.rule.name == name else None
 
 
 def cleaned(line: str) -> str:
-    """Only its message."""
+    """Return the message of a log line, without time, source location and wrapping."""
     text = tidy(line).strip()
     if wrapped := _WRAPPED.match(text):
         error = wrapped["error"] or wrapped["lines"] or ""
@@ -81,5 +82,5 @@ def cleaned(line: str) -> str:
 
 
 def _unescaped(text: str) -> str:
-    """An error within an error has its quotes escaped once for each level."""
+    """Unescape quotes: a nested error has its quotes escaped once for each level."""
     return re.sub(r'\\+"', '"', text)

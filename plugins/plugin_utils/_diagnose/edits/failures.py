@@ -1,4 +1,4 @@
-"""Puts the reason why a component does not work into the finding that says that it does not."""
+"""Add the reason why a component does not work to the finding that reports the component."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ __all__ = ["with_reason"]
 
 
 def with_reason(found: Found, node: Node, cluster: Cluster, *components: str, only_own: bool = False) -> Found:
-    """The same finding if no reason is known. only_own: also if the reason is not in the component's own configuration."""
+    """Return the finding with the components' failures as summary and evidence; unchanged if no reason is known.
+
+    With `only_own`, only a reason in the component's own configuration counts.
+    """
     failures = [
         each
         for each in (failure_of(cluster, node, name) for name in components)

@@ -1,4 +1,4 @@
-"""Of all that a component, systemd and the kubelet have logged, the line that says why it does not work. Pure."""
+"""Pick the line that says why a component does not work from its own log, systemd's and the kubelet's. Pure."""
 
 from __future__ import annotations
 
@@ -15,36 +15,39 @@ from .failure_rules import match
 
 __all__ = ["LastWords", "last_words"]
 
-# The forms in which Go, klog, zap, logrus, the two runtimes and systemd announce the end.
+# The forms in which Go, klog, zap, logrus, containerd, Docker and systemd log a fatal error.
 _FATAL = re.compile(
-    r'^(?:F\d{4} |Error: |panic: |fatal error: |containerd: |failed to start daemon|unable to configure )|"command failed"'
-    r'|failed to run Kubelet|"level":"(?:fatal|panic)"|level=fatal| C \| |Failed at step |Refusing\.$'
-    r"|Failed to load environment files"
+    r"^(?:F\d{4} |Error: |panic: |fatal error: |containerd: |failed to start daemon|unable to configure )"
+    r'|"command failed"|failed to run Kubelet|"level":"(?:fatal|panic)"|level=fatal| C \| '
+    r"|Failed at step |Refusing\.$|Failed to load environment files"
 )
 _ROUTINE = re.compile(r'^I\d{4} |"level":"info"|level=info')
-# It also logs that it waits before the next attempt, and that it cannot tell the API server.
+# Leaves out the kubelet's lines about a back-off, and about failing to report to the API server.
 _KUBELET_GIVES_UP = re.compile(
     r"process manifest file|Error syncing pod(?!.*CrashLoopBackOff)|MountVolume|admission denied"
 )
-_AFTER_A_REQUEST = (0, 137, 143)  # exit codes: it obeyed SIGTERM, was killed when it did not, or had no handler
+# exit codes: the process obeyed SIGTERM, was killed after ignoring it, or had no handler
+_AFTER_A_REQUEST = (0, 137, 143)
 _STARTING = 60  # seconds in which a process exits if it cannot start
 _OF_A_REBOOT = "Unknown"  # containerd's reason for a container that it no longer finds
 
 
 @dataclass(frozen=True)
 class LastWords:
-    """line and ended are empty if they are unknown."""
+    """A component's last error and how its run ended. `line` and `ended` are empty if unknown."""
 
     line: str = ""
     ended: str = ""
     verb: str = "exits"
     run: Run | None = None
-    is_of_kubelet: bool = False  # the line is about the pod, and not from it
-    is_current: bool = True  # something still tries to start it, and none of its files has changed since
+    # the kubelet logged the line about the pod
+    is_of_kubelet: bool = False
+    # something still tries to start the component, and none of its files has changed since
+    is_current: bool = True
 
 
 def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFile]) -> LastWords:
-    """Of its last run that has ended; the kubelet's if it has made no container of the present manifest."""
+    """Return the error of the component's last ended run, or the kubelet's if the present manifest got no container."""
     if seen.cut_off:
         return LastWords(seen.cut_off, verb="is cut off")
     run = _last_run(seen)
@@ -65,7 +68,10 @@ def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFil
 
 
 def _last_run(seen: Seen) -> Run | None:
-    """The newest that has ended, unless a later one has lasted. Of another runtime's container, only the words are known."""
+    """Return the newest ended run, or None if there is none or a later run has stayed up.
+
+    With runtimes other than containerd and Docker, only a container's log is known, and not its end.
+    """
     runs = seen.ending.runs
     if runs and seen.runs and not runs[0].ended and seen.ending.now - runs[0].began > _STARTING:
         return None
@@ -73,25 +79,26 @@ def _last_run(seen: Seen) -> Run | None:
 
 
 def _from_log(seen: Seen, is_current: bool) -> LastWords:
-    """Without a run that has ended. What a running process logs only counts if a rule knows it."""
+    """Pick the error from the current log. A line of a running process only counts if a rule matches the line."""
     if not seen.runs:
         return LastWords(_reason(seen.log, has_crashed=False) or _known(seen.log[-1:]), is_current=is_current)
-    log = [line for line in seen.log if not _KUBELET_GIVES_UP.search(line)]  # of a pod, not of the kubelet
+    log = [line for line in seen.log if not _KUBELET_GIVES_UP.search(line)]  # those are about pods, not the kubelet
     return LastWords(_known(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
 
 
 def _is_recurring(run: Run) -> bool:
+    """Return whether the run exited with an error of its own, and not because of a reboot or a request to stop."""
     return bool(run.code) and run.reason != _OF_A_REBOOT and run.code not in _AFTER_A_REQUEST
 
 
 def _known(log: Sequence[str], checks: Sequence[str] = ()) -> str:
-    """The newest line for which there is a rule, with one of these checks."""
+    """Return the newest line that matches a rule (one with any of `checks`, if given), or ""."""
     found = ((line, match(line)) for line in reversed(log))
     return next((line for line, each in found if each and (not checks or each.rule.check in checks)), "")
 
 
 def _reason(words: Sequence[str], has_crashed: bool) -> str:
-    """The last fatal line. Some programs just log an error, or print a sentence, and exit."""
+    """Return the last fatal line, or after a crash the last line: some programs just print an error and exit."""
     words = _joined([line for line in words if not _ROUTINE.search(line)])
     line = next((line for line in reversed(words) if _FATAL.search(line)), words[-1] if words and has_crashed else "")
     if (found := match(line)) and found.rule.name == "waited_in_vain":  # an earlier line says for what
@@ -100,7 +107,7 @@ def _reason(words: Sequence[str], has_crashed: bool) -> str:
 
 
 def _joined(words: Sequence[str]) -> list[str]:
-    """klog writes a message of several lines as err=<, and the indented lines after it."""
+    """Join each multi-line message of klog (err=< and the indented lines after it) into one line."""
     found: list[str] = []
     for line in words:
         if found and line[:1].isspace():
@@ -111,13 +118,17 @@ def _joined(words: Sequence[str]) -> list[str]:
 
 
 def _of_kubelet(node: Node, component: str) -> str:
+    """Return the kubelet's newest error about starting the component's pod, or ""."""
     errors = node.kubelet.needs.errors if node.kubelet is not None else ()
     about = re.compile(rf'\b{component}-[^/"]+"|/{component}\.\w+"')
     return next((line for line in reversed(errors) if about.search(line) and _KUBELET_GIVES_UP.search(line)), "")
 
 
 def _is_outdated(run: Run, seen: Seen, files: Sequence[ConfigFile]) -> bool:
-    """The kubelet stops a container after its manifest has changed, so that file is compared with the start."""
+    """Return whether the run is older than the kubelet's start or than a change of the component's files.
+
+    The kubelet stops a container after its manifest has changed, so a manifest is compared with the run's start.
+    """
     if seen.is_pod and 0 < run.ended < seen.since:
         return True
     manifests = {file.path for file in files if file.form == "manifest"}
@@ -129,6 +140,7 @@ def _is_outdated(run: Run, seen: Seen, files: Sequence[ConfigFile]) -> bool:
 
 
 def _ended(run: Run, seen: Seen) -> str:
+    """Describe how the run ended, or return "" if that is unknown."""
     if run.reason in ("OOMKilled", "oom-kill"):
         return "killed for lack of memory"
     if run.reason in ("timeout", "watchdog"):
@@ -139,7 +151,7 @@ def _ended(run: Run, seen: Seen) -> str:
         return ""
     if run.reason == "control":
         return f"a command of its unit failed, exit code {run.code}"
-    # Once, it may have been a person or a repair.
+    # A single stop may have come from a person or a repair.
     if seen.is_pod and sum(each.code in _AFTER_A_REQUEST for each in seen.ending.runs) > 1:
         return f"stopped by the kubelet, exit code {run.code}"
     return f"exit code {run.code}" + (f" ({run.reason})" if run.reason.isupper() else "")

@@ -1,4 +1,4 @@
-"""A mirror pod, or the command of a container, written as the manifest that it was made from. Pure."""
+"""Rebuild a manifest from its mirror pod, or from the command of its container. Pure."""
 
 from __future__ import annotations
 
@@ -38,12 +38,12 @@ _Path = tuple[str, ...]
 
 
 def is_unknown_to_mirror(line: Line) -> bool:
-    """Whether the mirror pod cannot tell if the manifest had this line."""
+    """Return whether the mirror pod cannot show if the manifest had this line."""
     return not _UNREAD.isdisjoint(line.path) or line.value in ("{}", "[]", "null")
 
 
 def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
-    """In the style of the manifest's present text: keys in its order, and only the defaults that it spells out."""
+    """Return the mirror pod as a manifest in the style of `text`: its key order, and only the defaults that it has."""
     stored = load_yaml(pod.text)
     notes = {k: v for k, v in stored["metadata"]["annotations"].items() if not k.startswith("kubernetes.io/config.")}
     meta = {**stored["metadata"], "name": component, "annotations": notes, "creationTimestamp": None}
@@ -55,7 +55,10 @@ def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
 
 
 def _like(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> Any:
-    """own: the same part of the present manifest, if that is known. None: the manifest need not have said it."""
+    """Return a stored value as the manifest would write it, or None if the manifest could leave the value out.
+
+    `own` is the same part of the present manifest, if known.
+    """
     if isinstance(value, list):
         return [_like(item, _same_item(item, own, n), path, written) or item for n, item in enumerate(value)]
     if not isinstance(value, dict):
@@ -73,6 +76,7 @@ def _like(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> 
 
 
 def _same_item(item: Any, own: Any, number: int) -> Any:
+    """Return the item of the list `own` that has the same name, or else the same index, or None."""
     items = own if isinstance(own, list) else []
     named = [
         each
@@ -83,7 +87,7 @@ def _same_item(item: Any, own: Any, number: int) -> Any:
 
 
 def with_command(text: str, command: tuple[str, ...]) -> str:
-    """The manifest with these flags in place of its own; empty if they are not one list of flags in it."""
+    """Return the manifest with the command's flags in place of its own, or "" if either is not one list of flags."""
     flags = [line for line in said_in(text, "manifest") if line.flag]
     if not command[1:] or not all(word.startswith("--") for word in command[1:]) or len({f.path for f in flags}) != 1:
         return ""

@@ -1,4 +1,4 @@
-"""Which nodes get the second look, and with whose configuration theirs is compared. Pure."""
+"""Choose the nodes that get the second look, and the peers with which their configuration is compared. Pure."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _START = 2  # seconds by which the start of a process may be dated too early
 
 
 def troubled(cluster: Cluster, findings: Collection[Finding]) -> list[str]:
-    """Hosts with a broken component, or with a critical finding whose cause is not on another host; masters first."""
+    """Return the hosts with a broken component or a critical finding not caused by another host, masters first."""
     hosts = {f.host for f in findings}
     critical = {f.host for f in findings if f.severity == "critical" and f.cause.rpartition("@")[2] in ("", f.host)}
     nodes = (
@@ -30,6 +30,7 @@ def troubled(cluster: Cluster, findings: Collection[Finding]) -> list[str]:
 
 @once
 def _working(cluster: Cluster, component: str, is_etcd_only: bool) -> tuple[Node, ...]:
+    """Return the nodes on which the component works."""
     if is_etcd_only:
         return tuple(n for n in cluster.etcd_only if n.reachable and component not in broken(cluster, n))
     nodes = cluster.masters if component in CONTROL_PLANE else cluster.nodes
@@ -37,7 +38,7 @@ def _working(cluster: Cluster, component: str, is_etcd_only: bool) -> tuple[Node
 
 
 def candidates(cluster: Cluster, node: Node, history: History, problems: Collection[str]) -> dict[str, list[str]]:
-    """For each component that is broken or was changed: the hosts on which it works, those most like this one first."""
+    """Map each broken or changed component to the other hosts on which it works, the most similar host first."""
 
     def unlike(other: Node) -> tuple[bool, ...]:
         return other.is_master != node.is_master, other.name in problems, _platform(other) != _platform(node)
@@ -62,7 +63,10 @@ def _has_changed(history: History, component: str) -> bool:
 
 
 def peer_of(host: str, history: History, component: str, has_problem: bool) -> Peer | None:
-    """None: it does not run there. A file that its process has not read proves nothing, nor does a new one where something is wrong."""
+    """Return the component's files on this host as a peer, or None if the component does not run there.
+
+    A file proves nothing if the process has not read it, or if it changed recently on a host with a problem.
+    """
     process = history.processes.get(component)
     if process is None:
         return None
@@ -75,7 +79,7 @@ def peer_of(host: str, history: History, component: str, has_problem: bool) -> P
 
 
 def wants_stored(history: History) -> bool:
-    """Whether a manifest has changed, or the kubelet's configuration, of which no peer has a copy."""
+    """Return whether section stored is needed: a manifest changed, or a kubelet configuration that no peer has."""
     changed = {
         (component, file.form)
         for component, files in history.files.items()

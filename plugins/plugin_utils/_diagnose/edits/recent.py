@@ -12,18 +12,21 @@ _SETUP = 30  # seconds after the kubelet's first start in which an installer sti
 
 
 def last_good_start(history: History, component: str) -> int:
-    """When it last started and then worked; 0: unknown."""
+    """Return when the component last started and then worked, or 0 if unknown."""
     pods = history.stored.pods.get(component, ()) if history.stored else ()
     return max((pod.ready for pod in pods), default=history.runs.get(component, (0, 0))[0])
 
 
 def is_recent(history: History, component: str, at: int) -> bool:
-    """Within a day, or at any time since its last good start: most files only take effect at the next one."""
+    """Return whether the time is after the node's setup, and within a day or since the component's last good start.
+
+    Most files only take effect at the next start, so an old edit can be the cause.
+    """
     since = last_good_start(history, component) or history.now - _MONTH
     return at > history.set_up + _SETUP and at >= min(since, history.now - DAY)
 
 
 def recent_files(history: History, component: str) -> tuple[str, ...]:
-    """Paths of those that are there."""
+    """Return the paths of the component's existing files that changed recently."""
     files = history.files.get(component, ())
     return tuple(f.path for f in files if f.state != "missing" and is_recent(history, component, f.changed))

@@ -22,23 +22,26 @@ class Line:
 
     number: int
     text: str
-    lead: str  # its indentation, with the dash of an item
-    path: tuple[str, ...]  # the keys or the table that it is in, and its own key
-    value: str  # without quotes that change nothing
+    # the indentation, with the dash of a list item
+    lead: str
+    # the enclosing keys or table, then the line's own key
+    path: tuple[str, ...]
+    # without quotes that change nothing
+    value: str
 
     @property
     def flag(self) -> str:
-        """The flag that is all of its value, or empty."""
+        """Return the flag's name if the line is a list item that holds a flag, else ""."""
         return self.value.partition("=")[0] if self.value.startswith("--") and "-" in self.lead else ""
 
 
 def is_yaml(form: Form) -> bool:
-    """Whether indentation has a meaning in it."""
+    """Return whether files of this form are YAML, where indentation matters."""
     return form in ("manifest", "yaml", "kubeconfig")
 
 
 def said_in(text: str, form: Form) -> list[Line]:
-    """By the look of each line, since a parser says nothing about a file with a mistake in it."""
+    """Split each line into key and value by pattern, since a parser returns nothing for a file with a mistake."""
     rows = enumerate((line.rstrip("\0\r") for line in text.split("\n")), 1)
     said = [(n, line) for n, line in rows if line.strip() and line.strip()[0] not in "#;" and line != "---"]
     return list(_of_yaml(said) if is_yaml(form) else _of_settings(said, form))

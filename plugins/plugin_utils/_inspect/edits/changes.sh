@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Section changes, of the second look: the files that say how each component runs, copies of them, and when files,
-# packages and the node itself last changed.
+# Section changes of the second look: read each component's configuration files and their backups, and find when files
+# and packages last changed and when the node booted.
 
 KR_LISTED=$NL KR_TIMED=''
 
-# kr_config_text FORM PATH: its record, with what may leave the node. Once for each path.
+# kr_config_text FORM PATH: print the file's record and its text without secrets, once for each path.
 kr_config_text() {
   case $KR_LISTED in *"$NL$2$NL"*) return ;; esac
   KR_LISTED=$KR_LISTED$2$NL
@@ -20,8 +20,8 @@ kr_config_text() {
   esac
 }
 
-# kr_config FORM PATH: a file of KR_COMPONENT, and the newest copies that editors, people, package managers, kubeadm
-# and our own runs have made of it.
+# kr_config FORM PATH: report a file of KR_COMPONENT, and the three newest copies that editors, people, package
+# managers, kubeadm or our own runs have made of the file.
 kr_config() {
   case $2 in /*) ;; *) return ;; esac
   kr_val config "$KR_COMPONENT $1 $2"
@@ -44,7 +44,7 @@ kr_config_copy() {
   kr_config_text "$kr_form" "$1"
 }
 
-# kr_each_line TEXT COMMAND…: the command with each line, in this shell.
+# kr_each_line TEXT COMMAND…: run the command in this shell with each non-empty line as its last argument.
 kr_each_line() {
   kr_lines=$1
   shift
@@ -60,7 +60,7 @@ kr_each_line() {
 
 kr_but_first() { shift; "$@"; }
 
-# kr_config_unit UNIT: its file, its drop-ins and its environment files, and when it last ran for long.
+# kr_config_unit UNIT: report the unit's file, drop-ins and environment files, and its last long run.
 kr_config_unit() {
   kr_unit_list=$(kr_unit_files "$1")
   kr_each_line "$kr_unit_list" kr_config unit
@@ -77,7 +77,7 @@ kr_unit_events() (
   kr_limit 3 journalctl _PID=1 "UNIT=$1.service" -n 20000 -o short-iso --no-pager 2>/dev/null </dev/null
 )
 
-# kr_last_long_run <JOURNAL: start and end of the last run that has ended, and had lasted 30 seconds. A component that
+# kr_last_long_run <JOURNAL: print start and end of the last ended run that lasted at least 30 seconds. A component that
 # rejects its configuration exits sooner.
 kr_last_long_run() {
   awk '
@@ -91,7 +91,7 @@ kr_last_long_run() {
     END { print last }'
 }
 
-# kr_config_flag --FLAG=VALUE: the file that it names. Of one that may be a secret as a whole only the time is read.
+# kr_config_flag --FLAG=VALUE: report the file that the flag names; only state and time if all of it may be secret.
 kr_config_flag() {
   case $1 in
     --bootstrap-kubeconfig=* | --*log-*=*) ;; # they come and go, or grow
@@ -104,19 +104,19 @@ kr_config_flag() {
   esac
 }
 
-# kr_config_flags TEXT: as kr_words makes it.
+# kr_config_flags TEXT: report the files that the flags name. TEXT is output of kr_words.
 kr_config_flags() {
   kr_each_line "$(printf '%s\n' "$1" | awk '/^--/ { flag = $0; if (/=/) print; next } { print flag "=" $0 }')" \
     kr_config_flag
 }
 
-# kr_config_begin COMPONENT PROGRAM
+# kr_config_begin COMPONENT PROGRAM: set KR_COMPONENT, and report when the program started.
 kr_config_begin() {
   KR_COMPONENT=$1
   ! kr_since "$2" || kr_val "started.$1" "$KR_SINCE"
 }
 
-# kr_config_of_plane COMPONENT MANIFEST UNIT TEXT
+# kr_config_of_plane COMPONENT MANIFEST UNIT TEXT: report a control plane component's files and its container's command.
 kr_config_of_plane() {
   [ -n "$2$3" ] || return 0
   kr_config_begin "$1" "$1"
@@ -141,7 +141,7 @@ kr_config_of_kubelet() {
   kr_config_flags "$KUBELET_TEXT"
 }
 
-# kr_config_of_daemon UNIT FLAG FORM USUAL-FILE: with the files in the directories of drop-ins beside it.
+# kr_config_of_daemon UNIT FLAG FORM USUAL-FILE: report a runtime's unit, its configuration file and the drop-ins.
 kr_config_of_daemon() {
   kr_config_unit "$1"
   kr_pick "$(kr_unit "$1")" "$2" "$4"
@@ -161,7 +161,7 @@ kr_config_of_runtime() {
   esac
 }
 
-# Whatever a component is made of or runs on. rpm only knows when the present version came.
+# kr_packages: report changes of the packages that components need. rpm only knows when the present version came.
 kr_packages() {
   kr_names='kube|cri-|containerd|docker|moby|runc|crun|etcd|linux-image|kernel|systemd|iptables|libseccomp'
   kr_val zone "$(date +%z)"
@@ -191,7 +191,7 @@ kr_section_changes() {
   kr_config_of_plane kube-scheduler "$SCHEDULER_MANIFEST" "$SCHEDULER_UNIT" "$SCHEDULER_TEXT"
   # The kubelet makes these at its first start: what is older came with the installation.
   stat -c "val${TAB}set_up$TAB%Y" "$KUBELET_PKI"/* "$KUBELET_ROOT/plugins" "$KUBELET_ROOT/plugins_registry" 2>/dev/null
-  # The time of the inode, because mv and cp -p give a new file an old time.
+  # Use ctime, because mv and cp -p give a new file an old mtime.
   # shellcheck disable=SC2086 # lists of paths
   (
     IFS=$NL

@@ -29,13 +29,18 @@ _REFUSED = re.compile(r"Refusing\.$|has a bad unit file setting")
 class Run:
     """One container, or one start of a unit."""
 
-    words: tuple[str, ...] = ()  # its last messages that are no routine, the newest last
-    began: int = 0  # epoch seconds on the node; 0: unknown
-    ended: int = 0  # the same; 0: it has not, or that is unknown
-    code: int | None = None  # of its exit
-    signal: str = ""  # that killed it, as systemd names it: KILL
-    # The runtime's or systemd's word: OOMKilled, oom-kill, EXEC, timeout. stopped: somebody asked for it. control: another
-    # command of the unit failed.
+    # the last log messages without routine ones, the newest last
+    words: tuple[str, ...] = ()
+    # epoch seconds on the node; 0: unknown
+    began: int = 0
+    # epoch seconds on the node; 0 if the run has not ended, or the time is unknown
+    ended: int = 0
+    # the exit code
+    code: int | None = None
+    # the signal that killed the process, as systemd names it: KILL
+    signal: str = ""
+    # The runtime's or systemd's word: OOMKilled, oom-kill, EXEC, timeout. "stopped" means that somebody stopped the
+    # unit, "control" that another command of the unit failed.
     reason: str = ""
 
 
@@ -43,27 +48,33 @@ class Run:
 class OnNode:
     """A path that exists."""
 
-    changed: int  # epoch seconds on the node
-    mode: str  # as ls shows it
+    # epoch seconds on the node
+    changed: int
+    # as ls shows it
+    mode: str
 
     @property
     def is_file(self) -> bool:
-        """Whether it is a regular one, or a link to one."""
+        """Return whether the path is a regular file, or a link to one."""
         return self.mode.startswith("-")
 
 
 @dataclass(frozen=True)
 class Ending:
-    """Empty if the component works."""
+    """How a component's last runs ended. Empty if the component works."""
 
-    runs: tuple[Run, ...] = ()  # the newest first
-    paths: dict[str, OnNode] = field(default_factory=dict)  # of those that its words and flags name; empty: not read
-    now: int = 0  # epoch seconds on the node
-    port_holder: str = ""  # the process at the port that it found in use
+    # the newest first
+    runs: tuple[Run, ...] = ()
+    # the existing paths among those that the log and the flags name; empty if not read
+    paths: dict[str, OnNode] = field(default_factory=dict)
+    # epoch seconds on the node
+    now: int = 0
+    # the process that listens on the port which the component found in use
+    port_holder: str = ""
 
 
 def ending_of(section: Section, name: str, is_unit: bool) -> Ending:
-    """name: of the output with its words."""
+    """Parse the records of kr_ending. `name` is the name of the output with the component's log lines."""
     prefix = name[: name.rfind(".") + 1]
     if is_unit:
         runs = tuple(_of_unit(lines(_text(section, name))))[::-1][:2]
@@ -95,7 +106,7 @@ def _of_container(section: Section, name: str) -> Run:
 
 
 def _time(value: int | str) -> int:
-    """containerd counts nanoseconds, and Docker writes dates."""
+    """Convert containerd's nanoseconds or Docker's date to epoch seconds; 0 if unset."""
     if isinstance(value, int):
         return value // 10**9
     at = moment(value) if not value.startswith("0001") else None
@@ -107,7 +118,7 @@ def _second(line: Line) -> int:
 
 
 def _of_unit(journal: tuple[Line, ...]) -> Iterator[Run]:
-    """The oldest first. A start that systemd only refused because of earlier failures is none."""
+    """Yield the runs in a unit's journal, oldest first. Skip starts that systemd refused for earlier failures."""
     run, is_starting = Run(), False
     for line in journal:
         if starts := _STARTS.match(line.text):

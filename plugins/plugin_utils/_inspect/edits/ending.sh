@@ -1,9 +1,10 @@
 # shellcheck shell=sh
-# How a component ended: its last words, its exit status, and the state of the files and ports that they name. Each
-# section reads it only for a component that does not work.
+# Read how a component ended: its last log lines, its exit status, and the state of the files and ports that those lines
+# name. Sections only read this for a component that does not work.
 
-# kr_ending NAME COMPONENT UNIT FLAGS [FILE…]: NAME is that of the output with its words; the names of the other records
-# begin like it, up to its dot. UNIT is empty for a static pod. FILE: its manifest or configuration.
+# kr_ending NAME COMPONENT UNIT FLAGS [FILE…]: report how the component ended. NAME names the output with the log lines;
+# the other records share its prefix, up to the last dot. UNIT is empty for a static pod. FILE is the manifest or
+# configuration.
 kr_ending() {
   kr_end_name=$1 kr_end_key=${1%"${1##*.}"} kr_end_flags=$4 KR_END_WORDS='' kr_end_files=''
   if [ -n "$3" ]; then
@@ -22,8 +23,8 @@ kr_ending() {
   esac
 }
 
-# kr_ending_containers COMPONENT: the newest container, and the one before it in the same pod: the newest may still be
-# on its way to the same error.
+# kr_ending_containers COMPONENT: report the pod's two newest containers, because the newest may still be on its way to
+# the same error.
 kr_ending_containers() {
   kr_pod_log "$1"
   kr_end_n=${KR_LOG##*/} kr_end_n=${kr_end_n%.log}
@@ -32,7 +33,8 @@ kr_ending_containers() {
   kr_ending_container "$kr_end_name.before" "$1" "${KR_LOG%/*}/$((kr_end_n - 1)).log"
 }
 
-# kr_ending_container NAME COMPONENT LOG: containerd's own file is read, because many nodes have no crictl.
+# kr_ending_container NAME COMPONENT LOG: report the container's last log lines and its status. The status comes from
+# containerd's own file, because many nodes have no crictl.
 kr_ending_container() {
   [ -e "$3" ] || return 0
   kr_end_said=$(kr_limit 3 tail -n 6000 "$3" | tr -d '\000' | kr_last_words)
@@ -52,8 +54,8 @@ kr_ending_container() {
   done
 }
 
-# kr_last_words <LOG: of a container or a unit, the last 40 lines that are no routine. Left out are the help that a
-# program prints after a wrong flag, and the goroutines after a fatal error: they can be thousands of lines.
+# kr_last_words <LOG: print the last 40 non-routine lines of a container's or unit's log. Skip the help that a program
+# prints after a wrong flag, and the goroutines after a fatal error: they can be thousands of lines.
 # guard:            kr_last_words <FILE
 # leaves the node:  E1218 09:00:00.000000 1 run.go:74] "command failed" err="no such file: /var/lib/kubelet/config.yaml"
 # leaves the node:  2026-12-18T09:00:00.1Z stderr F Error: unknown flag: --insecure-port
@@ -87,8 +89,8 @@ kr_last_words() {
     END { for (i = n > 40 ? n - 39 : 1; i <= n; i++) print substr(safe_line(said[i % 40]), 1, 1200) }'
 }
 
-# kr_ending_paths FILE…: of the paths in its words, its flags and these files, those that exist on the node: when each
-# last changed, and its type. By ctime, because a file that was put back has its old mtime.
+# kr_ending_paths FILE…: print ctime and mode of each existing path that the log, the flags or these files name. A file
+# that was put back has its old mtime, so mtime would not do.
 kr_ending_paths() {
   kr_end_paths=$({ printf '%s\n' "$kr_end_files" "$@" "$kr_end_flags" "$KR_END_WORDS"; cat /dev/null "$@"; } \
     2>/dev/null | grep -oE '/[A-Za-z0-9_.@+-][A-Za-z0-9_./@+-]*' | sort -u | head -n 400)
@@ -96,7 +98,7 @@ kr_ending_paths() {
   kr_limit 3 stat -L -c '%Z %A %n' / $kr_end_paths 2>/dev/null
 }
 
-# kr_port_holder KEY PORT: the process that listens there.
+# kr_port_holder KEY PORT: report the process that listens on the port.
 kr_port_holder() {
   case $2 in '' | *[!0-9]*) return 0 ;; esac
   kr_w=$(awk -v port="$(printf ':%04X' "$2")" '
@@ -106,7 +108,7 @@ kr_port_holder() {
     awk -v held="-> $kr_w" '/fd:$/ { n = split($0, part, "/") } index($0, held) { print part[n - 1]; exit }')"
 }
 
-# kr_holder KEY PID: its number, its unit or container, and its name. Of a socket of no process the number is 0.
+# kr_holder KEY PID: report the process's ID, unit or container, and name. The ID is 0 for a socket without a process.
 kr_holder() {
   kr_comm=unknown KR_CGROUP=
   [ -z "$2" ] || { kr_cgroup "/proc/$2"; read -r kr_comm <"/proc/$2/comm"; } 2>/dev/null

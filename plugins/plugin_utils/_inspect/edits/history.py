@@ -1,4 +1,4 @@
-"""Facts of the second look, which only a node with a problem gets: its configuration files, and what it had before."""
+"""Facts of the second look, which only a node with a problem gets: configuration files and their past."""
 
 from __future__ import annotations
 
@@ -34,10 +34,14 @@ class ConfigFile:
 
     path: str
     form: Form
-    state: str = "ok"  # as of FileFact; withheld: it is there, but its text stays on the node
-    sha256: str = ""  # of the file as it is on the node, with its secrets
-    changed: int = 0  # epoch seconds on the node; of a missing file, when its directory changed
-    text: str = field(default="", repr=False)  # without secrets; line N of it is line N of the file
+    # as in FileFact; "withheld" means that the file exists, but its text stays on the node
+    state: str = "ok"
+    # the checksum of the file as it is on the node, with its secrets
+    sha256: str = ""
+    # epoch seconds on the node; for a missing file, when its directory changed
+    changed: int = 0
+    # without secrets, and with the same line numbers as the file
+    text: str = field(default="", repr=False)
 
 
 @dataclass(frozen=True)
@@ -46,8 +50,10 @@ class Package:
 
     at: int
     name: str
-    old: str  # empty: it is new, or rpm does not know
-    new: str  # empty: it was removed
+    # the earlier version; empty if the package is new, or rpm does not know
+    old: str
+    # the new version; empty if the package was removed
+    new: str
 
 
 @dataclass(frozen=True)
@@ -55,8 +61,10 @@ class Process:
     """A component that is running."""
 
     started: int
-    container: str = ""  # of a static pod: the ID of its container
-    command: tuple[str, ...] = ()  # of a static pod; without secrets
+    # the ID of a static pod's container
+    container: str = ""
+    # a static pod's command, without secrets
+    command: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -65,30 +73,41 @@ class Peer:
 
     host: str
     files: tuple[ConfigFile, ...]
-    unproven: tuple[str, ...] = ()  # paths of its other files: they changed after it had started
+    # paths of the component's other files, which are not known to work, e.g. changed after its start
+    unproven: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
 class History:
     """What the second look has read on one node. Times are epoch seconds there."""
 
-    files: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)  # by component
-    read_at: datetime | None = None  # controller's clock
-    why: str = ""  # why it could not be read, or empty
+    # by component
+    files: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)
+    # controller's clock
+    read_at: datetime | None = None
+    # why the history could not be read, or empty
+    why: str = ""
     now: int = 0
-    set_up: int = 0  # when its kubelet started for the first time
-    copies: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)  # path -> its backups, the newest first
-    directories: dict[str, int] = field(default_factory=dict)  # of drop-ins: when a file last came or went
-    processes: dict[str, Process] = field(default_factory=dict)  # by component
-    runs: dict[str, tuple[int, int]] = field(default_factory=dict)  # of a unit: start and end of its last long run
+    # when the node's kubelet started for the first time
+    set_up: int = 0
+    # path -> its backups, the newest first
+    copies: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)
+    # drop-in directory -> when a file was last added or removed
+    directories: dict[str, int] = field(default_factory=dict)
+    # by component
+    processes: dict[str, Process] = field(default_factory=dict)
+    # component -> start and end of its unit's last long run
+    runs: dict[str, tuple[int, int]] = field(default_factory=dict)
     packages: tuple[Package, ...] = ()
     boots: tuple[int, ...] = ()
-    stored: Stored | None = None  # None: it was not asked for
-    peers: dict[str, Peer] = field(default_factory=dict)  # by component
+    # None if section stored was not read
+    stored: Stored | None = None
+    # by component
+    peers: dict[str, Peer] = field(default_factory=dict)
 
 
 def parse(section: Section) -> History:
-    """From section changes."""
+    """Parse section changes."""
     times = {path: int(at) for at, path in (row.split(" ", 1) for row in section.all("time"))}
     sums = section.outputs["sums"].text.splitlines() if "sums" in section.outputs else ()
     checksums = {path: checksum for checksum, __, path in (line.partition("  ") for line in sums)}
@@ -122,7 +141,7 @@ def parse(section: Section) -> History:
 
 def _process(section: Section, component: str) -> Process:
     command: tuple[str, ...] = ()
-    with suppress(yaml.YAMLError, ValueError, TypeError):  # it has ended meanwhile
+    with suppress(yaml.YAMLError, ValueError, TypeError):  # the process has ended meanwhile
         command = tuple(map(str, load_yaml(section.bodies.get(f"command.{component}", ("", 0))[0])))
     return Process(section.number(f"started.{component}"), section.value(f"container.{component}"), command)
 
@@ -142,7 +161,7 @@ def _packages(section: Section) -> Iterator[Package]:
 
 
 def _boots(section: Section) -> tuple[int, ...]:
-    """The journal may be kept in memory only: the last boot is always known, earlier ones are not."""
+    """Return the known boot times, oldest first. With a journal in memory, only the last boot is known."""
     last = section.number("booted")
     logged = (_utc(found[0]) for found in map(_BOOT.search, section.all("boot")) if found)
     return tuple(sorted({*(at for at in logged if abs(at - last) > _SAME_BOOT), last} - {0}))

@@ -21,21 +21,25 @@ class MirrorPod:
     """One version of a static pod, as the API server has stored it."""
 
     name: str
-    created: int  # epoch seconds
-    ready: int  # when it last became ready
-    text: str = field(repr=False)  # YAML, as stored.sh prints it
+    # epoch seconds
+    created: int
+    # when the pod last became ready
+    ready: int
+    # YAML, as stored.sh prints it
+    text: str = field(repr=False)
 
 
 @dataclass(frozen=True)
 class Stored:
-    """What the cluster has kept."""
+    """The mirror pods and the kubelet's configuration that the cluster has stored."""
 
-    pods: dict[str, tuple[MirrorPod, ...]] = field(default_factory=dict)  # by component, the newest first
+    # by component, the newest first
+    pods: dict[str, tuple[MirrorPod, ...]] = field(default_factory=dict)
     kubelet_config: str = field(default="", repr=False)
 
 
 def parse(section: Section, node_name: str) -> Stored:
-    """What the API server says counts more than what is found in the files of etcd."""
+    """Parse section stored, preferring the API server's answers to what is found in the files of etcd."""
     texts = sorted(section.bodies.items(), key=lambda item: " api " not in item[0])
     versions: dict[str, MirrorPod] = {}
     for name, (text, __) in texts:
@@ -48,7 +52,7 @@ def parse(section: Section, node_name: str) -> Stored:
 
 
 def _ready_pod(text: str) -> tuple[str, MirrorPod] | None:
-    """With the hash of its manifest."""
+    """Return the manifest's hash and the mirror pod, or None if the pod was not ready or does not parse."""
     try:
         pod: Any = load_yaml(text)
         meta = pod["metadata"]

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Section stored, of the second look: what the cluster has kept of a node's configuration. That is the mirror pods of
-# the node KR_SET_NODE, and the kubelet's ConfigMap.
+# Section stored of the second look: read what the cluster has kept of a node's configuration, namely the mirror pods of
+# the node KR_SET_NODE and the kubelet's ConfigMap.
 #
 # Seconds after a manifest is edited, the kubelet has removed the earlier container with its log, and has replaced the
 # mirror pod if an API server answers. The earlier mirror pod is then only in etcd's write-ahead log and database file.
@@ -44,8 +44,8 @@ Capabilities 1:add:*text 2:drop:*text
 Seccomp 1:type:text
 ConfigMap 2::%file'
 
-# From the bytes of an object, as od prints them, to YAML; of a ConfigMap its files. It prints nothing unless every
-# length fits and every text is one: a free page of the database may be partly overwritten with anything.
+# Convert an object's bytes, as od prints them, to YAML; print a ConfigMap as its files. Print nothing unless every
+# length fits and every string is text: a free page of the database may be partly overwritten with anything.
 # shellcheck disable=SC2016 # fields of awk
 KR_PROTOBUF='
   function number(   value, unit) {
@@ -61,7 +61,7 @@ KR_PROTOBUF='
     }
     return is_quoted ? "\"" all "\"" : all
   }
-  # Where the field that begins here ends; its content is next.
+  # Read the length of a field, and return where the field ends. Its content comes next.
   function field_end(limit,   length_of) {
     length_of = number()
     if (at + length_of > limit) { is_torn = 1; return at }
@@ -112,7 +112,7 @@ KR_PROTOBUF='
     if (!is_torn) printf "%s", out
   }'
 
-# kr_object KIND NAME <BYTES: what may leave the node of it, as the text NAME.
+# kr_object KIND NAME <BYTES: decode the object, and report it without secrets as the text "KIND NAME".
 kr_object() {
   export KR_POD_FIELDS
   case $1 in Pod) kr_mode=component ;; *) kr_mode=config-lines ;; esac
@@ -120,16 +120,16 @@ kr_object() {
     awk -v edge="$KR_EDGE" -v path="$1 $2" -v mode="$kr_mode" "$KR_GUARD"
 }
 
-# kr_stored_marks FILE: where the keys of pods and of the kubelet's ConfigMap are, the hashes of static pods, and the
-# word that a pod is ready. Busybox' grep tells no offsets: nothing is found there.
+# kr_stored_marks FILE: print the offsets of the keys of pods and of the kubelet's ConfigMap, of the hashes of static
+# pods, and of ready conditions. The grep of Busybox prints no offsets, so it finds nothing.
 kr_stored_marks() {
   echo "0:file $1"
   tr '\000' '\n' <"$1" | kr_limit 6 grep -aboE --line-buffered -e '/pods/[a-z0-9-]+/[a-z0-9.-]+' \
     -e '/configmaps/kube-system/kubelet-config' -e 'config\.hash..[0-9a-f]{32}' -e 'ContainersReady..True'
 }
 
-# kr_stored_choice <MARKS: KIND OFFSET FILE of the ConfigMap, and of each of this node's pods the last three versions
-# that were ready. The log is in the order of time, and newer than the database.
+# kr_stored_choice <MARKS: print KIND OFFSET FILE for the ConfigMap, and for the last three ready versions of each of
+# this node's pods. The write-ahead log is in the order of time, and newer than the database.
 kr_stored_choice() {
   awk -v node="$KR_SET_NODE" '
     { at = $0; sub(/:.*/, "", at); sub(/^[0-9]*:/, "") }
@@ -152,7 +152,7 @@ kr_stored_choice() {
     }'
 }
 
-# The default directory, too: --data-dir may be what was edited.
+# kr_stored_files: print the marks of etcd's files. Search the default directory, too: --data-dir may be the bad edit.
 kr_stored_files() {
   kr_pick "$ETCD_TEXT" data-dir
   [ "$KR_PICK" != /var/lib/etcd ] || KR_PICK=
@@ -169,7 +169,7 @@ kr_stored_in_etcd() {
   done
 }
 
-# kr_stored_in_api KIND PATH
+# kr_stored_in_api KIND PATH: fetch an object of kube-system from the API server, and report the object.
 kr_stored_in_api() {
   kr_as "$KR_ADMIN_CONF" "$KR_ARG_CA" 2 "$KR_URL/api/v1/namespaces/kube-system/$2" \
     -H 'Accept: application/vnd.kubernetes.protobuf' | kr_object "$1" "api $2"

@@ -1,4 +1,7 @@
-"""Corrections of the one flag or setting that a component complains about. Text in, text out; None: it does not apply. Pure."""
+"""Correct the one flag or setting that a component complains about. Pure.
+
+A correction returns the new text, or None if the correction does not apply. `at` is the index of the line.
+"""
 
 from __future__ import annotations
 
@@ -17,13 +20,13 @@ _NOTHING_LEFT = re.compile(r"""[\s"'\\-]*""")
 
 
 def flag_in(line: str, flag: str) -> re.Match[str] | None:
-    """The flag with its value, which is group 1."""
+    """Find the flag in the line. Group 1 of the match is the flag's value."""
     value = r"""(?:(?:=|[ \t]+(?=[^\s"'\\$#-]))((?:[^\s"']|(?<==)"[^"]*")*))?"""
     return re.search(rf"(?<![\w-]){re.escape(flag)}(?![\w.-]){value}", line) if flag.startswith("-") else None
 
 
 def with_flag(text: str, at: int, flag: str, word: str) -> str | None:
-    """With that word in place of the flag and its value, in the line of that index. A line that gets empty is removed."""
+    """Replace the flag and its value with `word`. Remove the line if it becomes empty."""
     lines = lines_of(text)
     found = flag_in(lines[at], flag)
     if found is None:
@@ -36,13 +39,13 @@ def with_flag(text: str, at: int, flag: str, word: str) -> str | None:
         return text_of([*lines[:at], line, *lines[at + 1 :]])
     following = "".join(lines[at + 1 : at + 2])
     has_value_below = found[1] is None and "-" in line and re.match(r"""\s*- ["']?[^-"']""", following) is not None
-    if at and lines[at - 1].endswith("\\") and not line.endswith("\\"):  # it has ended a continued line
+    if at and lines[at - 1].endswith("\\") and not line.endswith("\\"):  # the removed line ended a continued line
         lines[at - 1] = lines[at - 1][:-1].rstrip()
     return text_of([*lines[:at], *lines[at + 1 + has_value_below :]])
 
 
 def without(form: str, text: str, at: int, key: str) -> str | None:
-    """Without that flag, or that setting and all that is below it."""
+    """Remove the flag, or the setting with all that is nested in it."""
     if key.startswith("-"):
         return with_flag(text, at, key, "")
     lines = lines_of(text)
@@ -50,7 +53,7 @@ def without(form: str, text: str, at: int, key: str) -> str | None:
 
 
 def without_item(text: str, at: int, flag: str, message: str) -> str | None:
-    """Without those items of the flag's list that the message names, if others are left."""
+    """Remove the items that the message names from the flag's list, if other items remain."""
     found = flag_in(lines_of(text)[at], flag)
     items = found[1].split(",") if found and found[1] else []
     said = message.replace(",".join(items), "")
@@ -59,7 +62,7 @@ def without_item(text: str, at: int, flag: str, message: str) -> str | None:
 
 
 def respelt(text: str, at: int, flag: str, known: Mapping[str, str]) -> str | None:
-    """With the name of a known flag that the text lacks; or with the words of its known value, where they are misspelt."""
+    """Correct the flag's name to a known flag that the text lacks, or else correct misspelt words of its value."""
     found = flag_in(lines_of(text)[at], flag)
     if found is None:
         return None
@@ -74,7 +77,7 @@ def respelt(text: str, at: int, flag: str, known: Mapping[str, str]) -> str | No
 
 
 def as_usual(text: str, flags: Mapping[str, str], usual: Collection[str], message: str) -> str:
-    """A manifest in which each line that looks like a slip of a usual one is that one, and with the usual flags that it needs."""
+    """Correct each line of a manifest that looks like a typo of a usual line, and add a single missing usual flag."""
     lines = lines_of(text)
     wanted = [*usual, *(f"- {flag}={value}" for flag, value in flags.items() if "/" in value or flag in message)]
     there = [line.strip() for line in lines]
@@ -92,6 +95,7 @@ def as_usual(text: str, flags: Mapping[str, str], usual: Collection[str], messag
 
 
 def _may_stand_for(line: str, usual: str, flags: Collection[str]) -> bool:
+    """Return whether the line may be a mistyped version of the usual line."""
     name, its = (re.split("[=:]", each)[0] for each in (line, usual))
     if name == its:
         return is_alike(line, usual, 0.5 if name in ("image", "hostNetwork", "apiVersion", "kind") else 0.9)
@@ -99,7 +103,7 @@ def _may_stand_for(line: str, usual: str, flags: Collection[str]) -> bool:
 
 
 def mounted(text: str, paths: Iterable[str]) -> str | None:
-    """The manifest with these files of the node at the same paths in its container, unless they are in a mount."""
+    """Mount these host files at the same paths in the manifest's container, unless a mount covers them already."""
     for path in paths:
         try:
             spec = pod_of(text)["spec"]
@@ -130,7 +134,7 @@ def _is_below(path: str, directory: object) -> bool:
 
 
 def _with_item(text: str, key: str, item: list[str]) -> str:
-    """With a new first item in that list. Empty if the text has no such list in block style, or several."""
+    """Insert a first item into the list `key`. Return "" unless the text has exactly one such list in block style."""
     lines = lines_of(text)
     found = [at for at, line in enumerate(lines[:-1]) if line.strip() == f"{key}:"]
     if len(found) != 1:

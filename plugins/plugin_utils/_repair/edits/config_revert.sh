@@ -1,9 +1,9 @@
 # shellcheck shell=sh
-# Gives the files of KR_ARG_COMPONENT other contents, one way after the other, until it comes up and stays up; if it
-# does with none, they get their own contents back. Needs api.sh, kubelet_lib.sh and runtime_lib.sh.
-# KR_ARG_PATHS, KR_ARG_SUMS: the files, and their checksums as inspected. KR_ARG_WAYS: how many there are; for way N:
-# KR_ARG_CONTENTS_N: a line for each file (see kr_content), KR_ARG_TITLE_N, KR_ARG_PORT_N: where the component listens
-# then, KR_ARG_WAL_N: of etcd, where its write-ahead log must be.
+# Try each candidate ("way") for the files of KR_ARG_COMPONENT until the component comes up and stays up. If none works,
+# restore the files. Needs api.sh, kubelet_lib.sh and runtime_lib.sh.
+# KR_ARG_PATHS, KR_ARG_SUMS: the files, and their checksums as inspected. KR_ARG_WAYS: the number of candidates.
+# Candidate N has KR_ARG_TITLE_N, KR_ARG_CONTENTS_N (a line for each file, see kr_content), KR_ARG_PORT_N (where the
+# component will listen) and, for etcd, KR_ARG_WAL_N (where the write-ahead log must be).
 # KR_ARG_UNIT: empty for a static pod. KR_ARG_PROGRAM: the name of its process. KR_ARG_SOCKET: of the runtime.
 # KR_ARG_HEALTHZ: of the kubelet. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health.
 # Writes only: the component's own manifest, unit and configuration.
@@ -13,10 +13,10 @@ KR_STEADY=12 # seconds for which one process must work: longer than the pause be
 
 kr_nth() { printf '%s\n' "$1" | sed -n "$2p"; }
 
-# kr_content PATH: "=" and its content in base64, or "none" if there is no such file.
+# kr_content PATH: print "=" and the file's content in base64, or "none" if there is no such file.
 kr_content() { if [ -e "$1" ]; then echo "=$(base64 <"$1" | tr -d '\n')"; else echo none; fi; }
 
-# kr_each_file LIST COMMAND: with each path, and its line of that list.
+# kr_each_file LIST COMMAND: run the command with each path of KR_ARG_PATHS and the matching line of LIST.
 kr_each_file() {
   kr_number=0
   while kr_number=$((kr_number + 1)) && kr_path=$(kr_nth "$KR_ARG_PATHS" "$kr_number") && [ -n "$kr_path" ]; do
@@ -24,6 +24,7 @@ kr_each_file() {
   done
 }
 
+# kr_remember PATH SUM: refuse if the file has changed; else add its content to KR_OWN, and mode and owner to KR_RIGHTS.
 kr_remember() {
   [ "$(kr_sha256 2>/dev/null <"$1")" = "$2" ] || kr_refuse changed "$1 was changed after it was inspected: run again"
   kr_model=$1
@@ -33,7 +34,7 @@ kr_remember() {
 
 kr_back_up_one() { kr_backup "$1"; }
 
-# kr_give_content PATH CONTENT: as of kr_content.
+# kr_give_content PATH CONTENT: write or remove the file. CONTENT is in the format of kr_content.
 kr_give_content() {
   [ "$(kr_content "$1")" != "$2" ] || return 0
   if [ "$2" = none ]; then rm -f "$1" && kr_wrote "$1"; return; fi
@@ -47,7 +48,8 @@ kr_give_content() {
 
 kr_systemctl() { kr_limit 60 systemctl "$@" >/dev/null 2>&1; }
 
-# kr_give_contents CONTENTS: a unit is stopped first, so that a killed run leaves it down for the next one to see.
+# kr_give_contents CONTENTS: write all files, and restart the unit if there is one. The unit is stopped first, so that a
+# killed run leaves it down for the next run to see.
 kr_give_contents() {
   [ -z "$KR_ARG_UNIT" ] || kr_systemctl stop "$KR_ARG_UNIT.service"
   kr_each_file "$1" kr_give_content
@@ -78,7 +80,7 @@ kr_does_its_work() {
 
 kr_its_pid() { kr_own_process "$KR_ARG_PROGRAM"; }
 
-# kr_attempt: a word that changes whenever the component is started again, also if it exits too soon to be seen.
+# kr_attempt: print a word that changes with each start of the component, even one that exits too soon to be seen.
 kr_attempt() {
   if [ -z "$KR_ARG_UNIT" ]; then kr_pod_log "$KR_ARG_COMPONENT"; echo "$KR_LOG"; return; fi
   kr_limit 10 systemctl show --no-pager -p ExecMainPID "$KR_ARG_UNIT.service"
@@ -86,7 +88,7 @@ kr_attempt() {
 
 kr_is_attempted() { [ "$(kr_attempt)" != "$KR_LAST" ]; }
 
-# kr_is_decided: the same process has worked for long enough (KR_UP), or the component keeps exiting.
+# kr_is_decided: succeed once one process has worked for long enough (sets KR_UP), or the component keeps exiting.
 kr_is_decided() {
   if kr_is_attempted; then KR_LAST=$(kr_attempt) KR_STARTS=$((KR_STARTS + 1)); fi
   kr_tick
@@ -104,7 +106,7 @@ kr_is_decided() {
 
 kr_loading() { kr_loaded "$KR_PID"; }
 
-# kr_comes_up NUMBER: with that way.
+# kr_comes_up NUMBER: apply that candidate, and succeed if the component comes up and stays up.
 kr_comes_up() {
   eval "KR_ARG_PORT=\$KR_ARG_PORT_$1 kr_contents=\$KR_ARG_CONTENTS_$1"
   KR_LAST=$(kr_attempt) KR_STARTS=0 KR_UP='' KR_WORKING='' KR_PID=''
@@ -115,14 +117,14 @@ kr_comes_up() {
   kr_wait_on kr_loading 0 120 "$KR_ARG_PROGRAM to come up and stay up" kr_is_decided && [ -n "$KR_UP" ]
 }
 
-# kr_has_data NUMBER: without its write-ahead log, etcd would start as a new, empty cluster.
+# kr_has_data NUMBER: refuse if that candidate gives etcd no write-ahead log: etcd would start as a new, empty cluster.
 kr_has_data() {
   eval "kr_wal=\$KR_ARG_WAL_$1"
   [ -z "$kr_wal" ] || kr_limit 10 ls "$kr_wal" 2>/dev/null | grep -q '\.wal$' ||
     kr_refuse empty_etcd "$kr_wal contains no WAL, and etcd would start without its data"
 }
 
-# kr_record: what an undo has to know. It does not restart Docker, which may stop all containers.
+# kr_record: journal what an undo has to know. An undo does not restart Docker, which may stop all containers.
 kr_record() {
   [ "$KR_ARG_COMPONENT" != etcd ] || kr_journal "stops etcd"
   case $KR_ARG_UNIT in '' | docker) ;; *) kr_journal "try-restart $KR_ARG_UNIT.service" ;; esac

@@ -1,4 +1,4 @@
-"""Takes back bad edits: each file is read with its secrets, changed in memory, and sent back."""
+"""Take back bad edits: read each file with its secrets, change it in memory, and send it back."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ from .line_changes import NotApplicable, applied
 __all__ = ["apply"]
 
 _SCRIPTS = "api.sh kubelet_lib.sh runtime_lib.sh config_revert.sh"
-# By path; None: there is no such file.
+# Path -> text, or None if there is no such file.
 _Texts = Mapping[str, str | None]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """One component after the other."""
+    """Take back the edits of one component after the other."""
     for each in step.args["components"]:
         texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
         yield _tried(work, step.title, each, texts)
@@ -69,7 +69,7 @@ def _bytes(text: str) -> bytes:
 
 
 def _as_inspected(work: Work, path: str, checksum: str) -> str:
-    """Encrypted on the way. Bytes that are no UTF-8 stay as they are."""
+    """Fetch the file's text, encrypted in transit; refuse if the file has changed. Non-UTF-8 bytes are preserved."""
     data = read_bytes(work, path, "", secret=True)
     if hashlib.sha256(data).hexdigest() != checksum:
         why = "was changed after it was inspected: run again" if data else "could not be read: it needs openssl"
@@ -80,7 +80,7 @@ def _as_inspected(work: Work, path: str, checksum: str) -> str:
 def _possible(
     work: Work, ways: list[dict[str, Any]], texts: dict[str, str]
 ) -> list[tuple[dict[str, Any], dict[str, str | None]]]:
-    """Each way with the texts of all files; None: it removes the file. Refuses if none is left."""
+    """Return each applicable way with the new texts of all files (None removes a file). Refuse if no way applies."""
     found, code, why = [], "secret", ""
     for way in ways:
         try:
@@ -104,6 +104,6 @@ def _encoded(text: str | None) -> str:
 
 
 def _wal(of: Mapping[str, Any], texts: Mapping[str, str | None]) -> str:
-    """Where etcd would have its write-ahead log with these files."""
+    """Return the directory in which etcd would have its write-ahead log with these files."""
     manifest = texts.get(of["etcd_manifest"])
     return wal_of(manifest) if manifest else str(of["etcd_wal"])

@@ -1,4 +1,4 @@
-"""Repair config_revert: takes back a bad edit of a manifest, a unit, or the configuration of the kubelet or the runtime."""
+"""Plan config_revert: take back a bad edit of a manifest, a unit, or the kubelet's or runtime's configuration."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _GENERATED = "kubelet.manifest_generated"  # a consent
 _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 _PHASES = {RUNTIME: "runtime", "kubelet": "kubelet", "etcd": "etcd", _API: "apiserver"}
 _NODE = (RUNTIME, "kubelet")
-# The findings that a bad edit can cause, with the components whose files may have it.
+# The findings that a bad edit can cause, with the components whose files may hold the edit.
 _ABOUT: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("runtime.down", "runtime.config_empty", "runtime.cri_not_loaded"), (RUNTIME,)),
     **dict.fromkeys(("kubelet.down", "kubelet.config_missing", "kubelet.flag_rejected"), ("kubelet",)),
@@ -43,7 +43,7 @@ _ABOUT: dict[str, tuple[str, ...]] = {
     **dict.fromkeys(("apiserver.down", "apiserver.not_ready"), (_API,)),
     **dict.fromkeys(("controllers.manifest_broken", "controllers.down", "controllers.lease_stale"), _CONTROLLERS),
 }
-# These usually have another cause. An edit of any component only counts if they name a value that it has brought.
+# These findings usually have another cause. An edit only counts if the finding names a value that the edit added.
 _IF_NAMED = (
     *("kubelet.named_file_missing", "kubelet.pods_stuck", "runtime.image_missing"),
     *(
@@ -54,9 +54,9 @@ _IF_NAMED = (
     ),
     *("host.service_disabled", "kubelet.network_config_missing", "node.canary_failed", "kubelet.upgrade_unfinished"),
 )
-_BACK_OFF = ("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff")  # only how a failure shows
+_BACK_OFF = ("apiserver.crash_loop_backoff", "controllers.crash_loop_backoff")  # symptoms, not causes
 _VALUE = re.compile(r"""[^\s"'=,]{4,}""")
-# With these, the kubelet does not start whatever its configuration is, so no way could be verified.
+# While these repairs are needed, the kubelet starts with no configuration, so no revert could be verified.
 _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
 
 
@@ -69,12 +69,12 @@ def _trouble(cluster: Cluster, host: str, component: str) -> Trouble:
 
 @once
 def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
-    """None if the component has another repair, which needs no consent."""
+    """Return the reverts to try, or nothing if the component has another repair, which needs no consent."""
     node = cluster.node(host)
     if node.history is None or is_torn(cluster, node, component):
         return ()
     if marked(node) or (former(node, cluster) and (moves_to(node, cluster) or not lost(node))):
-        return ()  # its edits are a part of a move to a new address
+        return ()  # the edits are part of a move to a new address
     kubelet = node.kubelet if component == "kubelet" else None
     if kubelet is not None and (is_obsolete(kubelet) or _OF_ITS_OWN & set(needed_to_start(node, cluster))):
         return ()
@@ -82,12 +82,12 @@ def _ways(cluster: Cluster, host: str, component: str) -> tuple[Way, ...]:
     if component in upgraded(node, cluster) and any(
         "/kubeadm-backup" in each.where for each in trouble.changes.references
     ):
-        return ()  # upgrade_undo
+        return ()  # upgrade_undo repairs this
     return () if component in _NODE and _may_start(cluster, node, trouble) else ways_of(trouble)
 
 
 def _may_start(cluster: Cluster, node: Node, trouble: Trouble) -> bool:
-    """Whether a unit is only stopped, or fails for a known reason that is not in its files."""
+    """Return whether a unit is only stopped, or fails for a known reason that is not in its files."""
     failure = trouble.failure
     if failure is None or failure.is_own or not all(parses(each.form, each.text) for each in trouble.files.values()):
         return False
@@ -96,7 +96,7 @@ def _may_start(cluster: Cluster, node: Node, trouble: Trouble) -> bool:
 
 
 def _components(finding: Finding, cluster: Cluster) -> list[str]:
-    """Those whose files explain the finding. None if something else does."""
+    """Return the components whose files explain the finding; none if the finding has another cause."""
     code, __, host = finding.cause.partition("@")
     about = _ABOUT.get(finding.code, ())
     if finding.code == "kubelet.named_file_missing" and len(cluster.masters) > 1:
@@ -112,12 +112,13 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
 
 
 def _is_suspect(cluster: Cluster, finding: Finding, component: str) -> bool:
-    """Of the two controllers, one may work."""
+    """Return whether the component has a revert to try. Skip a controller that works: the other one may be down."""
     is_down = component not in _CONTROLLERS or _trouble(cluster, finding.host, component).failure is not None
     return is_down and bool(_ways(cluster, finding.host, component))
 
 
 def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
+    """Return whether the finding names a value that a revert of the component's files would remove."""
     # Our own hint names each recent flag, whether or not it has anything to do with the problem.
     summary = finding.summary.partition(CHANGED_BEFORE)[0] if finding.code in _IF_NAMED else finding.summary
     said = " ".join((summary, *finding.evidence))
@@ -131,14 +132,14 @@ def _is_named(cluster: Cluster, finding: Finding, component: str) -> bool:
 
 
 def _by_an_edit(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """A manifest is generated again if that is what the operator has allowed."""
+    """Return whether an edit explains the finding, unless the operator only allowed generating the manifest anew."""
     if finding.code.endswith(".manifest_broken") and cluster.allow & {CONSENT, _GENERATED} == {_GENERATED}:
         return False
     return bool(_components(finding, cluster))
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """The consent is for all components of the node. A step has those of one phase: the next phase plans the others again."""
+    """Plan the reverts of the earliest phase; later phases plan the others. The consent covers the whole node."""
     named = {each for finding in findings for each in _components(finding, cluster)}
     components = [each for each in COMPONENTS if each in named]
     phase = _PHASES.get(components[0], "controllers")
@@ -181,7 +182,7 @@ def _shown(trouble: Trouble, way: Way) -> list[str]:
 
 
 def _check_start(node: Node, cluster: Cluster, component: str) -> str:
-    """Refuses if the component must not be started, or could not be. Returns the hosts whose etcd must be held before."""
+    """Refuse if the component must not or cannot be started. Return the hosts whose etcd must be held first."""
     runtime, kubelet = node.runtime, node.kubelet
     if runtime is None or kubelet is None or (node.is_master and node.etcd is None):
         raise Refuse("the container runtime, the kubelet and etcd must be inspected first", later=True)
@@ -241,7 +242,7 @@ def _args(node: Node, cluster: Cluster, component: str) -> dict[str, Any]:
 
 
 def _port(trouble: Trouble, way: Way, component: str) -> str:
-    """Where it has to listen with that way; empty: that says nothing about it."""
+    """Return the port on which the component must listen after this revert, or "" if no port is checked."""
     text = "\n".join(each or "" for each in {**{p: f.text for p, f in trouble.files.items()}, **way.texts}.values())
     if component == _API:
         return str(["6443", *re.findall(r"^[^#\n]*--secure-port[= ](\d+)", text, re.MULTILINE)][-1])
@@ -267,15 +268,15 @@ register(
         ),
         doc="""Take back a bad edit of a manifest, a unit, or the configuration of the kubelet or the container runtime.
 
-Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that keeps most of the
-edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the component complains about, or returns
-to a configuration that is known to work.
+Needs the consent C(config.revert), which shows the lines that change. Up to three ways are tried, first the one that
+keeps most of the edit. It corrects the syntax or a spelling, mounts a file, takes back the flag or setting that the
+component complains about, or returns to a configuration that is known to work.
 
 The files are backed up. If the component does not come up and stay up, they are restored.
 So they are if the component was running before, and the findings stay for a minute.
 
-What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken back if a
-configuration that is known to work says so.
+What protects the cluster or its data, such as authorization, encryption and the data directory of etcd, is only taken
+back if a configuration that is known to work says so.
 """,
     )
 )

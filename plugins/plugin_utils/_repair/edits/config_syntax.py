@@ -1,4 +1,4 @@
-"""Finds the smallest correction with which a configuration file can be read again. Pure."""
+"""Find the smallest correction with which a configuration file parses again. Pure."""
 
 from __future__ import annotations
 
@@ -14,16 +14,17 @@ from .line_changes import lines_of, text_of
 
 __all__ = ["block_end", "indent_of", "mended", "parses", "without_broken_lines"]
 
-_ROUNDS = 4  # mistakes in one file
+_ROUNDS = 4  # the most mistakes corrected in one file
 _BEFORE = 6  # lines: a parser may notice a mistake only some lines later
 _SETTING = re.compile(r"""\s*([\w."'-]+)\s*=""")
-# Where settings belong. The kubelet ignores one that is in the wrong place, so several indentations would be valid YAML.
+# Where settings belong. Several indentations would be valid YAML, but the kubelet ignores a misplaced setting.
 _CHILDREN = {
-    "": "apiVersion kind metadata spec status authentication authorization cgroupDriver clusterDNS clusterDomain staticPodPath",
+    "": "apiVersion kind metadata spec status authentication authorization cgroupDriver clusterDNS clusterDomain"
+    " staticPodPath",
     "metadata": "annotations labels name namespace",
     "spec": "containers hostNetwork priority priorityClassName securityContext volumes",
-    "containers": "args command env image imagePullPolicy livenessProbe name ports readinessProbe resources securityContext"
-    " startupProbe volumeMounts",
+    "containers": "args command env image imagePullPolicy livenessProbe name ports readinessProbe resources"
+    " securityContext startupProbe volumeMounts",
     "volumeMounts": "mountPath name readOnly",
     "volumes": "hostPath name",
     "hostPath": "path type",
@@ -46,7 +47,7 @@ _PARENTS = {
     for children in _CHILDREN.values()
     for child in children.split()
 }
-# Slips within one line, as pattern and replacement.
+# Typos within one line, as pattern and replacement.
 _OF_YAML = (
     (r"^(\s*)(?=--\w)", r"\1- "),
     (r"^(\s*)-(?=--|[^\s-])", r"\1- "),
@@ -68,21 +69,24 @@ _SLIPS: dict[str, tuple[tuple[str, Any], ...]] = {
 
 
 class _Reading(NamedTuple):
-    """The lower, the better."""
+    """A score of how well a text parses: the lower, the better."""
 
-    unread: int  # lines from the one at which the parser gave up; 0: it did not
-    flaws: int  # of a text that it did read
-    words: tuple[str, ...] = ()  # one of each flaw
+    # the number of lines from the parser's error to the end; 0 if the text parses
+    unread: int
+    # the number of misplaced keys and odd values in a text that parses
+    flaws: int
+    # a word from the line of each flaw
+    words: tuple[str, ...] = ()
 
 
 def parses(form: str, text: str) -> bool:
-    """Whether its syntax is right. That of units and environment files always is: systemd skips what it does not understand."""
+    """Return whether the syntax is valid. Units and environment files always pass: systemd skips bad lines."""
     return not _reading(form, text).unread
 
 
 @lru_cache(maxsize=64)
 def mended(form: str, text: str) -> str | None:
-    """The text with its indentation or punctuation corrected, and all of its settings; None: that does not suffice."""
+    """Correct the text's indentation or punctuation, keeping all settings. Return None if it still does not parse."""
     lines, reading = lines_of(text), _reading(form, text)
     for __ in range(_ROUNDS):
         if not any(reading):
@@ -95,6 +99,7 @@ def mended(form: str, text: str) -> str | None:
 
 
 def _best(form: str, lines: list[str], reading: _Reading) -> list[str]:
+    """Return the lines after the one correction that scores best, or unchanged if no correction helps."""
     best = lines
     for each in _corrections(form, lines, reading):
         if (its := _reading(form, text_of(each)))[:2] < reading[:2]:
@@ -105,7 +110,7 @@ def _best(form: str, lines: list[str], reading: _Reading) -> list[str]:
 
 
 def without_broken_lines(form: str, text: str) -> str | None:
-    """The text without the one line, or else the one block, at which the parser gives up; None: that does not suffice."""
+    """Remove the line, or else the block, at which parsing fails. Return None if that is not needed or not enough."""
     lines, reading = lines_of(text), _reading(form, text)
     if not reading.unread:
         return None
@@ -116,12 +121,12 @@ def without_broken_lines(form: str, text: str) -> str | None:
 
 
 def indent_of(line: str) -> int:
-    """Its leading spaces."""
+    """Count the line's leading spaces."""
     return len(line) - len(line.lstrip(" "))
 
 
 def block_end(form: str, lines: list[str], at: int) -> int:
-    """The index behind that line and all that belongs to it: what is below it in YAML, the settings of a table in TOML."""
+    """Return the index after the block that begins at line `at`: nested lines in YAML, a table's settings in TOML."""
     first, end = lines[at], at + 1
     for number, line in enumerate(lines[at + 1 :], at + 2):
         if not line.strip():
@@ -149,7 +154,10 @@ def _reading(form: str, text: str) -> _Reading:
 
 
 def _flaws(value: Any, parent: str) -> Iterator[str]:
-    """A word of each. A line that is indented too far becomes a part of the value above it, after a space."""
+    """Yield a word from each misplaced key or odd value of a YAML document.
+
+    A space in a value is odd, because a line that is indented too far is joined to the value above it.
+    """
     if isinstance(value, list):
         for each in value:
             yield from _flaws(each, parent)
@@ -166,7 +174,7 @@ def _flaws(value: Any, parent: str) -> Iterator[str]:
 
 
 def _suspects(lines: list[str], reading: _Reading) -> list[int]:
-    """The indexes of the lines that may have the mistake, the most likely first."""
+    """Return the indexes of the lines that may have the mistake, the most likely first."""
     at = len(lines) - reading.unread
     steps = [indent_of(line) - indent_of(above) for above, line in pairwise(["", *lines])]
     # Only a line that ends with a colon, or the first one of an item, is followed by one that is indented further.
@@ -178,7 +186,7 @@ def _suspects(lines: list[str], reading: _Reading) -> list[int]:
 
 
 def _corrections(form: str, lines: list[str], reading: _Reading) -> Iterator[list[str]]:
-    """Each differs in one line or block. Of equally good ones the first is taken."""
+    """Yield variants of the text that each differ in one line or block, the preferred variants first."""
     suspects = _suspects(lines, reading)
     if form in ("manifest", "yaml"):
         yield from (each for at in suspects for each in _indented(form, lines, at, is_block=False))
@@ -196,6 +204,7 @@ def _corrections(form: str, lines: list[str], reading: _Reading) -> Iterator[lis
 
 
 def _indented(form: str, lines: list[str], at: int, is_block: bool) -> Iterator[list[str]]:
+    """Yield variants of the text in which the line or block is indented to fit its neighbours."""
     own, end = indent_of(lines[at]), block_end(form, lines, at) if is_block else at + 1
     if is_block and end == at + 1:  # perhaps several lines were pasted with one indentation
         end = next((n for n in range(at, len(lines)) if indent_of(lines[n]) != own), len(lines))
@@ -208,7 +217,7 @@ def _indented(form: str, lines: list[str], at: int, is_block: bool) -> Iterator[
 
 
 def _closed(line: str) -> str:
-    """With the quote and the brackets that it opens and does not close."""
+    """Return the line with its open quote and brackets closed."""
     bare = re.sub(r""""[^"]*"|'[^']*'|\s#.*""", "", line)
     body = line.rstrip().rstrip("],") if re.search("""["']""", bare) else line.rstrip()
     quote = next(iter(re.findall("""["']""", bare)), "")
@@ -217,7 +226,10 @@ def _closed(line: str) -> str:
 
 
 def _defined_once(lines: list[str], at: int) -> Iterator[list[str]]:
-    """TOML allows a table, and a setting in it, only once. The first one stays, and gets what only the second one has."""
+    """Yield the text without the duplicate table or setting at line `at`, which TOML forbids.
+
+    The first table stays, and gets the settings that only the second one has.
+    """
     name = _bare(lines[at])
     first = next((n for n in range(at) if _bare(lines[n]) == name), None)
     if name.startswith("[") and first is not None:

@@ -1,4 +1,4 @@
-"""Lines that nearly every manifest of the control plane has. They stand in if nothing on a node shows what worked before. Pure."""
+"""Lines that nearly every control plane manifest has: the fallback if nothing shows what worked before. Pure."""
 
 from __future__ import annotations
 
@@ -7,37 +7,44 @@ from ...model import Node
 
 __all__ = ["usual_flags", "usual_lines"]
 
-# A flag without a value has another one in each cluster: only its spelling is known.
-_CONTROLLER = "authentication-kubeconfig={own} authorization-kubeconfig={own} kubeconfig={own} bind-address=127.0.0.1 leader-elect=true"
+# A flag is listed without a value if the value differs between clusters: only the flag's spelling is known.
+_CONTROLLER = (
+    "authentication-kubeconfig={own} authorization-kubeconfig={own} kubeconfig={own} bind-address=127.0.0.1 "
+    "leader-elect=true"
+)
 _FLAGS = {
     "etcd": """
         advertise-client-urls=https://{host}:2379 listen-client-urls=https://127.0.0.1:2379,https://{host}:2379
-        initial-advertise-peer-urls=https://{host}:2380 listen-peer-urls=https://{host}:2380 listen-metrics-urls=http://127.0.0.1:2381
-        cert-file={pki}/etcd/server.crt key-file={pki}/etcd/server.key trusted-ca-file={pki}/etcd/ca.crt client-cert-auth=true
-        peer-cert-file={pki}/etcd/peer.crt peer-key-file={pki}/etcd/peer.key peer-trusted-ca-file={pki}/etcd/ca.crt
-        peer-client-cert-auth=true snapshot-count=10000 data-dir name initial-cluster quota-backend-bytes""",
+        initial-advertise-peer-urls=https://{host}:2380 listen-peer-urls=https://{host}:2380
+        listen-metrics-urls=http://127.0.0.1:2381 cert-file={pki}/etcd/server.crt key-file={pki}/etcd/server.key
+        trusted-ca-file={pki}/etcd/ca.crt client-cert-auth=true peer-cert-file={pki}/etcd/peer.crt
+        peer-key-file={pki}/etcd/peer.key peer-trusted-ca-file={pki}/etcd/ca.crt peer-client-cert-auth=true
+        snapshot-count=10000 data-dir name initial-cluster quota-backend-bytes""",
     "kube-apiserver": """
-        advertise-address={address} secure-port=6443 allow-privileged=true authorization-mode=Node,RBAC client-ca-file={pki}/ca.crt
-        enable-admission-plugins=NodeRestriction enable-bootstrap-token-auth=true etcd-servers={etcd}
-        etcd-cafile={pki}/etcd/ca.crt etcd-certfile={pki}/apiserver-etcd-client.crt etcd-keyfile={pki}/apiserver-etcd-client.key
-        kubelet-client-certificate={pki}/apiserver-kubelet-client.crt kubelet-client-key={pki}/apiserver-kubelet-client.key
-        kubelet-preferred-address-types=InternalIP,ExternalIP,Hostname proxy-client-cert-file={pki}/front-proxy-client.crt
-        proxy-client-key-file={pki}/front-proxy-client.key requestheader-client-ca-file={pki}/front-proxy-ca.crt
-        service-account-key-file={pki}/sa.pub service-account-signing-key-file={pki}/sa.key tls-cert-file={pki}/apiserver.crt
-        tls-private-key-file={pki}/apiserver.key service-account-issuer service-cluster-ip-range requestheader-allowed-names
-        requestheader-extra-headers-prefix requestheader-group-headers requestheader-username-headers anonymous-auth
-        encryption-provider-config audit-policy-file audit-log-path""",
+        advertise-address={address} secure-port=6443 allow-privileged=true authorization-mode=Node,RBAC
+        client-ca-file={pki}/ca.crt enable-admission-plugins=NodeRestriction enable-bootstrap-token-auth=true
+        etcd-servers={etcd} etcd-cafile={pki}/etcd/ca.crt etcd-certfile={pki}/apiserver-etcd-client.crt
+        etcd-keyfile={pki}/apiserver-etcd-client.key kubelet-client-certificate={pki}/apiserver-kubelet-client.crt
+        kubelet-client-key={pki}/apiserver-kubelet-client.key
+        kubelet-preferred-address-types=InternalIP,ExternalIP,Hostname
+        proxy-client-cert-file={pki}/front-proxy-client.crt proxy-client-key-file={pki}/front-proxy-client.key
+        requestheader-client-ca-file={pki}/front-proxy-ca.crt service-account-key-file={pki}/sa.pub
+        service-account-signing-key-file={pki}/sa.key tls-cert-file={pki}/apiserver.crt
+        tls-private-key-file={pki}/apiserver.key service-account-issuer service-cluster-ip-range
+        requestheader-allowed-names requestheader-extra-headers-prefix requestheader-group-headers
+        requestheader-username-headers anonymous-auth encryption-provider-config audit-policy-file audit-log-path""",
     "kube-controller-manager": f"""
-        {_CONTROLLER} client-ca-file={{pki}}/ca.crt cluster-signing-cert-file={{pki}}/ca.crt cluster-signing-key-file={{pki}}/ca.key
-        root-ca-file={{pki}}/ca.crt requestheader-client-ca-file={{pki}}/front-proxy-ca.crt use-service-account-credentials=true
-        service-account-private-key-file={{pki}}/sa.key controllers=*,bootstrapsigner,tokencleaner allocate-node-cidrs cluster-cidr
-        cluster-name service-cluster-ip-range""",
+        {_CONTROLLER} client-ca-file={{pki}}/ca.crt cluster-signing-cert-file={{pki}}/ca.crt
+        cluster-signing-key-file={{pki}}/ca.key root-ca-file={{pki}}/ca.crt
+        requestheader-client-ca-file={{pki}}/front-proxy-ca.crt use-service-account-credentials=true
+        service-account-private-key-file={{pki}}/sa.key controllers=*,bootstrapsigner,tokencleaner allocate-node-cidrs
+        cluster-cidr cluster-name service-cluster-ip-range""",
     "kube-scheduler": _CONTROLLER,
 }
 
 
 def usual_flags(node: Node, component: str) -> dict[str, str]:
-    """Flag with its dashes -> its value on this node; empty: unknown."""
+    """Map each usual flag, with its dashes, to its value on this node, or to "" if the value is unknown."""
     values, found = _values(node, component), {}
     for word in _FLAGS.get(component, "").split():
         name, __, value = word.partition("=")
@@ -49,7 +56,7 @@ def usual_flags(node: Node, component: str) -> dict[str, str]:
 
 
 def usual_lines(node: Node, component: str) -> list[str]:
-    """Those that are no flags, without their indentation."""
+    """Return the manifest's usual lines other than flags, without their indentation."""
     values = _values(node, component)
     paths = [values.get("pki", "") + "/etcd" * (component == "etcd"), values.get("own", "")]
     others = (pod.image for name, pod in own_manifests(node).items() if name not in ("etcd", component))
@@ -63,7 +70,7 @@ def usual_lines(node: Node, component: str) -> list[str]:
 
 
 def _values(node: Node, component: str) -> dict[str, str]:
-    """What the inspection has found on this node: only files that exist, and the address that its certificates are for."""
+    """Return this node's values for the placeholders of _FLAGS: its paths, and the address in its certificates."""
     if node.pki is None:
         return {}
     certs = {cert.name: cert for cert in node.pki.certs if cert.state == "ok"}

@@ -1,4 +1,4 @@
-"""The ways in which a bad edit of a component's files can be taken back: first the one that keeps most of it. Pure."""
+"""List the ways to take back a bad edit of a component's files, first the way that keeps most of the edit. Pure."""
 
 from __future__ import annotations
 
@@ -17,12 +17,14 @@ from .line_changes import lines_of, text_of
 
 __all__ = ["Trouble", "Way", "ways_of"]
 
-_MOST = 3  # each may take a minute to fail
-_PLACES = 2  # of a failure, that are tried
-# A backup or a peer may be from before the data was moved or encrypted, or before the node was hardened.
+_MOST = 3  # the most ways to try; each may take a minute to fail
+_PLACES = 2  # the most places of a failure to try
+# Only these sources show what ran last. A backup or a peer may be from before the data was moved or encrypted, or
+# before the node was hardened.
 _LAST_RUN = ("mirror_pod", "container")
-# Only if etcd complains about it: that flag is for one start, another version may have converted its data, and a database that
-# has grown into a quota of gigabytes would refuse all writes with a smaller one.
+# These lines are only taken back if etcd complains about them: --force-new-cluster is for one start, another version
+# may have converted the data, and a database that has grown into a quota of gigabytes would refuse all writes with a
+# smaller quota.
 _OF_ETCD = re.compile(r"force-new-cluster|image: \S*/etcd|(?i:quota.backend.bytes)\W+\d{10}")
 # What a pod can do without. Its other settings are only taken back as a reference has them.
 _OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readinessProbe")
@@ -30,11 +32,13 @@ _OPTIONAL = ("-", "resources.limits", "livenessProbe", "startupProbe", "readines
 
 @dataclass(frozen=True)
 class Way:
-    """Other contents for some files of a component."""
+    """One candidate revert: new contents for some files of a component."""
 
     title: str
-    texts: Mapping[str, str | None]  # by path, without secrets; None: the file is removed
-    is_known_to_work: bool = False  # or else a guess
+    # by path, without secrets; None removes the file
+    texts: Mapping[str, str | None]
+    # false for a guess
+    is_known_to_work: bool = False
 
 
 @dataclass(frozen=True)
@@ -42,13 +46,15 @@ class Trouble:
     """All that is known about a component that may be badly configured."""
 
     changes: Changes
-    failure: Failure | None  # None: it runs, but does not do its work
-    flags: Mapping[str, str]  # see config_usual
+    # None if the component runs, but does not do its work
+    failure: Failure | None
+    # the usual flags and lines, from config_usual
+    flags: Mapping[str, str]
     lines: tuple[str, ...]
 
     @property
     def files(self) -> dict[str, ConfigFile]:
-        """Those that can be changed, by path."""
+        """Return the files that can be changed, by path."""
         return {each.path: each for each in self.changes.files if each.state == "ok" and each.sha256 and each.text}
 
 
@@ -78,6 +84,7 @@ def _risks(trouble: Trouble, file: ConfigFile, text: str) -> list[str]:
 
 
 def _meaning(texts: Mapping[str, str | None]) -> dict[str, list[str]]:
+    """Return the non-blank lines of each text, for comparing two reverts."""
     return {path: [line for line in lines_of(text or "") if line.strip()] for path, text in texts.items()}
 
 
@@ -89,11 +96,12 @@ def _is_whole(form: str, text: str) -> bool:
 
 
 def _readable(file: ConfigFile, text: str | None) -> str | None:
-    """Without one of its lines, JSON may have a comma too many."""
+    """Mend the syntax that a revert broke: without one of its lines, JSON may have a comma too many."""
     return text if text is None or parses(file.form, text) else mended(file.form, text) or text
 
 
 def _all(trouble: Trouble) -> Iterator[Way]:
+    """Yield every revert, unchecked, first the one that keeps most of the edit."""
     files, failure = trouble.files, trouble.failure
     places = [each for each in (failure.places if failure else ()) if _is_in(each, files)][:_PLACES]
     suspect = [
@@ -128,7 +136,7 @@ def _guess(title: str, file: ConfigFile, text: str | None) -> Iterator[Way]:
 
 
 def _keeping(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
-    """Ways that keep the flag."""
+    """Yield the guesses that keep the flag: mount its file, correct its spelling, or drop an item of its list."""
     at, message = place.line - 1, trouble.failure.message if trouble.failure else ""
     named = [
         each.path for each in trouble.changes.files if each.state in ("ok", "withheld") and f"={each.path}" in file.text
@@ -143,7 +151,7 @@ def _keeping(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
 
 
 def _giving_up(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
-    """A usual flag gets its usual value; any other flag or setting is removed."""
+    """Yield the guess that gives a usual flag its usual value, or that removes another flag or setting."""
     at, key = place.line - 1, place.key
     if usual := trouble.flags.get(key):
         yield from _guess(
@@ -154,7 +162,10 @@ def _giving_up(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way
 
 
 def _taken_back(trouble: Trouble, place: Place) -> Iterator[Way]:
-    """Only that flag or setting as in the best reference in which it differs."""
+    """Yield the revert of just this flag or setting to the best reference in which it differs.
+
+    If that leaves half of an edit to one protection, also yield the revert of the whole file.
+    """
     file = trouble.files[place.file]
     best = trouble.changes.best(file.path)
     # An older backup may hold just the mistake that a repair has taken back.
@@ -185,7 +196,7 @@ def _is_at(difference: Difference, place: Place) -> bool:
 
 
 def _one_flag_back(text: str, difference: Difference, place: Place) -> str | None:
-    """Of a line with several. None if the old line has a flag that the new one lacks, perhaps by a misspelling."""
+    """Revert one flag in a line with several. Return None if the line lost a flag, perhaps by a misspelling."""
     old, new = difference.old or "", difference.new or ""
     if new.count("--") < 2 or any(word.partition("=")[0] + "=" not in new for word in old.split() if "=" in word):
         return None
@@ -194,7 +205,7 @@ def _one_flag_back(text: str, difference: Difference, place: Place) -> str | Non
 
 
 def _as_before(trouble: Trouble) -> Iterator[Way]:
-    """All files that were changed recently, each as its best reference has it."""
+    """Yield the revert of all recently changed files, each to its best reference."""
     files, by_file = trouble.files, dict[str, list[Difference]]()
     references: dict[str, Reference] = {}
     for reference, each in trouble.changes.suspects:

@@ -1,4 +1,4 @@
-"""Whether a damaged file has anything of its author's to lose. Only then does it take a consent to replace it. Pure."""
+"""Tell whether a damaged file holds somebody's edits. Only then does replacing the file need a consent. Pure."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from .line_changes import hunks, shown
 __all__ = ["CONSENT", "is_hand_written", "is_torn", "main_file", "need_consent"]
 
 CONSENT = "config.revert"
-# Blocks of another file, or none. The probe ends a text in which it has found a NUL with a tab and a quote.
+# Binary data after a crash. The probe ends a text in which it has found a NUL with a tab and a quote.
 _NOT_TEXT = re.compile(r'[\x00-\x08\x0e-\x1a\x1c-\x1f]|\n\t"\n?\0?$')
 _OF_THE_PACKAGE = ['disabled_plugins = ["cri"]']  # all that Docker's package of containerd has
 # Besides comments: what kubeadm and the kubelet write into etcd's manifest or kubelet.conf on some nodes only.
 _NOT_COMPARED = re.compile(r"\s*(#|$)| *- --initial-cluster-state=| {4}namespace: |preferences: \{\}")
-_PEERS = 8  # different texts that one is compared with
+_PEERS = 8  # the most distinct texts that a file is compared with
 
 
 def is_hand_written(file: FileFact | None, others: Iterable[str]) -> bool:
-    """False if it is missing, empty, not text, or only the beginning of one of the others, which are whole."""
+    """Return whether the file may hold edits: it is text with settings, and no truncated copy of one of `others`."""
     if file is None or file.state != "ok" or _NOT_TEXT.search(file.content):
         return False
     own = _settings(file.content)
@@ -33,7 +33,7 @@ def is_hand_written(file: FileFact | None, others: Iterable[str]) -> bool:
 
 
 def need_consent(cluster: Cluster, file: FileFact | None, new: str, source: str) -> str:
-    """Refuses to replace a file that somebody wrote, unless that is allowed. Returns the consent that it took, if any."""
+    """Refuse to replace a hand-written file without consent. Return the consent if it was needed, else ""."""
     if file is None or file.content == new or not is_hand_written(file, [new]):
         return ""
     if CONSENT not in cluster.allow:
@@ -43,7 +43,7 @@ def need_consent(cluster: Cluster, file: FileFact | None, new: str, source: str)
 
 
 def is_torn(cluster: Cluster, node: Node, component: str) -> bool:
-    """Whether the manifest or the configuration of the component was lost or cut off, and not edited."""
+    """Return whether the component's manifest or configuration was emptied, garbled or cut off, and not edited."""
     file = main_file(node, component)
     if component == "kubelet" and node.kubelet is not None and (has_cut_flags(node.kubelet) or _is_login_cut(node)):
         return True
@@ -51,7 +51,7 @@ def is_torn(cluster: Cluster, node: Node, component: str) -> bool:
 
 
 def main_file(node: Node, component: str) -> FileFact | None:
-    """The configuration of the kubelet or the runtime, or the manifest of a component, with what is known of its content."""
+    """Return the kubelet's or runtime's configuration, or the component's manifest, with its content if known."""
     if component in ("runtime", "kubelet"):
         facts = node.runtime if component == "runtime" else node.kubelet
         return facts.config if facts is not None and not getattr(facts, "config_secret", False) else None
@@ -63,7 +63,7 @@ def main_file(node: Node, component: str) -> FileFact | None:
 
 
 def _is_login_cut(node: Node) -> bool:
-    """Whether the kubelet's kubeconfig is unusable, and only the beginning of a peer's."""
+    """Return whether the kubelet's kubeconfig is unusable, and only the beginning of a peer's."""
     history = node.history
     if node.kubelet is None or not node.kubelet.kubeconfig_problem or history is None or "kubelet" not in history.peers:
         return False
@@ -84,7 +84,10 @@ def _settings(text: str) -> list[str]:
 
 
 def _begins(own: list[str], other: list[str], file: FileFact) -> bool:
-    """By the names of the settings: each node has values of its own. The last line may end anywhere."""
+    """Return whether `own` is a truncated copy of `other`.
+
+    Only the names of settings are compared, because each node has values of its own. The last line may end anywhere.
+    """
     *whole, last = (re.split("[=:]", line)[0] for line in own)
     theirs = [re.split("[=:]", line)[0] for line in other]
     if len(theirs) < len(own) or theirs[: len(whole)] != whole:

@@ -1,4 +1,4 @@
-"""Changes of single lines, planned on a text without secrets, and made in the file itself. Pure."""
+"""Plan line changes on a text without secrets, and apply them to the real file. Pure."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ _MOST = 40  # lines of the diff of one file
 class Hunk(NamedTuple):
     """Neighbouring lines that change. As JSON it is a list."""
 
-    at: int  # the number of lines before it
+    # the number of lines before the hunk
+    at: int
     old: Sequence[str]
     new: Sequence[str]
 
@@ -28,17 +29,17 @@ class NotApplicable(ValueError):
 
 
 def lines_of(text: str) -> list[str]:
-    """As the node counts them: only a newline ends one."""
+    """Split the text into lines as the node does: only at newlines."""
     return text.removesuffix("\n").split("\n") if text else []
 
 
 def text_of(lines: Iterable[str]) -> str:
-    """The opposite of lines_of."""
+    """Join the lines, ending each with a newline."""
     return "".join(f"{line}\n" for line in lines)
 
 
 def hunks(old: str, new: str) -> list[Hunk]:
-    """What turns one text into the other."""
+    """Return the hunks that turn the old text into the new one."""
     before, after = lines_of(old), lines_of(new)
     found, taken = [], 0
     for i, j, k, m in _differing(before, after):
@@ -50,7 +51,7 @@ def hunks(old: str, new: str) -> list[Hunk]:
 
 
 def shown(path: str, changes: Iterable[Hunk]) -> list[str]:
-    """For the operator."""
+    """Format the hunks as a diff for the operator, shortened if long."""
     lines = [
         line
         for at, old, new in changes
@@ -60,7 +61,7 @@ def shown(path: str, changes: Iterable[Hunk]) -> list[str]:
 
 
 def applied(text: str, changes: Iterable[Hunk]) -> str:
-    """The real text with these changes, and with its secrets. Raises NotApplicable."""
+    """Apply the hunks to the real text, keeping its secrets. Raise NotApplicable if they do not fit."""
     end = "\r" if "\r\n" in text else ""
     lines = lines_of(text)
     for at, old, new in sorted(changes, key=lambda each: -each[0]):
@@ -74,7 +75,7 @@ def applied(text: str, changes: Iterable[Hunk]) -> str:
 
 
 def _with_secrets(line: str, seen: Sequence[str], real: list[str], at: int) -> str:
-    """A new line with a blanked value is made of the old line that it resembles most, word by word."""
+    """Fill a new line's blanked values with the secrets of the most similar old line."""
     if BLANKED not in line:
         return line
     pairs = [pair for pair in zip(seen, real, strict=True) if BLANKED in pair[0]]
@@ -88,7 +89,7 @@ def _with_secrets(line: str, seen: Sequence[str], real: list[str], at: int) -> s
 
 
 def _kept(old: str, new: str, secrets: list[str]) -> list[str] | None:
-    """Those of the old line's secrets that the new one still has; None: it has others."""
+    """Return the old line's secrets that the new line still has, or None if the new line needs others."""
     if new.count(BLANKED) == len(secrets):
         return secrets
     words, rest = _WORD.findall(old), iter(secrets)
