@@ -1,4 +1,4 @@
-"""The file systems of a node: which one has a path, and which component does not run because one is corrupted."""
+"""Find the file system of a path, and the components that a corrupted file system has stopped."""
 
 from __future__ import annotations
 
@@ -10,13 +10,12 @@ from ...model import Node
 __all__ = ["FSCK", "disk_with", "stopped_by_corruption"]
 
 FSCK = "unmount it and run fsck (xfs_repair for XFS); for the root file system, reboot with fsck.mode=force"
-_CORRUPTED = re.compile(
-    r"structure needs cleaning|/\S+: bad message", re.IGNORECASE
-)  # EUCLEAN; EBADMSG for a wrong checksum
+# The messages of EUCLEAN, and of EBADMSG for a wrong checksum.
+_CORRUPTED = re.compile(r"structure needs cleaning|/\S+: bad message", re.IGNORECASE)
 
 
 def disk_with(node: Node, path: str) -> Disk | None:
-    """The disk that this path is on; None: unknown."""
+    """Return the disk that this path is on, or None if unknown."""
     disks = node.host.disks if node.host is not None and path else ()
     return max(
         (d for d in disks if f"{path}/".startswith(f"{d.mount.rstrip('/')}/")), key=lambda d: len(d.mount), default=None
@@ -24,7 +23,10 @@ def disk_with(node: Node, path: str) -> Disk | None:
 
 
 def stopped_by_corruption(node: Node) -> dict[str, str]:
-    """kubelet, runtime or etcd -> its last log line that says so. A unit that is inactive may have logged it before a reboot."""
+    """Map each failing component (kubelet, runtime, etcd) to its last log line about a corrupted file system.
+
+    Inactive units are skipped: they may have logged the line before a reboot.
+    """
     logs = {
         name: facts.log_tail
         for name, facts in (("kubelet", node.kubelet), ("runtime", node.runtime))

@@ -24,7 +24,7 @@ MIB = 1024 * 1024
 
 
 def _one(verdicts: Iterable[Verdict]) -> Verdict:
-    """A node has one finding per code: the worst severity, every sentence and all evidence."""
+    """Merge verdicts into the one finding that a node has per code: worst severity, all summaries and evidence."""
     found = sorted((v for v in verdicts if isinstance(v, Found)), key=lambda v: v.severity != "critical")
     if not found:
         return Ok()
@@ -41,8 +41,8 @@ def _one(verdicts: Iterable[Verdict]) -> Verdict:
 def _disk_full(node: Node, cluster: Cluster) -> Verdict:
     """A file system that Kubernetes writes to is full or almost full.
 
-    Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data, and no
-    images while the API server is down.
+    Repair: `disk_space`: removes rotated logs, journal files, package caches and container logs; never etcd data, and
+    no images while the API server is down.
     """
     host = facts_of(node, HostFacts)
     return _one(_full(host)) if host.disks else CouldNotTell("df did not answer")
@@ -95,7 +95,8 @@ def _first(cluster: Cluster) -> Node | None:
 def _other_run(node: Node, cluster: Cluster) -> Verdict:
     """Another run is repairing the cluster, so its state is changing. No node is changed until that run has ended.
 
-    Repair: reported only. The lock of a run that was killed expires within minutes; `-e kuberevive_break_lock=RUN` removes it now.
+    Repair: reported only. The lock of a run that was killed expires within minutes; `-e kuberevive_break_lock=RUN`
+    removes it now.
     """
     other = cluster.locked_by
     if other is None:
@@ -108,8 +109,8 @@ def _other_run(node: Node, cluster: Cluster) -> Verdict:
 def _clock(node: Node, cluster: Cluster) -> Verdict:
     """The clock of the node differs from that of the Ansible controller.
 
-    Repair: reported only. Until the clock is right, no certificate is signed on this node or for it; on a running cluster, a
-    wrong clock on a control plane node stops the renewal on all of them.
+    Repair: reported only. Until the clock is right, no certificate is signed on this node or for it; on a running
+    cluster, a wrong clock on a control plane node stops the renewal on all of them.
     """
     if node.clock_skew is None:
         return CouldNotTell("the probe returned no time")
@@ -123,7 +124,8 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
         "critical",
         f"{why}; no certificate is signed on this node or for it until its clock is right",
         (
-            f"difference to the controller: {node.clock_skew:+.1f} s; median of all nodes: {usual_skew(cluster)[0]:+.1f} s",
+            f"difference to the controller: {node.clock_skew:+.1f} s; median of all nodes: "
+            f"{usual_skew(cluster)[0]:+.1f} s",
             *states,
         ),
     )
@@ -131,8 +133,8 @@ def _clock(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.swap_on", on="kubelets", needs=("host",))
 def _swap(node: Node, cluster: Cluster) -> Verdict:
-    """Swap is on, or will be after the next boot, and the kubelet does not start with it. Not reported if the kubelet is
-    healthy with swap on.
+    """Swap is on, or will be after the next boot, and the kubelet does not start with it. Not reported if the kubelet
+    is healthy with swap on.
 
     Repair: `swap_off`: disables swap and comments out its line in fstab.
     """
@@ -162,8 +164,9 @@ def _swap(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _swap_unknown(node: Node, cluster: Cluster) -> str:
-    """Why it is unknown whether kubelet tolerates swap: it was not read, or its configuration is lost, and neither it nor similar
-    nodes show it.
+    """Return why it is unknown whether the kubelet tolerates swap, or "" if that is known.
+
+    Either the kubelet was not inspected, or its configuration is lost and neither its log nor other nodes tell.
     """
     kubelet = node.kubelet
     if kubelet is None and node.sections.get("kubelet"):
@@ -173,13 +176,13 @@ def _swap_unknown(node: Node, cluster: Cluster) -> str:
     if any(last_is("swap_on", (line,)) for line in kubelet.log_tail):
         return ""
     if _none_takes_swap(cluster):
-        return ""  # its configuration comes from one of them
+        return ""  # the configuration will be restored from one of those nodes
     return "the kubelet's configuration is missing, so it is unknown whether it allows swap"
 
 
 @once
 def _none_takes_swap(cluster: Cluster) -> bool:
-    """Whether every configuration of a kubelet that could be read, and there is one, refuses swap."""
+    """Return whether some kubelet configuration could be read, and all of them refuse swap."""
     peers = [n.kubelet for n in cluster.nodes if n.kubelet and n.kubelet.config_kind_ok]
     return bool(peers) and all(peer.fail_swap_on for peer in peers)
 
@@ -209,7 +212,10 @@ def _ipv6_forwarding(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("services have no IPv6 addresses")
     if facts_of(node, HostFacts).ipv6_forward is not False:
         return Ok()
-    how = "turn it on: sysctl -w net.ipv6.conf.all.forwarding=1; with router advertisements, first set accept_ra of the interface to 2"
+    how = (
+        "turn it on: sysctl -w net.ipv6.conf.all.forwarding=1; with router advertisements, "
+        "first set accept_ra of the interface to 2"
+    )
     return Found("critical", f"IPv6 forwarding is off on {node.name}, so its pods only reach others by IPv4", (how,))
 
 
@@ -229,13 +235,16 @@ def _bridge(node: Node, cluster: Cluster) -> Verdict:
     bridge = facts_of(node, HostFacts).unfiltered_bridge
     if not bridge:
         return Ok()
-    summary = f"iptables does not see the traffic between pods of {node.name}, so services fail if their pods are on the same node"
+    summary = (
+        f"iptables does not see the traffic between pods of {node.name}, "
+        "so services fail if their pods are on the same node"
+    )
     return Found("warning", summary, (f"bridge {bridge}, net.bridge.bridge-nf-call-iptables is not 1",))
 
 
 @once
 def _uses_ipv4(cluster: Cluster) -> bool:
-    """Whether control plane nodes have IPv4 addresses, or any node forwards IPv4: then pods use it, too."""
+    """Return whether pods use IPv4: a control plane node has an IPv4 address, or any node forwards IPv4."""
     addresses = [url for n in cluster.etcd_hosts if n.etcd is not None for url in n.etcd.peer_urls]
     addresses += [n.apiserver.address for n in cluster.masters if n.apiserver is not None]
     return any(re.search(r"\d+\.\d+\.\d+\.\d+", each) for each in addresses) or any(
@@ -273,8 +282,9 @@ def _locked(host: HostFacts) -> Iterator[Verdict]:
 
 @check("host.filesystem_corrupted", on="machines", needs=("host",), explained_by=("host.readonly_root",))
 def _corrupted(node: Node, cluster: Cluster) -> Verdict:
-    """A file system is corrupted, usually by a power loss on a disk that acknowledges writes too early. Critical if the kubelet, the
-    container runtime or etcd exits because of it, or pods do not start; a warning if only ext4 has recorded errors.
+    """A file system is corrupted, usually by a power loss on a disk that acknowledges writes too early. Critical if the
+    kubelet, the container runtime or etcd exits because of it, or pods do not start; a warning if only ext4 has
+    recorded errors.
 
     Repair: reported only: it needs fsck, which cannot run on a mounted file system.
     """
@@ -296,10 +306,11 @@ def _corrupted(node: Node, cluster: Cluster) -> Verdict:
 
 @check("host.mount_missing", on="machines", needs=("host",))
 def _mounts(node: Node, cluster: Cluster) -> Verdict:
-    """A file system in /etc/fstab is not mounted. For directories with data of Kubernetes, mount units, datasets and the last
-    mount point of the file systems are checked, too.
+    """A file system in /etc/fstab is not mounted. For directories with data of Kubernetes, mount units, datasets and
+    the last mount point of the file systems are checked, too.
 
-    Repair: reported only; files below the mount point are not changed, and etcd is kept from starting on the empty directory.
+    Repair: reported only; files below the mount point are not changed, and etcd is kept from starting on the empty
+    directory.
     """
     host = facts_of(node, HostFacts)
     return _one(_absent(host)) if host.disks else CouldNotTell("df did not answer")
@@ -332,8 +343,8 @@ def _unmounted(mount: MissingMount) -> str:
     ),
 )
 def _services(node: Node, cluster: Cluster) -> Verdict:
-    """The unit of the kubelet, of the container runtime or of a control plane component is disabled or stopped, or systemd no
-    longer restarts it.
+    """The unit of the kubelet, of the container runtime or of a control plane component is disabled or stopped, or
+    systemd no longer restarts it.
 
     Repair: `service_start`; a masked unit is not changed.
     """
@@ -349,6 +360,7 @@ def _used(disk: Disk) -> str:
 
 
 def _room(host: HostFacts, disk: Disk) -> tuple[str, ...]:
+    """Return evidence about what can be freed on the disk, and about its largest files."""
     lines = [
         f"can be freed: {f.files} files of kind {f.rung}, {human(f.size)}"
         if f.rung != "unfinished"

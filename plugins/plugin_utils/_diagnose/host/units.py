@@ -19,17 +19,18 @@ class UnitProblem:
     """A unit that does not run, or would not run after a reboot."""
 
     unit: Unit
-    is_outage: bool  # a component is down because of it
+    # a component is down because of this problem
+    is_outage: bool
     summary: str
 
 
 def startable(node: Node) -> bool:
-    """Whether any unit with a problem may be started: a masked one was masked on purpose."""
+    """Return whether any unit with a problem may be started. A masked unit may not: it was masked on purpose."""
     return any(not each.unit.masked for each in unit_problems(node))
 
 
 def unit_problems(node: Node) -> Iterator[UnitProblem]:
-    """Those of the kubelet, the container runtime, time synchronization and the control plane."""
+    """Yield the problems of the units of the kubelet, the runtime, time synchronization and the control plane."""
     host = facts_of(node, HostFacts)
     for name in ("kubelet", host.runtime_unit):
         unit = host.unit(name) if name else None
@@ -45,18 +46,18 @@ def unit_problems(node: Node) -> Iterator[UnitProblem]:
 
 
 def failed_time_units(host: HostFacts) -> tuple[Unit, ...]:
-    """None if another one is active: starting a second one could stop it."""
+    """Return the failed time synchronization units, or nothing if one is active: starting a second could stop it."""
     units = [unit for name in TIME_UNITS if (unit := host.unit(name)) is not None]
     return () if any(unit.active == "active" for unit in units) else tuple(u for u in units if u.active == "failed")
 
 
 def plane_units(node: Node) -> tuple[Unit, ...]:
-    """What only systemd starts here; without those that an unfinished repair keeps from starting."""
+    """Return the units of control plane components and their helpers, except those that an unfinished repair holds."""
     host = facts_of(node, HostFacts)
     names = [
         n for n in host.plane_units if node.is_master or ("etcd" in node.groups and node.etcd and n == node.etcd.unit)
     ]
-    # A disabled one may be left from before a network plugin took its place. The registry is that of sealos.
+    # A disabled kube-proxy may be left from before a network plugin took its place. The registry is that of sealos.
     helpers = ("kube-proxy", *(("registry", "image-cri-shim") if host.unit("image-cri-shim") else ()))
     names += [name for name in helpers if (unit := host.unit(name)) is not None and unit.enabled == "enabled"]
     return tuple(unit for unit in map(host.unit, names) if unit is not None and not held_by(unit))

@@ -26,7 +26,7 @@ __all__ = [
 
 # Nothing can be written to these, or they are not of the node's own disks.
 _OTHER_TYPES = ("tmpfs", "ramfs", "devtmpfs", "squashfs", "erofs", "iso9660", "nfs", "nfs4", "cifs", "ceph", "fuse")
-# Other types, if read-only, are so by design and always full: operating system images.
+# A read-only file system of any other type is an operating system image: read-only by design, and always full.
 _DEVICE_TYPES = ("ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "reiserfs", "bcachefs", "zfs")
 
 
@@ -37,22 +37,29 @@ class Disk:
     mount: str
     device: str
     fstype: str
-    size: int  # bytes
-    free: int  # bytes a process without privileges may use
-    inodes: int  # 0 if the file system has no fixed number
+    # bytes
+    size: int
+    # bytes a process without privileges may use
+    free: int
+    # 0 if the file system has no fixed number
+    inodes: int
     inodes_free: int
     read_only: bool
-    holds: tuple[str, ...] = ()  # paths of interest on it: /, /var/log, the etcd data dir …
-    errors: int = 0  # that ext4 has recorded since its last fsck
-    last_error: int = 0  # epoch seconds
+    # the paths of interest on this file system: /, /var/log, etcd's data directory …
+    holds: tuple[str, ...] = ()
+    # the number of errors that ext4 has recorded since its last fsck
+    errors: int = 0
+    # epoch seconds
+    last_error: int = 0
 
 
 @dataclass(frozen=True)
 class LargeFile:
-    """Something that takes space, biggest first."""
+    """A large file on a nearly full disk."""
 
     path: str
-    size: int  # bytes
+    # bytes
+    size: int
 
 
 @dataclass(frozen=True)
@@ -68,9 +75,12 @@ class Freeable:
     """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
 
     mount: str
-    rung: str  # rotated | journal | package | coredump | container | recent | system | mail; unfinished: not all was inspected
+    # rotated | journal | package | coredump | container | recent | system | mail, or "unfinished" if the search took
+    # too long
+    rung: str
     files: int
-    size: int  # bytes
+    # bytes
+    size: int
 
 
 @dataclass(frozen=True)
@@ -78,9 +88,12 @@ class Swap:
     """An active swap area of this node."""
 
     name: str
-    kind: str  # partition | file
-    size: int  # bytes
-    used: int  # bytes
+    # partition | file
+    kind: str
+    # bytes
+    size: int
+    # bytes
+    used: int
 
 
 @dataclass(frozen=True)
@@ -90,15 +103,18 @@ class MissingMount:
     mount: str
     device: str
     fstype: str
-    needed: bool  # False: nofail
-    source: str = "/etc/fstab"  # or the mount unit, the dataset, the device itself
+    # False if the mount has the option nofail
+    needed: bool
+    # what expects the mount: fstab, a mount unit, a dataset, or the device itself
+    source: str = "/etc/fstab"
 
 
 @dataclass(frozen=True)
 class Unfinished:
     """A repair that has begun and not ended (kr_mark_unfinished in _sh/lib.sh)."""
 
-    path: str  # of the file that marks it
+    # the marker file
+    path: str
     run: str
     name: str
 
@@ -107,54 +123,75 @@ class Unfinished:
 class LastBackup:
     """The newest proven backup of the cluster."""
 
-    made: int  # epoch seconds
+    # epoch seconds
+    made: int
     location: str
 
 
 @dataclass(frozen=True)
 class HostFacts:
-    """What the machine itself says."""
+    """Facts about the machine itself."""
 
-    node_time: float  # epoch seconds on the node when the probe ran
+    # epoch seconds on the node when the probe ran
+    node_time: float
     hostname: str = ""
-    machine: str = ""  # unique to this machine and this boot
+    # unique to this machine and this boot
+    machine: str = ""
     disks: tuple[Disk, ...] = ()
-    large_files: tuple[LargeFile, ...] = ()  # only looked for if a disk is nearly full
-    swaps: tuple[str, ...] = ()  # names in /proc/swaps
-    fstab_swaps: tuple[str, ...] = ()  # swap lines of /etc/fstab that take effect at boot
+    # only looked for if a disk is nearly full
+    large_files: tuple[LargeFile, ...] = ()
+    # names in /proc/swaps
+    swaps: tuple[str, ...] = ()
+    # swap lines of /etc/fstab that take effect at boot
+    fstab_swaps: tuple[str, ...] = ()
     swap_units: tuple[str, ...] = ()
-    units: tuple[Unit, ...] = ()  # kubelet, container runtime, time service
-    kernel_errors: tuple[str, ...] = ()  # I/O and file system errors of this boot
-    runtime_unit: str = ""  # the container runtime's systemd unit, without .service
-    fail_swap_on: bool = True  # kubelet's failSwapOn
+    # kubelet, container runtime, time service
+    units: tuple[Unit, ...] = ()
+    # I/O and file system errors of this boot
+    kernel_errors: tuple[str, ...] = ()
+    # the container runtime's systemd unit, without .service
+    runtime_unit: str = ""
+    # kubelet's failSwapOn
+    fail_swap_on: bool = True
     active_swaps: tuple[Swap, ...] = ()
-    freeable: tuple[Freeable, ...] = ()  # only looked for if a disk is nearly full
-    audit_log: str = ""  # kube-apiserver's, as it is on the node; only reported if a disk is nearly full
-    crowded_directories: tuple[CrowdedDirectory, ...] = ()  # only looked for if inodes are nearly used up
+    # only looked for if a disk is nearly full
+    freeable: tuple[Freeable, ...] = ()
+    # the path of kube-apiserver's audit log on the node; only reported if a disk is nearly full
+    audit_log: str = ""
+    # only looked for if inodes are nearly used up
+    crowded_directories: tuple[CrowdedDirectory, ...] = ()
     absent_mounts: tuple[MissingMount, ...] = ()
-    mount_hints: tuple[
-        MissingMount, ...
-    ] = ()  # only a name says so: a device called etcd, and etcd's directory is empty
-    fstab_read_only: tuple[str, ...] = ()  # mount points that fstab itself mounts read-only
-    units_known: bool = False  # systemctl answered
-    plane_units: tuple[str, ...] = ()  # what of the control plane is a unit here, etcd first
-    ip_forward: bool | None = None  # the kernel forwards IPv4 packets; None: it has no IPv4
-    ipv6_forward: bool | None = None  # the same for IPv6
-    locked_by: Holder | None = None  # the run that is repairing the cluster
-    is_being_repaired: bool = False  # a script is changing its control plane, even if its run was killed
+    # mounts that only a name suggests: a device is called etcd, and etcd's directory is empty
+    mount_hints: tuple[MissingMount, ...] = ()
+    # mount points that fstab itself mounts read-only
+    fstab_read_only: tuple[str, ...] = ()
+    # systemctl answered
+    units_known: bool = False
+    # the control plane components that run as units here, etcd first
+    plane_units: tuple[str, ...] = ()
+    # the kernel forwards IPv4 packets; None if the kernel has no IPv4
+    ip_forward: bool | None = None
+    # the same for IPv6
+    ipv6_forward: bool | None = None
+    # the run that is repairing the cluster
+    locked_by: Holder | None = None
+    # a script is changing the node's control plane, even if the script's run was killed
+    is_being_repaired: bool = False
     unfinished: tuple[Unfinished, ...] = ()
-    last_backup: LastBackup | None = None  # as backup.yml has noted it
-    unfiltered_bridge: str = ""  # the bridge of the pods, if iptables does not see what passes it
+    # as backup.yml has noted it
+    last_backup: LastBackup | None = None
+    # the bridge of the pods, if iptables does not see its traffic
+    unfiltered_bridge: str = ""
     # The system UUID from the firmware; empty if the machine has none.
     hardware: str = ""
 
     def unit(self, name: str) -> Unit | None:
-        """The unit of that name (without .service), or None if it was not asked for."""
+        """Return the unit of that name (without .service), or None if the probe did not ask for it."""
         return next((u for u in self.units if u.name == name), None)
 
 
 def parse(section: Section) -> HostFacts:
-    """Typed facts from the section's records."""
+    """Parse section host."""
     swaps = tuple(_swap(line) for line in section.all("swap"))
     units = read_units(section.outputs.get("units"))
     return HostFacts(
@@ -221,6 +258,7 @@ def _with_errors(disk: Disk, section: Section) -> Disk:
 
 
 def _df(output: Output | None) -> list[tuple[str, int, int, str]]:
+    """Parse df's output into rows of device, size, available and mount point."""
     rows = []
     for line in output.text.splitlines() if output else ():
         match = re.match(r"(.+?)\s+(\d+|-)\s+(-?\d+|-)\s+(-?\d+|-)\s+(?:\d+%|-)\s+(/.*)$", line)
@@ -277,14 +315,14 @@ _DATA = (
 )
 
 
-# Only checked for free space. Red Hat's tmp.mount is loaded and mounted nowhere.
 _LAST = re.compile(r"([0-9]{1,10}) (.{1,500})")
 _MARK = re.compile(r"[\w/-]+/([\w-]+)/unfinished-([a-z0-9.-]+)")
+# Only checked for free space, not for missing mounts: Red Hat's tmp.mount is loaded and mounted nowhere.
 TEMPORARY = frozenset(("/tmp", "/var/tmp"))  # nothing is written there
 
 
 def _absent_mounts(section: Section) -> tuple[MissingMount, ...]:
-    """From all sources that expect a mount; each path once."""
+    """Return the missing mounts that fstab, a dataset, a superblock or a mount unit expects; each path once."""
     absent = [_missing(line) for line in section.all("fstab_missing")]
     absent += [MissingMount(*_pair(line), "zfs", True, "its dataset") for line in section.all("dataset_missing")]
     absent += [MissingMount(*_pair(line), "", True, "its own superblock") for line in section.all("last_mounted")]
@@ -321,6 +359,7 @@ def _freeable(line: str) -> Freeable:
 
 
 def _counted(lines: tuple[str, ...]) -> list[tuple[int, str]]:
+    """Parse lines of the form "NUMBER NAME"."""
     pairs = (line.partition(" ") for line in lines)
     return [(int(count), name) for count, __, name in pairs if count.isdigit()]
 

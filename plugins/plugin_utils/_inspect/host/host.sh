@@ -1,7 +1,7 @@
 # shellcheck shell=sh
-# Section host: disks, clock, swap, units, mounts. What only a nearly full disk needs is asked only there.
+# Section host: read disks, clock, swap, units and mounts. Only a nearly full disk is searched for files.
 
-# kr_host_paths: into KR_PATHS where Kubernetes keeps its things.
+# kr_host_paths: set KR_PATHS to the existing directories that Kubernetes writes to.
 kr_host_paths() {
   kr_lookup "$(kr_yaml /etc/docker/daemon.json)" data-root graph
   kr_docker_root=$KR_PICK
@@ -15,7 +15,7 @@ kr_host_paths() {
   done
 }
 
-# Two calls for all disks; the answers come in the order of the paths.
+# kr_host_disks: report space and inodes, with one df call each. df answers in the order of the paths.
 kr_host_disks() {
   kr_host_paths
   kr_val disk_paths "${KR_PATHS# }"
@@ -27,13 +27,13 @@ kr_host_disks() {
   kr_text df_inodes "$KR_DF_INODES"
 }
 
-# kr_host_elsewhere PLACE: a link leads from there to where it is mounted.
+# kr_host_elsewhere PLACE: succeed if PLACE leads through a symbolic link to a mount point.
 kr_host_elsewhere() {
   kr_real=$(kr_limit 2 readlink -f "$1" 2>/dev/null)
   [ -n "$kr_real" ] && [ "$kr_real" != "$1" ] && grep -qF " $kr_real " /proc/mounts
 }
 
-# Passwords stand in the options of fstab: only device, place and type leave the node.
+# Report swap, mounts and fstab. Options in fstab may hold passwords: only device, mount point and type leave the node.
 # shellcheck disable=SC2016 # fields of awk
 KR_MOUNTS=$KR_FSTAB'
   FILENAME == "/proc/swaps" { if (FNR > 1) printf "val\tswap\t%s %s %s %s\n", $1, $2, $3, $4; next }
@@ -70,7 +70,8 @@ kr_host_mounts() {
   esac
 }
 
-# A container sees the swap of its machine; what is not here is not this node's.
+# kr_host_own <RECORDS: drop "missing" mounts that are mounted behind a link, and swap areas that do not exist here: a
+# container sees the swap of its host.
 kr_host_own() {
   while IFS= read -r kr_line; do
     kr_w=${kr_line#val"$TAB"*"$TAB"}
@@ -83,7 +84,7 @@ kr_host_own() {
   done
 }
 
-# Packets between the pods of a node pass its bridge, and the rules of services only if enabled in the kernel.
+# kr_host_bridge: report the pods' bridge, and whether the kernel passes its packets to the iptables rules of services.
 kr_host_bridge() {
   for kr_b in cni0 cbr0; do
     [ -d "/sys/class/net/$kr_b/bridge" ] || continue
@@ -91,7 +92,7 @@ kr_host_bridge() {
     [ ! -r /proc/sys/net/bridge/bridge-nf-call-iptables ] || read -r kr_w </proc/sys/net/bridge/bridge-nf-call-iptables
     kr_val bridge "$kr_b $kr_w"
   done
-  # Without it, Flannel ends before it makes its bridge.
+  # Without br_netfilter, Flannel exits before it creates its bridge.
   [ ! -d /proc/sys/net/bridge ] && [ ! -d /sys/class/net/cni0 ] || return 0
   for kr_f in /etc/cni/net.d/*; do
     case $kr_f in *.conf | *.conflist | *.json) ;; *) continue ;; esac
@@ -112,7 +113,7 @@ kr_host_units() {
   kr_host_swap_starts "$kr_listed"
 }
 
-# kr_host_swap_starts LIST: the masks that outlast a reboot, and what starts each swap unit of the list.
+# kr_host_swap_starts LIST: report the masks that outlast a reboot, and what starts each swap unit of the list.
 kr_host_swap_starts() {
   for kr_f in /etc/systemd/system/swap.target /etc/systemd/system/*.swap; do
     [ ! -e "$kr_f" ] || [ -s "$kr_f" ] || kr_val swap_mask "${kr_f##*/}"
@@ -123,20 +124,20 @@ kr_host_swap_starts() {
     $(printf '%s\n' "$1" | awk '$1 ~ /\.swap$/ { print $1 }')
 }
 
-# All of swap, and of mounts what is not mounted: a node has hundreds that are.
+# kr_host_list: list all swap units, and the mount units that are not active: a node has hundreds of active ones.
 kr_host_list() {
   kr_listed=$(kr_limit 3 systemctl list-units --type=swap --type=mount --all --no-legend --plain --no-pager) || return
   printf '%s\n' "$kr_listed" | awk '$1 ~ /\.swap$/ || $3 != "active"'
 }
 
-# If etcd's directory holds no data: what says that a file system belongs there, though neither
-# fstab nor a unit does.
+# kr_host_lost_disks: if etcd's directory holds no data, report unmounted devices that seem to belong there, although
+# neither fstab nor a unit says so.
 kr_host_lost_disks() {
   [ -n "$ETCD_TEXT" ] || return 0
   kr_pick "$ETCD_TEXT" data-dir /var/lib/etcd
   kr_dir=$KR_PICK
   kr_pick "$ETCD_TEXT" wal-dir "$kr_dir/member/wal"
-  # Also if a failed etcd start has made its files: without a WAL they hold nothing.
+  # A failed start of etcd may have created files, but without a WAL they hold no data.
   case $(kr_limit 2 ls "$KR_PICK" 2>/dev/null)$NL in *".wal$NL"*) return 0 ;; esac
   kr_n=0
   for kr_b in /sys/class/block/*; do
@@ -150,7 +151,7 @@ kr_host_lost_disks() {
     fi
     kr_n=$((kr_n + 1))
     if [ "$kr_n" -gt 16 ]; then kr_val mount_hint "$kr_dir one of the many disks that nothing has mounted"; break; fi
-    # ext4 notes in its superblock where it was mounted last; of the others only a name may tell.
+    # ext4 notes its last mount point in its superblock; for other file systems, only a name can tell.
     kr_last=$(kr_limit 2 dd if="/dev/$kr_name" bs=8 skip=145 count=8 2>/dev/null | tr -d '\000')
     case $kr_last in
       "$kr_dir") kr_val last_mounted "$kr_dir /dev/$kr_name" ;;
@@ -171,7 +172,7 @@ kr_host_datasets() {
     awk -F '\t' '$2 ~ /^\/./ && $3 == "no" && $4 == "on" { printf "val\tdataset_missing\t%s %s\n", $2, $1 }'
 }
 
-# kr_host_audit: into KR_ARG_AUDIT, for the ladder, where kube-apiserver's audit log is on this node.
+# kr_host_audit: report the path of kube-apiserver's audit log on this node, and set KR_ARG_AUDIT to it for kr_ladder.
 kr_host_audit() {
   kr_pick "$APISERVER_TEXT" audit-log-path
   KR_ARG_AUDIT=$KR_PICK
@@ -179,7 +180,7 @@ kr_host_audit() {
   kr_val audit_log "$KR_ARG_AUDIT"
 }
 
-# kr_host_full MOUNT: what could be freed there, and what takes the room.
+# kr_host_full MOUNT: report what could be freed on the file system, and its largest files.
 kr_host_full() {
   kr_host_audit
   kr_ladder "$1" 3 | awk -F '\t' -v mount="$1" '
@@ -189,6 +190,7 @@ kr_host_full() {
     awk '{ size = $1 * 512; sub(/^[0-9]+ /, ""); gsub(/\t/, " "); printf "val\teater\t%.0f %s\n", size, $0 }'
 }
 
+# kr_host_inodes MOUNT: report the mail queues that could be archived, and the directories with the most files.
 kr_host_inodes() {
   kr_ladder_mail "$1" 2 | awk -F '\t' -v mount="$1" '{ printf "val\tfreeable\t%s %d 0 %s\n", $1, $2, mount }'
   # awk counts, because sort would want a temporary file for so many lines.
@@ -199,7 +201,7 @@ kr_host_inodes() {
     sort -rn | head -n 5 | sed 's/^/val\tcrowd\t/'
 }
 
-# kr_host_low DF-OUTPUT: the mounts with less than 10 % left, once each.
+# kr_host_low DF-OUTPUT: print the mounts with less than 10 % left, once each.
 kr_host_low() {
   kr_seen=$NL
   printf '%s\n' "$1" | while read -r _ kr_size _ kr_free _ kr_m; do
@@ -214,7 +216,7 @@ kr_host_low() {
 KR_DISK_ERRORS='EXT4-fs error|Remounting filesystem|XFS .*([Cc]orrupt|[Ss]hut)'
 KR_DISK_ERRORS="$KR_DISK_ERRORS|I/O error|Medium Error|Aborting journal"
 
-# What ext4 has noted in its superblock since its last fsck: device, number of errors, time of the last one.
+# kr_host_errors: report the errors that ext4 has recorded since its last fsck: device, count, time of the last error.
 kr_host_errors() {
   for kr_f in /sys/fs/ext4/*/errors_count; do
     { read -r kr_n <"$kr_f" && [ "$kr_n" != 0 ] && read -r kr_w <"${kr_f%/*}/last_error_time"; } 2>/dev/null || continue
@@ -225,20 +227,20 @@ kr_host_errors() {
   done
 }
 
-# kr_host_repairing: whether a script has the lock of the control plane (see kr_alone). It outlives a killed run.
+# kr_host_repairing: report whether a script holds the control plane lock (kr_alone). Scripts outlive a killed run.
 kr_host_repairing() {
   { read -r kr_w </run/kuberevive/control_plane.lock; } 2>/dev/null && [ -L "/proc/$kr_w/fd/9" ] || return 0
   case $(readlink "/proc/$kr_w/fd/9") in */control_plane.lock) kr_val repairing yes ;; esac
 }
 
-# kr_host_unfinished: see kr_mark_unfinished.
+# kr_host_unfinished: report the marker files of unfinished repairs (see kr_mark_unfinished).
 kr_host_unfinished() {
   kr_host_marks /var/lib/kuberevive/*/unfinished-*
   kr_host_marks /run/kuberevive/*/unfinished-*
   kr_host_marks /dev/shm/kuberevive/*/unfinished-*
 }
 
-# kr_host_marks FILE…: below one directory, which in /dev/shm any user could have created.
+# kr_host_marks FILE…: report the marker files if we own their top directory: in /dev/shm, any user could create it.
 kr_host_marks() {
   [ -e "$1" ] && [ "$(stat -c %u "${1%/*/*}")" = "$(id -u)" ] || return 0
   for kr_f in "$@"; do [ ! -f "$kr_f" ] || kr_val unfinished "$kr_f"; done
@@ -252,14 +254,14 @@ kr_section_host() {
   kr_val ip_forward "$kr_w"
   read -r kr_w </proc/sys/net/ipv6/conf/all/forwarding && kr_val ipv6_forward "$kr_w"
   kr_host_bridge
-  # Containers of one kernel share its boot id, and clones of a machine whatever is on its disk.
-  # Its machine-id stays here.
+  # Identify the machine by three values: containers of one kernel share the boot ID, and clones share what is on disk.
+  # Only a hash of the machine-id leaves the node.
   read -r kr_w </proc/sys/kernel/random/boot_id
   kr_id=$(sha256sum </etc/machine-id)
   kr_val machine "$kr_w $(readlink /proc/self/ns/pid) ${kr_id%"${kr_id#????????????????}"}"
   # A hypervisor gives a clone another UUID.
   { read -r kr_w </sys/class/dmi/id/product_uuid && kr_val hardware "$kr_w"; } 2>/dev/null
-  # Whether a run repairs the cluster (see run_lock.sh), and the time by the same clock.
+  # Report the lock of a run (see run_lock.sh), and the uptime, by which the lock expires.
   { read -r kr_w </run/kuberevive/run && read -r kr_up _ </proc/uptime && kr_val run "$kr_w ${kr_up%.*}"; } 2>/dev/null
   kr_host_repairing
   kr_host_unfinished

@@ -13,15 +13,19 @@ __all__ = ["Holder", "holder_of"]
 class Holder:
     """The run that has the lock."""
 
-    run: str  # its id, which begins with the time of its start
+    # the run's ID, which begins with its start time
+    run: str
     user: str
-    machine: str  # its controller's name, a slash, and an ID unique to that machine and boot
-    process: str  # of its ansible-playbook there: id and start; empty: unknown
-    left: int  # seconds for which the lock is valid unless the run renews it
+    # the controller's name, a slash, and an ID unique to that machine and boot
+    machine: str
+    # process ID and start time of ansible-playbook on the controller; empty if unknown
+    process: str
+    # seconds for which the lock is valid unless the run renews it
+    left: int
 
     @property
     def sentence(self) -> str:
-        """Who repairs the cluster, and since when."""
+        """Say who is repairing the cluster, and since when."""
         time = re.match(r"(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)", self.run)
         since = f" since {time[1]}-{time[2]}-{time[3]} {time[4]}:{time[5]} UTC" if time else ""
         who = f"{self.user} on {self.machine.partition('/')[0]}"
@@ -29,12 +33,12 @@ class Holder:
 
     @property
     def break_option(self) -> str:
-        """What an operator adds to a command to remove this lock."""
+        """Return the command line option that removes this lock."""
         return f"-e kuberevive_break_lock={shlex.quote(self.run)}"
 
 
 def holder_of(line: str) -> Holder | None:
-    """Of "RUN USER MACHINE PROCESS UNTIL NOW"; None if nobody has the lock, or if it has expired."""
+    """Parse "RUN USER MACHINE PROCESS UNTIL NOW". Return None if nobody has the lock, or the lock has expired."""
     words = line.split(" ")
     if len(words) != 6 or not (words[4].isdigit() and words[5].isdigit()):
         return None

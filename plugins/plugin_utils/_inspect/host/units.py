@@ -17,17 +17,23 @@ class Unit:
     """A systemd unit as systemctl show reports it."""
 
     name: str
-    load: str  # loaded | not-found | masked
-    active: str  # active | inactive | failed | activating …
-    enabled: str  # enabled | disabled | masked | static | ""
-    result: str = ""  # success | start-limit-hit | exit-code …
+    # loaded | not-found | masked
+    load: str
+    # active | inactive | failed | activating …
+    active: str
+    # enabled | disabled | masked | static | ""
+    enabled: str
+    # success | start-limit-hit | exit-code …
+    result: str = ""
     restarts: int = 0
-    restart: str = ""  # no | on-failure | always …
-    drop_ins: tuple[str, ...] = ()  # paths
+    # no | on-failure | always …
+    restart: str = ""
+    # paths
+    drop_ins: tuple[str, ...] = ()
 
     @property
     def status(self) -> str:
-        """What systemctl said, in a line."""
+        """Return the unit's state as one line of evidence."""
         return (
             f"systemctl show {self.name}: UnitFileState={self.enabled} ActiveState={self.active}"
             f" Result={self.result} NRestarts={self.restarts}"
@@ -35,12 +41,12 @@ class Unit:
 
     @property
     def masked(self) -> bool:
-        """Whether it is deliberately kept from starting."""
+        """Return whether the unit is masked, permanently or until the next boot."""
         return "masked" in (self.load, self.enabled.removesuffix("-runtime"))
 
     @property
     def given_up(self) -> bool:
-        """Whether systemd has stopped trying (Result may still report the last exit instead of the start limit)."""
+        """Return whether systemd no longer restarts the unit. Result may show the last exit, not the start limit."""
         return self.active == "failed" and (
             self.result == "start-limit-hit" or self.restart in ("always", "on-failure")
         )
@@ -71,10 +77,10 @@ def read_units(output: Output | None) -> tuple[Unit, ...]:
 
 
 def held_by(unit: Unit | None) -> str:
-    """The drop-in of a run that keeps it from being started, or empty."""
+    """Return the path of the drop-in with which a run holds the unit, or ""."""
     return next((path for path in unit.drop_ins if path.endswith(f"/{HOLD}")), "") if unit else ""
 
 
 def unit_of(section: Section, component: str) -> Unit | None:
-    """The unit that runs a component of the control plane; None: none was reported."""
+    """Return the unit that runs a control plane component, or None if none was reported."""
     return next(iter(read_units(section.outputs.get(f"{component}.unit_state"))), None)

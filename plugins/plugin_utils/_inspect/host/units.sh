@@ -1,11 +1,11 @@
 # shellcheck shell=sh
-# Units of systemd as their files define them: systemd itself may not answer.
+# Read systemd units from their files, because systemd itself may not answer.
 
 KR_UNIT_DIRS='/etc/systemd/system /run/systemd/system /usr/local/lib/systemd/system
 /usr/lib/systemd/system /lib/systemd/system'
 
-# kr_unit_files NAME: the unit's file and its drop-ins, as systemd reads them: of one name the one
-# in the first directory.
+# kr_unit_files NAME: print the paths of the unit's file and drop-ins in systemd's order. Among files with the same
+# name, the one in the first directory wins.
 kr_unit_files() {
   kr_ins=
   for kr_d in $KR_UNIT_DIRS; do
@@ -30,8 +30,8 @@ kr_unit_files() {
     END { for (i = 1; i <= count; i++) if (path[name[i]] !~ /^masked/) print path[name[i]] }'
 }
 
-# kr_unit_starts: into KR_STARTS, FILE:ExecStart=… of the units that start any of the components. A node has hundreds of
-# units: they are read once, and not at all if every component has its manifest.
+# kr_unit_starts: set KR_STARTS to the FILE:ExecStart=… lines of units that start a control plane component. A node has
+# hundreds of units: they are read once, and not at all if every component has its manifest.
 KR_STARTS=
 kr_unit_starts() {
   [ -z "$KR_STARTS" ] || return 0
@@ -43,7 +43,7 @@ kr_unit_starts() {
     /dev/null $kr_units 2>/dev/null)
 }
 
-# kr_unit_of COMPONENT: the name of the unit that runs it, its own or one that names the program (etcd-member, etcd3).
+# kr_unit_of COMPONENT: print the unit that has the component's name, or else starts its program (etcd-member, etcd3).
 kr_unit_of() {
   for kr_d in $KR_UNIT_DIRS; do
     if [ -f "$kr_d/$1.service" ]; then printf '%s\n' "$1"; return; fi
@@ -56,14 +56,14 @@ kr_unit_of() {
   esac
 }
 
-# kr_unit NAME: how the unit runs its program: ExecStart as it counts after all drop-ins, its variables in their
-# places; etcd's environment settings, as flags.
+# kr_unit NAME: print the unit's effective ExecStart, after all drop-ins and with variables expanded. Print etcd's
+# environment settings as flags.
 # guard:            awk "$KR_UNIT" FILE
 # leaves the node:  [Service]\nExecStart=/usr/bin/etcd\nEnvironment=ETCD_NAME=m1.example.org
 # stays:            [Service]\nExecStart=/usr/bin/etcd\nEnvironment=ETCD_ROOT_PASSWORD=hunter2
 # shellcheck disable=SC2016 # fields of awk
 KR_UNIT='
-  # One word after the other as systemd cuts them, into word[1..n].
+  # Split the text into word[1..n] as systemd does.
   function cut(text,   i, c, quote, open) {
     n = 0; open = 0; quote = ""
     for (i = 1; i <= length(text); i++) {
@@ -131,7 +131,7 @@ KR_UNIT='
     sub(/^ *[-@:+!]*/, "", exec)
     cut(exec)
     print word[1]
-    # Its flags count more than its environment.
+    # The environment of etcd comes first, so that its flags override it.
     if (word[1] ~ /(^|\/)etcd$/) for (name in env) if (name ~ /^ETCD_/ && name !~ /PASS|SECRET|TOKEN/) {
       flag = tolower(substr(name, 6)); gsub(/_/, "-", flag)
       print "--" flag "=" env[name]
@@ -145,7 +145,7 @@ kr_unit() {
   [ -z "$kr_fs" ] || (IFS=$NL; set -f; awk "$KR_UNIT" $kr_fs 2>/dev/null)
 }
 
-# kr_unit_sources UNIT: its files, and the environment files that they name.
+# kr_unit_sources UNIT: print the paths of the unit's files, and of the environment files that they name.
 kr_unit_sources() {
   kr_unit_files "$1" | while read -r kr_f; do
     echo "$kr_f"
@@ -153,7 +153,7 @@ kr_unit_sources() {
   done
 }
 
-# kr_unit_flags UNIT TEXT: its files, and of its flags each as --flag=value; what may be a secret only by name.
+# kr_unit_flags UNIT TEXT: report the unit's files and each flag as --flag=value, without a value that may be secret.
 # guard:            kr_unit_flags etcd "$(cat FILE)"
 # leaves the node:  --name=m1.example.org
 # leaves the node:  --data-dir\n/var/lib/etcd

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Frees space, safe things first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. Needs reclaimable.sh.
-# Log files and caches are what this project deletes instead of moving: a copy would need the room that is missing.
+# Free space, safest files first, until KR_ARG_WANTS (lines BYTES INODES MOUNT) is reached. Needs reclaimable.sh.
+# As an exception, logs and caches are deleted instead of moved: a copy would need the room that is missing.
 # Requires: wants
 # Optional: stop
 KR_BIG=10485760
@@ -15,16 +15,15 @@ kr_human() {
   }'
 }
 
+# kr_enough BYTES INODES MOUNT: succeed if that much is free.
 kr_enough() { [ "$(kr_free "$3")" -ge "$1" ] && { [ "$2" -eq 0 ] || [ "$(kr_ifree "$3")" -ge "$2" ]; }; }
 
-# Who may have a log open while it is emptied: what writes logs, and what carries them away (each
-# goes on at the new end).
+# The programs that may have a log open while it is emptied: log writers and shippers, which go on at the new end.
 KR_LOGGERS='rsyslogd|syslog-ng|syslogd|systemd-journal|kubelet|containerd|containerd-shim.*|dockerd|crio|conmon'
 KR_LOGGERS="$KR_LOGGERS|fluent-bit|fluentd|td-agent|filebeat|promtail|alloy|vector|otelcol.*|logrotate"
 
-# kr_open_files: DEVICE:INODE of each file that a process has open, a container's too, whatever path it has
-# there; behind it "other" if that process is none of the above. To remove one frees nothing, and
-# another's is not ours to empty.
+# kr_open_files: print DEVICE:INODE of each open file, also in containers, then "logger" if the process is in
+# KR_LOGGERS, else "other". Removing an open file frees nothing, and another program's file is not ours to empty.
 kr_open_files() {
   { grep -H . /proc/[0-9]*/comm 2>/dev/null
     kr_limit 60 find /proc/[0-9]*/fd -type l -exec stat -L -c '%d:%i %F /%n' {} + 2>/dev/null
@@ -37,7 +36,7 @@ kr_open_files() {
     }' | sort -u
 }
 
-# kr_open_by PATH other|logger
+# kr_open_by PATH other|logger: succeed if such a process has the file open.
 kr_open_by() {
   case "
 $KR_OPEN
@@ -52,8 +51,8 @@ kr_note_freed() {
     printf '%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$KR_STEP" "$1" >>"$KR_NOTES" 2>/dev/null
 }
 
-# kr_go_to DIR: cd, for a subshell. Anyone who can write below a cleanup root may have replaced a directory with a
-# link since the search, so that other files would be deleted; only a root itself may be a link.
+# kr_go_to DIR: cd there (call it in a subshell), and fail if a link leads elsewhere; only a cleanup root may be a link.
+# Anyone who can write below a root may have swapped in a link since the search, to get other files deleted.
 kr_go_to() {
   cd -P "$1" 2>/dev/null || return 1
   KR_HERE=$(pwd -P)
@@ -64,13 +63,13 @@ kr_go_to() {
   return 1
 }
 
-# kr_empty PATH: what was opened is emptied, if it is what is there and not behind a link.
+# kr_empty PATH: open the file, check that no link led elsewhere, and truncate the opened file.
 kr_empty() (
   kr_go_to "${1%/*}" && [ -f "./${1##*/}" ] &&
     { [ "$(readlink /proc/self/fd/8)" = "$KR_HERE/${1##*/}" ] && true >/proc/self/fd/8; } 8<"./${1##*/}"
 )
 
-# kr_take BYTES HOW PATH: leaves in KR_GOT what it freed; fails if it left the thing alone.
+# kr_take BYTES HOW PATH: remove, empty or vacuum PATH, and set KR_GOT to the bytes freed. Fail if PATH is left alone.
 kr_take() {
   case $3 in
     /var/log | /var/log/* | /var/cache/* | /var/lib/docker/containers/*) ;;
@@ -100,13 +99,14 @@ kr_take() {
   kr_empty "$3"
 }
 
-# One mount: the candidates one after the other; df is asked again whenever the sum says that it should be enough.
+# kr_free_mount BYTES INODES MOUNT: free one candidate after the other. Ask df again whenever the sum should be enough.
 kr_free_mount() {
   kr_want=$1 kr_iwant=$2 kr_mount=$3
   kr_sum=0 kr_next=$((kr_want - $(kr_free "$kr_mount"))) kr_small=0 kr_few=0 kr_seen=
   kr_ladder "$kr_mount" 30 | kr_walk
 }
 
+# kr_walk <CANDIDATES: free the files that kr_ladder lists, until the target is reached.
 kr_walk() {
   while IFS='	' read -r kr_rung kr_bytes kr_how kr_file; do
     if [ "$kr_how" = look ]; then
@@ -144,8 +144,8 @@ kr_mail_copy() {
   return 1
 }
 
-# kr_mail_to_disk: an archive in memory would not outlast a reboot. If there is no other way, the first mails give their
-# inodes to it, and come back if that is not enough.
+# kr_mail_to_disk: move the archive from memory to disk, to outlast a reboot. If the copy fails, remove the first mails
+# to free their inodes, and restore them if that is not enough.
 kr_mail_to_disk() {
   if [ "$kr_tar" = "$kr_lasting" ] || kr_mail_copy 2>/dev/null; then return 0; fi
   head -n 20 "$kr_list" | xargs rm -f
@@ -156,7 +156,7 @@ kr_mail_to_disk() {
   return 1
 }
 
-# The queue's files become one archive in the run's backup; only what is in the archive is taken away.
+# kr_pack_mail MOUNT: pack each mail queue into one archive in the run's backup. Remove only what the archive holds.
 kr_pack_mail() {
   kr_ladder_mail "$1" 60 | while IFS='	' read -r _ kr_count kr_how kr_queue; do
     [ "$kr_how" = pack ] || continue
@@ -187,6 +187,7 @@ kr_pack_mail() {
   done || exit $?
 }
 
+# kr_small_line: report in one line the small files that were removed since the last call.
 kr_small_line() {
   if [ "$kr_few" -gt 0 ]; then
     kr_kind=$(kr_label "$kr_seen")
@@ -202,7 +203,7 @@ kr_label() {
   esac
 }
 
-# By name and size what takes the room and may not be freed here, and what is deleted but still held open.
+# kr_name_rest MOUNT: list the largest files that remain, and large files that are deleted but still open.
 kr_name_rest() {
   kr_limit 60 find "$1" -xdev -type f -size +204800 -exec stat -c '%b %n' {} + 2>/dev/null | sort -rn | head -n 8 |
     while read -r kr_blocks kr_file; do kr_note "not removed: $kr_file ($(kr_human $((kr_blocks * 512))))"; done
@@ -217,7 +218,7 @@ kr_name_rest() {
     done
 }
 
-# What was kept in memory while nothing could be written belongs on the disk.
+# kr_move_backups: move this run's backups to disk. They were kept in memory while the disk was full.
 kr_move_backups() {
   [ -d "/run/kuberevive/$KR_RUN" ] || return 0
   kr_home=/var/lib/kuberevive/$KR_RUN

@@ -64,18 +64,22 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
 
 
 def _can_free(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """A disk that is low, but not full, is only repaired if it has files that are safe to remove."""
+    """Return whether a writable disk is full, or is low and has files that are safe to remove."""
     host = facts_of(node, HostFacts)
     mounts = {f.mount for f in host.freeable}
     return any(not d.read_only and (is_critical(d) or (is_low(d) and d.mount in mounts)) for d in host.disks)
 
 
 def _target(disk: Disk) -> int:
+    """Return how many bytes should be free on the disk after the repair."""
     return int(min(max(disk.size * _TARGET_SHARE, _TARGET_BYTES), disk.size * 0.5))
 
 
 def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
-    """Bytes that the replacement of a lost etcd member needs there: its database and log; on a peer a snapshot, and twice that to spare."""
+    """Return the bytes that replacing a lost etcd member needs on this disk.
+
+    The lost member needs room for its database and log; a peer for a snapshot, and twice that to spare.
+    """
     masters = cluster.etcd_hosts if cluster.is_etcd_host(node) else ()
     lost = [m.name for m in masters if etcd_membership.condition(m, cluster).state in etcd_membership.LOST]
     if not lost or node.etcd is None:
@@ -190,8 +194,8 @@ register(
         undo=Undoing("if_named", "pods of this node could not connect to anything"),
         doc="""Turn on IPv4 forwarding, also after a reboot.
 
-Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files there.
-Files that set it to 0 are listed and not changed.
+Sets C(net.ipv4.ip_forward) to 1 now, and in C(/etc/sysctl.d/zz-kuberevive.conf), which is read after all other files
+there. Files that set it to 0 are listed and not changed.
 """,
     )
 )
@@ -254,7 +258,10 @@ def _may_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _runtime_disabled(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """This step also starts the unit that it enables. If the configuration can be restored, runtime_config starts it."""
+    """Return whether the runtime is down because its unit is disabled, so that service_start enables and starts it.
+
+    If a broken configuration can be restored, runtime_config starts the runtime instead.
+    """
     return is_off(node) and not is_masked(node) and not is_restorable(node, cluster)
 
 
@@ -263,9 +270,9 @@ def _resolver_stopped(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _to_begin(node: Node, cluster: Cluster) -> list[str]:
-    """Units of the control plane to be started. None if etcd would start without its data: it is replaced in its own phase.
+    """Return the control plane units to start; none if this node's etcd has lost its data and must be replaced first.
 
-    Not etcd if the lost member of another master may start by itself, because this member would fill it.
+    Leave out etcd if a lost member elsewhere may start by itself, because this member would fill it.
     """
     wanted = [
         u.name for u in plane_units(node) if u.load != "masked" and (u.enabled == "disabled" or u.active in _STOPPED)
@@ -292,12 +299,13 @@ def _effect_services(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _serviced(unit: Unit, started: bool) -> Unit:
+    """Predict the unit's state after service_start."""
     active = "active" if started else "inactive" if unit.active == "failed" else unit.active
     return replace(unit, enabled="enabled", result="success", active=active)
 
 
 def runtime_runs(node: Node) -> Node:
-    """The node with a running container runtime."""
+    """Predict the node's facts after its container runtime has started."""
     if node.host is not None:
         units = tuple(
             replace(u, active="active", result="success") if u.name == node.host.runtime_unit else u
@@ -326,8 +334,9 @@ SERVICE_START = register(
         undo=Undoing("if_named", "its services would not start after the next boot"),
         doc="""Enable and start disabled services.
 
-Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if its
-address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this order.
+Enables disabled units, resets start limits, and starts the time service, the load balancer of the API servers (only if
+its address does not answer), systemd-resolved (only if the kubelet needs its file) and the container runtime, in this
+order.
 
 The kubelet is only enabled. It is started later in a run, once its requirements are repaired. It stays disabled while
 a reboot would let it start an etcd member that has lost its data.

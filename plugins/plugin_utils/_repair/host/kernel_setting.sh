@@ -1,12 +1,12 @@
 # shellcheck shell=sh
-# Sets KR_ARG_KEY (a sysctl) to 1, also after the next boot. KR_ARG_MODULE: the kernel module it belongs to, or empty.
+# Set the sysctl KR_ARG_KEY to 1, also after the next boot. KR_ARG_MODULE: the kernel module that provides it, or empty.
 # Writes only: files of ours.
 # Optional: key module
 KR_PLACE=/proc/sys/$(printf %s "$KR_ARG_KEY" | tr . /)
 KR_LASTING=/etc/sysctl.d/zz-kuberevive.conf
 KR_MODULES=/etc/modules-load.d/kuberevive.conf
 
-# kr_lasting FILE LINE: one of its own, in a file of ours.
+# kr_lasting FILE LINE: append the line to a file of ours, unless the file has the line already.
 kr_lasting() {
   ! grep -qsxF "$2" "$1" || return 0
   mkdir -p "${1%/*}" || kr_fail "${1%/*} could not be created"

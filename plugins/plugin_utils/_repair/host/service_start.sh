@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Enables services, starts KR_ARG_START in their order; KR_ARG_ENABLE (kubelet) is not started here:
-# it has its own phase.
+# Enable and start the services KR_ARG_START in their order. Only enable KR_ARG_ENABLE (the kubelet), which is started
+# in its own phase.
 # KR_ARG_LOST: nodes whose lost etcd members must be held before the kubelet is enabled.
 # KR_ARG_BEGIN: units of the control plane, which are not waited for: what they need may be repaired later in the run.
 # KR_ARG_ATTEMPT: what the cluster can do without, like a time service; a failed start is only reported.
@@ -20,7 +20,7 @@ kr_service_enable() {
   fi
 }
 
-# kr_service_start NAME: or why it does not start, into KR_WHY.
+# kr_service_start NAME: start the service and wait until it is active. On failure, set KR_WHY to the reason.
 kr_service_start() {
   kr_unit_is "$1" ActiveState active && return 0
   kr_limit 10 systemctl reset-failed "$1.service" 2>/dev/null
@@ -34,6 +34,7 @@ kr_service_start() {
   kr_did "started $1"
 }
 
+# kr_service_begin NAME: enable and start the service without waiting.
 kr_service_begin() {
   kr_service_enable "$1"
   if kr_unit_is "$1" ActiveState inactive; then

@@ -1,14 +1,14 @@
 # shellcheck shell=sh
-# Switches off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them) and keeps it off: fstab, systemd units.
+# Turn off this node's swap (KR_ARG_NAMES, as /proc/swaps writes them), and keep it off in fstab and systemd units.
 # Writes only: /etc/fstab.
 # Optional: names units
-kr_ignore_changes # it decides by the present content of its files
+kr_ignore_changes # this script decides by the present content of the files
 
 KR_LF='
 '
 
-# What is in all these areas must fit into memory at once, or the kernel kills processes (etcd among them) to make
-# room. Kubelet evicts below 100 MiB.
+# kr_swap_fits: refuse unless all swapped pages fit into memory, or the kernel would kill processes (etcd among them) to
+# make room. Keep 100 MiB spare: below that, the kubelet evicts pods.
 kr_swap_fits() {
   kr_sum=0
   while read -r kr_n _ _ kr_u _; do
@@ -44,8 +44,8 @@ kr_swap_fstab() {
   kr_did "commented out the swap lines in /etc/fstab"
 }
 
-# Units that fstab made are gone after the reload; what is left (GPT, zram, hand-made) is masked if it starts at boot
-# (KR_ARG_UNITS).
+# kr_swap_units: mask the swap units that start at boot (KR_ARG_UNITS: GPT, zram, hand-made). Units generated from fstab
+# are gone after the reload.
 kr_swap_units() {
   kr_have systemctl || return 0
   kr_limit 30 systemctl daemon-reload

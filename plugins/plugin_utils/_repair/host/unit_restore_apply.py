@@ -1,4 +1,4 @@
-"""Copies damaged files of systemd units from the other nodes."""
+"""Copy damaged files of systemd units from the other nodes."""
 
 from __future__ import annotations
 
@@ -16,16 +16,17 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """They are encrypted on the way, because a drop-in may have the password of a proxy."""
+    """Restore the unit files, encrypted in transit because a drop-in may hold the password of a proxy."""
     texts = {path: own for path in step.args.get("local", ()) if (own := _adapted(work, path, step.args["swaps"]))}
     sources = [agreed(work, path, step.args["peers"]) for path in step.args["paths"] if path not in texts]
     for source in sources:
         need_named_by(work, source, step.args["paths"], secret=True)
     for path, (peer, text) in texts.items():
         need_named(work, path, text, peer, step.args["paths"])
-    if step.args.get("held"):  # with its settings, it would start on a directory that may be empty
+    if step.args.get("held"):  # with its settings back, etcd would start on a directory that may be empty
         yield work.outcome(work.pipe(PUT, {"do": "hold", "held": step.args["held"]}), step.title)
-    if step.args["useless"]:  # first: with whole files, the next run would not know that it runs without its flags
+    # Stop the kubelet first: once the files are whole, the next run could not tell that it runs without its flags.
+    if step.args["useless"]:
         yield work.outcome(work.pipe("kubelet_lib.sh kubelet_stop.sh", {}), step.title)
     for source in sources:
         yield copied(work, source, source.path, step.title, secret=True, cut=source.path in step.args["cut"])
@@ -35,7 +36,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _adapted(work: Work, path: str, swaps: Mapping[str, Mapping[str, str]]) -> tuple[str, str] | None:
-    """A peer, and its text with the name and addresses of this node. None: no peer has its own in that file."""
+    """Return a peer and its file's text with this node's name and addresses, or None if no text needs adapting."""
     theirs = {peer: text for peer in swaps if (text := read(work, path, peer, secret=True))}
     ours = {swapped(text, swaps[peer]): peer for peer, text in theirs.items()}
     if set(ours) == set(theirs.values()):

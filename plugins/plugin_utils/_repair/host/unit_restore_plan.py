@@ -58,12 +58,12 @@ def _plan_units(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _is_saved(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """The files of other members have their own names and certificates."""
+    """Return whether the backup has all of etcd's emptied files. A peer's files have other names and certificates."""
     return all(saved_file(node, cluster, path) for path in facts_of(node, EtcdFacts).empty_files)
 
 
 def _effect_units(node: Node, args: Mapping[str, Any]) -> Node:
-    """A damaged unit also names the wrong files for the kubelet, so what it needs then is not predicted."""
+    """Predict the node after unit_restore. The kubelet's facts are dropped if its damaged unit named wrong files."""
     if args.get("held"):
         return replace(node, etcd=None, sections={**node.sections, "etcd": "its settings would be restored"})
     names = {path.rpartition("/")[2].removesuffix(".service") for path in args["paths"]}
@@ -87,8 +87,8 @@ register(
         undo=Undoing("if_named", "the kubelet or the container runtime would not start"),
         doc="""Copy a damaged file of the unit of the kubelet or the container runtime from the other nodes.
 
-Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets the name and
-addresses of this node, and needs the consent C(kubelet.copy_secret_file).
+Refused unless all nodes that are asked have the same file. A file in /etc only comes from nodes of the same role, gets
+the name and addresses of this node, and needs the consent C(kubelet.copy_secret_file).
 
 What no other node has comes from the backup of the run, and so do the settings of etcd, which is
 held until its data was judged.
