@@ -25,9 +25,9 @@ __all__: list[str] = []
 
 @check("host.address_changed", layer="kubelet", needs=("kubelet",))
 def _address(node: Node, cluster: Cluster) -> Verdict:
-    """The node no longer has an IP address that etcd, kube-apiserver or the kubelet are configured with, for example because DHCP
-    gave it another one: they cannot start. Also if somebody has replaced it in the settings, but not in the certificates or on the other
-    nodes. The data of etcd is not affected.
+    """The node no longer has an IP address that etcd, kube-apiserver or the kubelet are configured with, for example
+    because DHCP gave it another one: they cannot start. Also if somebody has replaced it in the settings, but not in
+    the certificates or on the other nodes. The data of etcd is not affected.
 
     Repair: `host_address`, with consent: adds the old address again until the next boot, if no other machine has it. Or
     `address_move`, with consent: moves the node to its new address.
@@ -53,7 +53,7 @@ def _address(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _way_back(old: str, node: Node) -> str:
-    """The temporary fix, and where to configure the address for the next boot."""
+    """Return advice on how to give the node its old address back, now and after the next boot."""
     place = home(old, node)
     if place is None:
         return (
@@ -67,8 +67,8 @@ def _way_back(old: str, node: Node) -> str:
 
 @check("kubelet.address_outdated", needs=("kubelet",), explained_by=("host.address_changed",))
 def _outdated(node: Node, cluster: Cluster) -> Verdict:
-    """A run has moved a control plane node to its new address, and a kubeconfig, `/etc/hosts` or kube-apiserver of this node still has
-    the old one.
+    """A run has moved a control plane node to its new address, and a kubeconfig, `/etc/hosts` or kube-apiserver of this
+    node still has the old one.
 
     Repair: `address_follow`.
     """
@@ -81,7 +81,8 @@ def _outdated(node: Node, cluster: Cluster) -> Verdict:
 
 @check("etcd.address_outdated", on="masters", needs=("etcd",))
 def _listed(node: Node, cluster: Cluster) -> Verdict:
-    """A run has moved the files of a control plane node to its new address, and the other etcd members still call the old one.
+    """A run has moved the files of a control plane node to its new address, and the other etcd members still call the
+    old one.
 
     Repair: `address_members`.
     """

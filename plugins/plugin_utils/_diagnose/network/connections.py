@@ -1,4 +1,4 @@
-"""Who cannot connect to whom, by what the nodes themselves tried, and whose connection it is. Pure."""
+"""Work out from the nodes' failed connection attempts which ports are blocked and which endpoints are dead. Pure."""
 
 from __future__ import annotations
 
@@ -34,18 +34,19 @@ _STARTED = 60  # seconds; a server that started later may not have been listenin
 class Failed:
     """A connection that a node could not make."""
 
-    by: str  # inventory name
+    # inventory name
+    by: str
     to: Unreached
 
     @property
     def line(self) -> str:
-        """As evidence."""
+        """Return the failure as a line of evidence."""
         return f"{self.by} to {self.to.at}: {self.to.how}"
 
 
 @once
 def blocked(cluster: Cluster) -> dict[str, tuple[Failed, ...]]:
-    """Connections to etcd and kube-apiserver that fail, although these listen: by the host on which they do."""
+    """Map each host to the failed connections to its etcd or kube-apiserver, where that port should have answered."""
     found: dict[str, list[Failed]] = {}
     for by, to in _failed(cluster):
         target = _host_of(to.address, cluster)
@@ -56,7 +57,7 @@ def blocked(cluster: Cluster) -> dict[str, tuple[Failed, ...]]:
 
 @once
 def kubelets_tried(cluster: Cluster) -> dict[str, Failed | None]:
-    """By host, the failure of a control plane node's connection to its kubelet: None if it could."""
+    """Map each host whose kubelet a control plane node tried to the blocked connection, or to None if not blocked."""
     found: dict[str, Failed | None] = {}
     for by in cluster.masters:
         facts = by.controllers if by.reachable else None
@@ -70,9 +71,9 @@ def kubelets_tried(cluster: Cluster) -> dict[str, Failed | None]:
 
 @once
 def dead_endpoints(cluster: Cluster) -> dict[str, Failed]:
-    """By host: the address of the API server in its kubelet's kubeconfig does not answer, and belongs to no control plane node
-    (a load balancer or virtual IP), although API servers are ready. A kubelet that renews its lease has found another way: a name may
-    have several addresses.
+    """Map each host to its kubelet's failed connection to a load balancer or virtual IP, while API servers are ready.
+
+    Skip a kubelet that renews its lease: a name may have several addresses, and the kubelet has found one that works.
     """
     if not serving(cluster):
         return {}
@@ -91,8 +92,9 @@ def dead_endpoints(cluster: Cluster) -> dict[str, Failed]:
 
 
 def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:
-    """Units of load balancers and virtual IPs that do not run on this node, while the endpoint that they may be for is dead to all,
-    or is this node's own. One that is disabled may be left from before the cluster got another load balancer.
+    """Return the node's stopped load balancer units, if an endpoint is dead to all its users or is local and dead.
+
+    Skip a disabled unit, which may be left from before the cluster got another load balancer.
     """
     failed = dead_endpoints(cluster).get(node.name)
     is_needed = failed.to.address.startswith("127.") if failed else False
@@ -109,20 +111,20 @@ def stopped_balancers(node: Node, cluster: Cluster) -> tuple[Unit, ...]:
 
 
 def balancer_pods(node: Node) -> list[StaticPod]:
-    """Its static pods that stand before the API servers."""
+    """Return the node's static pods that provide a load balancer or virtual IP for the API servers."""
     pods = node.kubelet.pods if node.kubelet is not None else ()
     return [pod for pod in pods if any(name in pod.pod or name in pod.path for name in _BALANCER_PODS)]
 
 
 def _binds_elsewhere(node: Node) -> bool:
-    """Whether its API server leaves the loopback address to a load balancer."""
+    """Return whether the node's API server leaves the loopback address to a load balancer."""
     bound = flag_values(node.apiserver.flags).get("bind-address", "") if node.apiserver is not None else ""
     return bound not in ("", "0.0.0.0", "::", "127.0.0.1")
 
 
 @once
 def _dead_to_all(cluster: Cluster) -> bool:
-    """Whether an endpoint does not answer any node whose kubelet uses it."""
+    """Return whether some endpoint answers none of the nodes whose kubelets use it."""
     dead = dead_endpoints(cluster)
     users = [(n.name, n.kubelet.kubeconfig_server) for n in cluster.nodes if n.kubelet is not None]
     return bool(
@@ -131,18 +133,18 @@ def _dead_to_all(cluster: Cluster) -> bool:
 
 
 def _failed(cluster: Cluster) -> list[tuple[Node, Unreached]]:
-    """Each node's failed attempts."""
+    """Return each failed connection attempt with the node that made it."""
     facts = [(n, f) for n in cluster.hosts if n.reachable for f in (n.kubelet, n.etcd) if f is not None]
     return [(node, to) for node, each in facts for to in each.unreached]
 
 
 def _host_of(address: str, cluster: Cluster) -> Node | None:
-    """The node that has the address; not one that only holds it as a virtual IP."""
+    """Return the node that has the address, other than as a virtual IP, or None."""
     return next((n for n in cluster.hosts if n.login == plain(address) or holds(n, address)), None)
 
 
 def _kubelet_listens(node: Node, to: Unreached) -> bool:
-    """Whether the kubelet of that node listens on that port, and did when the connection was tried."""
+    """Return whether the connection failed although the node's kubelet was listening at the time."""
     kubelet = node.kubelet
     if kubelet is None or not kubelet.healthy or not kubelet.serving_at.endswith(f":{KUBELET_PORT}"):
         return False
@@ -151,8 +153,9 @@ def _kubelet_listens(node: Node, to: Unreached) -> bool:
 
 
 def _should_answer(node: Node, to: Unreached) -> bool:
-    """Whether a component of that node listens on that port, and did when the connection was tried. For an etcd member that a run has
-    stopped, the kernel answers that it refuses the connection, unless the port is blocked.
+    """Return whether the connection failed although the node's etcd or API server was listening at the time.
+
+    For a held etcd member, any failure but "refused" counts: the kernel refuses unless the port is blocked.
     """
     api, etcd, runtime = node.apiserver, node.etcd, node.runtime
     if api is not None and api.port == to.port:
@@ -164,6 +167,6 @@ def _should_answer(node: Node, to: Unreached) -> bool:
         began, listens = container.created if container is not None else 0, etcd.listening is True
     else:
         return False
-    seen = node.seen("etcd")  # with the API server, and with the connections of a control plane node
+    seen = node.seen("etcd")  # the API server and a control plane node's connections are read at the same time
     lately = not began or seen is None or seen.timestamp() - began < _STARTED
     return listens and not (to.how == "refused" and lately)

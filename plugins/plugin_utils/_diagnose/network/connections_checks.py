@@ -12,8 +12,8 @@ __all__: list[str] = []
 
 @check("network.blocked", layer="host", on="control_plane", needs=("host",))
 def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
-    """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen, or would if the etcd member
-    were not held: usually a firewall that was turned on again by a reboot.
+    """Other nodes cannot connect to etcd or kube-apiserver on this node, although these listen, or would if the etcd
+    member were not held: usually a firewall that was turned on again by a reboot.
 
     Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
     """
@@ -29,12 +29,14 @@ def _port_blocked(node: Node, cluster: Cluster) -> Verdict:
     names = ", ".join(dict.fromkeys(each.by for each in failed))
     return Found(
         "critical",
-        f"{names} cannot connect to port {ports} of {node.name}, although the node is up: a firewall, or the network between them",
+        f"{names} cannot connect to port {ports} of {node.name}, although the node is up: a firewall, "
+        "or the network between them",
         (*(each.line for each in failed), *_tools(node)),
     )
 
 
 def _tools(node: Node) -> tuple[str, ...]:
+    """Return evidence about the firewall units that are active on the node."""
     active = [u.name for u in facts_of(node, HostFacts).units if u.name in FIREWALL_UNITS and u.active == "active"]
     if not active:
         return (f"no firewall unit is active on {node.name}; to find the rule: iptables -S INPUT; nft list ruleset",)
@@ -43,15 +45,16 @@ def _tools(node: Node) -> tuple[str, ...]:
 
 @once
 def _untried(cluster: Cluster) -> str:
-    """The first control plane node that lacks a connection to another member of etcd, and has no tool to try one."""
+    """Return the first etcd host that lacks a connection to another member and has no tool to try one, or ""."""
     facts = ((n.name, n.etcd) for n in cluster.etcd_hosts if n.etcd is not None)
     return next((name for name, etcd in facts if any(not to.how for to in etcd.unreached)), "")
 
 
 @check("network.kubelet_blocked", layer="host", needs=("host",), explained_by=("network.blocked",))
 def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
-    """The control plane cannot connect to the kubelet of this node, although the node is Ready: `kubectl logs`, `exec` and
-    `port-forward` fail, and metrics are missing. The first control plane node that answers tries it, with at most 50 other nodes.
+    """The control plane cannot connect to the kubelet of this node, although the node is Ready: `kubectl logs`, `exec`
+    and `port-forward` fail, and metrics are missing. The first control plane node that answers tries it, with at most
+    50 other nodes.
 
     Repair: `firewall_open`, with consent: accepts connections of the cluster's nodes; nothing is removed or turned off.
     """
@@ -63,14 +66,17 @@ def _kubelet_port_blocked(node: Node, cluster: Cluster) -> Verdict:
         return Ok()
     if cluster.would("firewall_open"):
         return NotApplicable("its port would be open")
-    summary = f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, although it is Ready"
+    summary = (
+        f"{failed.by} cannot connect to the kubelet of {node.name}, so that kubectl logs and exec fail, "
+        "although it is Ready"
+    )
     return Found("warning", summary, (failed.line, *_tools(node)))
 
 
 @check("host.balancer_stopped", needs=("host",))
 def _balancer_stopped(node: Node, cluster: Cluster) -> Verdict:
-    """keepalived, haproxy, kube-lb or kube-vip (as a unit) does not run on this node, and the address of the API server in the kubelets'
-    kubeconfigs does not answer.
+    """keepalived, haproxy, kube-lb or kube-vip (as a unit) does not run on this node, and the address of the API server
+    in the kubelets' kubeconfigs does not answer.
 
     Repair: `service_start`; a masked unit is not changed.
     """

@@ -1,4 +1,4 @@
-"""Whether each node finds the API servers where its kubeconfig says, and whether that answers."""
+"""Checks that the API server's address in each kubelet's kubeconfig resolves and answers."""
 
 from __future__ import annotations
 
@@ -53,11 +53,11 @@ def _unresolved(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def _unreachable(node: Node, cluster: Cluster) -> Verdict:
-    """The address of the API server in the kubelet's kubeconfig, a load balancer or virtual IP, does not answer, although API
-    servers are ready.
+    """The address of the API server in the kubelet's kubeconfig, a load balancer or virtual IP, does not answer,
+    although API servers are ready.
 
-    Repair: repair its cause, or the load balancer, if it is not on a node; the report says how one API server can take its place
-    meanwhile.
+    Repair: repair its cause, or the load balancer, if it is not on a node; the report says how one API server can take
+    its place meanwhile.
     """
     failed = dead_endpoints(cluster).get(node.name)
     if failed is None:
@@ -72,7 +72,7 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
-    """What should answer there, and how one API server can take its place for a while."""
+    """Yield advice: what should answer at the dead endpoint, and how one API server can stand in for a while."""
     if to.address.startswith("127."):  # no other address may take the place of localhost
         yield from _local_balancer(node, cluster)
         return
@@ -88,12 +88,14 @@ def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
         interfaces = master.kubelet.addresses if master.kubelet is not None else ()
         device = next((name for name, own in interfaces if own == address), "INTERFACE")
         yield (
-            f"if it is a virtual IP that no machine holds, run this on {master.name} only, and remove it before its owner starts:"
+            f"if it is a virtual IP that no machine holds, run this on {master.name} only, "
+            "and remove it before its owner starts:"
             f" ip address add {to.address} dev {device}"
         )
 
 
 def _local_balancer(node: Node, cluster: Cluster) -> Iterator[str]:
+    """Yield advice about the load balancer that should answer on the node's loopback address."""
     other = next((n for n in cluster.nodes if n.is_master == node.is_master and balancer_pods(n)), None)
     if own := balancer_pods(node):
         yield f"its load balancer is the static pod in {own[0].path}: read its log in /var/log/pods"
@@ -110,7 +112,10 @@ def _with_kube_vip(cluster: Cluster) -> list[str]:
 
 @once
 def _has_balancer(cluster: Cluster) -> bool:
-    """One on the nodes: it only takes its address after an election, or after an API server has become ready."""
+    """Return whether a load balancer runs on the nodes.
+
+    Such a balancer only takes its address after an election, or after an API server has become ready.
+    """
     units = (unit for n in cluster.nodes if n.host is not None for unit in n.host.units)
     is_active = any(unit.name in BALANCER_UNITS and unit.active == "active" for unit in units)
     return is_active or any(map(balancer_pods, cluster.nodes))

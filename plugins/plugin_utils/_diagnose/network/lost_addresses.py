@@ -1,4 +1,4 @@
-"""Addresses that a node does not have any more although its components use them: what names them, and where they belong. Pure."""
+"""Find the addresses that a node has lost but its components still use, and all that names them. Pure."""
 
 from __future__ import annotations
 
@@ -46,15 +46,17 @@ OF_PODS = ("cni", "cbr", "docker", "flannel", "cali", "tunl", "vxlan", "cilium")
 
 @dataclass(frozen=True)
 class Home:
-    """The interface that a lost address belongs to: it has another one of the same network."""
+    """The interface that a lost address belongs to, because the interface has another address in the same network."""
 
     interface: str
-    now: str  # the address that it has instead
-    tool: str  # what configures it at boot, or empty
+    # the address that the interface has instead
+    now: str
+    # what configures the interface at boot, or empty
+    tool: str
 
 
 def lost(node: Node) -> tuple[ListensAt, ...]:
-    """The addresses that components are configured to use, and the node does not have; none if its addresses could not be listed."""
+    """Return the addresses that components are configured with and the node lacks; none if its own are unknown."""
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut:
         return ()
@@ -65,7 +67,7 @@ def lost(node: Node) -> tuple[ListensAt, ...]:
 
 
 def former(node: Node, cluster: Cluster) -> list[str]:
-    """The addresses that the node had before. Of one that was replaced in its settings by hand, only a certificate may still tell."""
+    """Return the node's former addresses. If the settings were changed by hand, only a certificate may still tell."""
     if gone := lost(node):
         return list(dict.fromkeys(each.address for each in gone))
     kubelet, named = node.kubelet, _certified(node)
@@ -81,19 +83,22 @@ def former(node: Node, cluster: Cluster) -> list[str]:
 
 
 def _certified(node: Node) -> set[str]:
-    """The IPv4 addresses in the peer certificate of its etcd member: unlike that of the API server, it names no load balancer."""
+    """Return the IPv4 addresses in etcd's peer certificate, which unlike the API server's names no load balancer."""
     cert = node.pki.cert("etcd-peer") if node.pki is not None else None
     return {san[3:] for san in (cert.sans if cert else ()) if re.fullmatch(r"IP:(?!127\.|0\.)[0-9.]+", san)}
 
 
 @once
 def _dead_ends(cluster: Cluster) -> frozenset[str]:
-    """Addresses at which kubelets find no API server."""
+    """Return the addresses at which kubelets find no API server."""
     return frozenset(to.address for n in cluster.nodes if n.kubelet is not None for to in n.kubelet.unreached if to.how)
 
 
 def likely_address(node: Node, old: str) -> str:
-    """The IPv4 address that it has instead of that one: of the same network, that its etcd advertises, or at which it is reached."""
+    """Guess the IPv4 address that has replaced `old`, or return "".
+
+    Prefer an address in the same network, then the one that etcd advertises, the SSH address, or the only one.
+    """
     if (place := home(old, node)) is not None:
         return place.now
     kubelet = node.kubelet
@@ -104,24 +109,24 @@ def likely_address(node: Node, old: str) -> str:
 
 
 def marked(node: Node) -> dict[str, str]:
-    """The old and the new address, if a run has begun to move the node, and not all that names it has followed yet."""
+    """Map old to new address for each move of this node that a run has marked as unfinished."""
     pairs = (each.name.removeprefix(MOVED).partition("-") for each in marks(node) if each.name.startswith(MOVED))
     return {old: new for old, __, new in pairs}
 
 
 @once
 def moves(cluster: Cluster) -> dict[str, str]:
-    """The same of all control plane nodes."""
+    """Map old to new address for the unfinished moves of all control plane nodes."""
     return {old: new for node in cluster.masters for old, new in marked(node).items()}
 
 
 def moved_url(url: str, swaps: Mapping[str, str]) -> str:
-    """With the new address for its host, if there is one."""
+    """Return the URL with its host replaced by the new address, if `swaps` has one."""
     return re.sub(r"(?<=//)[0-9.]+(?=:|$)", lambda found: swaps.get(found[0], found[0]), url)
 
 
 def outdated(node: Node, cluster: Cluster) -> dict[str, str]:
-    """Those of these moves that its kubeconfigs, its /etc/hosts or its API server have not followed."""
+    """Return the unfinished moves whose old address the node's kubeconfigs, /etc/hosts or API server still use."""
     api, endpoint = node.apiserver, node.kubelet.endpoint if node.kubelet is not None else None
     is_by_dns = endpoint is not None and endpoint.source != "hosts"
     return {
@@ -132,7 +137,7 @@ def outdated(node: Node, cluster: Cluster) -> dict[str, str]:
 
 
 def is_listed_at_old(node: Node, cluster: Cluster) -> bool:
-    """Whether its files were moved, and the list of etcd's members has its old address, or is unknown."""
+    """Return whether the node's files were moved, while etcd's member list has the old address or is unknown."""
     facts = node.etcd
     if not marked(node) or facts is None or facts.manifest_held or not facts.wal_files or lost(node):
         return False
@@ -142,7 +147,7 @@ def is_listed_at_old(node: Node, cluster: Cluster) -> bool:
 
 
 def home(address: str, node: Node) -> Home | None:
-    """None: no interface has an address of its network, so that the machine may be in another one."""
+    """Return the node's interface in the address's network, or None: the machine may be in another network now."""
     kubelet = node.kubelet
     found = []
     for each in kubelet.needs.networks if kubelet is not None else ():
@@ -158,7 +163,7 @@ def home(address: str, node: Node) -> Home | None:
 
 
 def holder(address: str, node: Node, cluster: Cluster) -> str:
-    """Who else has it, as far as the nodes and the cluster know."""
+    """Name another node that has the address, as far as the nodes and the API know, or return ""."""
     for other in (*cluster.nodes, *cluster.unseen):
         seen = other.kubelet.addresses if other.kubelet is not None else ()
         if other.name != node.name and address in (plain(other.login), *(plain(a) for __, a in seen)):
@@ -172,12 +177,12 @@ def holder(address: str, node: Node, cluster: Cluster) -> str:
 
 
 def move_consent(node: Node, address: str) -> str:
-    """The consent to move it there."""
+    """Return the name of the consent to move the node to this address."""
     return _MOVE.replace("ADDRESS", address).replace("HOST", node.name)
 
 
 def moves_to(node: Node, cluster: Cluster) -> list[str]:
-    """The addresses to which the operator allows to move it."""
+    """Return the addresses to which the operator allows the node to move."""
     head = move_consent(node, "")
     named = sorted(name.removeprefix(head) for name in cluster.allow if name.startswith(head))
     if named or MOVE_ALL not in cluster.allow:
@@ -186,7 +191,7 @@ def moves_to(node: Node, cluster: Cluster) -> list[str]:
 
 
 def move_begun(node: Node, cluster: Cluster) -> str:
-    """The IPv4 address to which an interrupted run has moved it, or its entry in the etcd member list; else empty."""
+    """Return the IPv4 address to which an interrupted run has moved the node or its etcd member entry, or ""."""
     if begun := marked(node):
         return min(begun.values())
     old = {each.address for each in lost(node)}
@@ -198,11 +203,15 @@ def move_begun(node: Node, cluster: Cluster) -> str:
 
 
 def clients_of(address: str, node: Node, cluster: Cluster) -> list[str]:
-    """The other nodes whose kubeconfigs lead to that address. admin.conf has the endpoint of workers that were not inspected, too."""
+    """Return the other nodes whose kubeconfigs lead to the address.
+
+    admin.conf also shows the endpoint of workers that were not inspected.
+    """
     return [n.name for n in cluster.nodes if n is not node and _connects(n, address)]
 
 
 def _connects(node: Node, address: str, by_name: bool = True) -> bool:
+    """Return whether a kubeconfig of the node has the address or, with `by_name`, a name that resolves to it."""
     servers = [cert.server for cert in node.pki.certs if cert.kind == "kubeconfig"] if node.pki is not None else []
     kubelet = node.kubelet
     if by_name and kubelet is not None and kubelet.endpoint is not None and kubelet.endpoint.address == address:
@@ -211,7 +220,7 @@ def _connects(node: Node, address: str, by_name: bool = True) -> bool:
 
 
 def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
-    """All that is known to name it, one line for each kind of place."""
+    """Yield a line of evidence for each kind of place that names the address."""
     flags: dict[str, list[str]] = {}
     for component, flag in flags_with(address, node):
         flags.setdefault(component, []).append(flag)
@@ -234,7 +243,7 @@ def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
 
 
 def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
-    """Component and flag, for each one that has the address."""
+    """Yield (component, flag) for each flag that has the address."""
     yield from ((each.component, each.flag) for each in lost(node) if each.address == address)
     etcd, api = node.etcd, node.apiserver
     if etcd is not None:
@@ -256,4 +265,5 @@ def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
 
 
 def _at(address: str, urls: Iterable[str]) -> bool:
+    """Return whether any of the URLs has this address as its host."""
     return any(plain(urlsplit(url).hostname or "") == address for url in urls)

@@ -19,16 +19,17 @@ class Unreached:
 
     address: str
     port: int
-    how: str  # refused | no route to host | timed out | empty: there was no tool to try it
+    # refused | no route to host | timed out; empty if the node has no tool to try a connection
+    how: str
 
     @property
     def at(self) -> str:
-        """ADDRESS:PORT."""
+        """Return "ADDRESS:PORT"."""
         return f"{self.address}:{self.port}"
 
 
 def unreached(section: Section) -> tuple[Unreached, ...]:
-    """From the records "ADDRESS PORT HOW"."""
+    """Parse the section's records of failed connections: "ADDRESS PORT HOW"."""
     rows = [line.split() for line in section.all("unreached")]
     return tuple(
         Unreached(row[0], int(row[1]), _HOW.get(row[2], "")) for row in rows if len(row) == 3 and row[1].isdigit()

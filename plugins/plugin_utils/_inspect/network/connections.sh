@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Whether this node can connect to others. To where one of its processes has a connection nothing is tried: a healthy
-# node starts no program for it.
+# Test whether this node can connect to others. A server to which a process is already connected is not tried, so a
+# healthy node starts no program for the test.
 
-# kr_talks ADDRESS PORT: a process of this node has a connection there. False also if that is unknown.
+# kr_talks ADDRESS PORT: succeed if a process of this node is known to have a connection there.
 kr_talks() {
   case $1 in *[!0-9.]*) return 1 ;; esac
   kr_ifs=$IFS IFS=.
@@ -12,7 +12,7 @@ kr_talks() {
   case $KR_FAR in *" $(printf '%02X%02X%02X%02X:%04X' "$4" "$3" "$2" "$1" "$5") "*) ;; *) return 1 ;; esac
 }
 
-# kr_server: into kr_name and kr_port the server of the kubeconfig that was just read; false: there is none.
+# kr_server: set kr_name and kr_port to the server of the kubeconfig that was just read. Fail if it names no server.
 kr_server() {
   case $kr_said in *'"server": "'*) ;; *) return 1 ;; esac
   kr_name=${kr_said#*'"server": "'}
@@ -21,7 +21,7 @@ kr_server() {
   kr_name=${kr_name#'['} kr_name=${kr_name%']'}
 }
 
-# kr_resolved: who knows kr_name (hosts, dns, timeout) and its address, into kr_at.
+# kr_resolved: resolve kr_name, and set kr_at to the source (hosts, dns or timeout) and the address.
 kr_resolved() {
   while read -r kr_at kr_names || [ -n "$kr_at" ]; do
     for kr_w in $kr_names; do
@@ -42,8 +42,8 @@ kr_resolved() {
   esac
 }
 
-# kr_unreached ADDRESS PORT: says so if no connection can be made, and how it failed. What is sent is no TLS, so that
-# every server closes it at once. One second is long between two nodes, and each look waits it for a node that is off.
+# kr_unreached ADDRESS PORT: try to connect, and report how that failed. Send plain HTTP, so that every TLS server
+# closes the connection at once. Wait one second: that is long between nodes, and each look spends it on a dead node.
 kr_unreached() {
   ! kr_talks "$1" "$2" || return 0
   if ! kr_have curl; then kr_val unreached "$1 $2 untried"; return; fi
@@ -56,9 +56,9 @@ kr_unreached() {
   esac
 }
 
-# kr_kubelets ADDRESS…: which of these nodes' kubelets cannot be reached, by which the API server gets logs and metrics
-# and executes commands. One program asks all, in TLS, or each kubelet would log it; the ones that it did not reach, or
-# not come to, are tried in parallel.
+# kr_kubelets ADDRESS…: report the kubelets that cannot be reached; the API server needs them for logs, metrics and
+# exec. One curl asks all of them, with TLS, or each kubelet would log the attempt. The kubelets that curl did not
+# reach, or had no time for, are then tried in parallel.
 kr_kubelets() {
   [ $# -gt 0 ] || return 0
   kr_val kubelets "$*"

@@ -1,4 +1,4 @@
-"""Gives the list of etcd's members the new addresses of their nodes, also if they have no quorum because of the old ones."""
+"""Put the nodes' new addresses into etcd's member list, even if the old addresses have cost the quorum."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Each member keeps its ID, so the quorum stays what it is."""
+    """Update the peer URLs of the moved members. Each member keeps its ID, so the size of the quorum stays."""
     etcd, moves = EtcdMembers(work, step.args), step.args["moves"]
     own = [str(step.args["peer_endpoint"])]
     unanswered = partial(etcd.why_unread, own)
@@ -43,6 +43,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _updated(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
+    """Set the member's peer URLs. Return "" on success, else the error."""
     with etcd.list_locked():
         answer = etcd.ask_peer("/v3/cluster/member/update", json.dumps({"ID": member, "peerURLs": urls}), 20)
         is_done = any(each.id == member and set(each.peer_urls) == set(urls) for each in etcd.members())
@@ -51,7 +52,10 @@ def _updated(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
 
 @contextmanager
 def _redirected(work: Work, step: Step, is_needed: bool) -> Iterator[None]:
-    """The rules of an interrupted run are removed at the end, too. A reboot removes them anyway."""
+    """Redirect etcd's peer traffic from the old addresses to the new ones for the duration of the block, if needed.
+
+    The rules of an interrupted run are removed at the end, too. A reboot removes them anyway.
+    """
     moves, hosts = step.args["moves"], step.args["hosts"]
     args = {"old": list(moves), "new": list(moves.values()), "port": urlsplit(step.args["peer_urls"][0]).port or 2380}
     try:

@@ -1,14 +1,15 @@
 # shellcheck shell=sh
-# Replaces the addresses KR_ARG_OLD with KR_ARG_NEW in KR_ARG_FILES, in the files of the kubelet's unit, in the lines of
-# /etc/hosts for KR_ARG_NAMES and, last, in etcd's KR_ARG_MANIFEST. KR_ARG_STOPPED: the static pods that have to read
-# them again. KR_ARG_DO: try (refuses unless each of KR_ARG_FLAGS can be changed) | move.
+# Replace the addresses KR_ARG_OLD with KR_ARG_NEW in KR_ARG_FILES, in the files of the kubelet's unit, in the lines of
+# /etc/hosts for KR_ARG_NAMES and, last, in etcd's KR_ARG_MANIFEST. KR_ARG_STOPPED: the static pods to stop, so that
+# they read the files again. KR_ARG_DO: try (refuse unless each of KR_ARG_FLAGS can be changed) | move.
 # Needs etcd_hold.sh, kubelet_lib.sh and address_text.sh.
 # Writes only: the addresses of nodes, in the settings of this node's own components.
 # Requires: do
 # Optional: files flags manifest names new old starts stopped
-kr_ignore_changes # it decides by the present content of its files
+kr_ignore_changes # this script decides by the present content of the files
 KR_HOSTS=/etc/hosts
 
+# kr_move_files: print the paths of the files to change, in order.
 kr_move_files() {
   printf '%s\n' "$KR_ARG_FILES"
   kr_kubelet_env_files
@@ -16,7 +17,7 @@ kr_move_files() {
   printf '%s\n' "$KR_HOSTS" "$KR_ARG_MANIFEST"
 }
 
-# kr_move_settings: those with the old address, and those that an interrupted run has moved.
+# kr_move_settings: print the settings that have an old address, or a new one from an interrupted run.
 kr_move_settings() {
   kr_move_files | while IFS= read -r kr_file; do
     [ -f "$kr_file" ] || continue
@@ -33,7 +34,8 @@ kr_move_try() {
   done
 }
 
-# kr_move_new PATH: its new text. Another machine may have the old address by now, and a line of its own in /etc/hosts.
+# kr_move_new PATH: print the file's text with the new addresses. In /etc/hosts, only change lines for KR_ARG_NAMES:
+# another machine may have the old address by now.
 kr_move_new() {
   [ "$1" = "$KR_HOSTS" ] || { kr_move_text text <"$1"; return; }
   KR_FROM=$KR_ARG_OLD KR_TO=$KR_ARG_NEW KR_NAMES=${KR_ARG_NAMES:-} awk '
@@ -48,7 +50,7 @@ kr_move_new() {
 kr_move_is_due() { [ -f "$1" ] && [ "$(kr_move_new "$1")" != "$(cat "$1")" ]; }
 kr_move_due() { kr_move_files | while IFS= read -r kr_file; do ! kr_move_is_due "$kr_file" || echo "$kr_file"; done; }
 
-# kr_move_file PATH
+# kr_move_file PATH: back up the file, and replace the old addresses in it.
 kr_move_file() {
   kr_move_is_due "$1" || return 0
   kr_text=$(kr_move_new "$1") && kr_meta=$(stat -L -c '%a %u:%g' "$1") || kr_fail "$1 could not be read"
@@ -75,7 +77,7 @@ kr_move_node() {
     [ "$kr_file" != "$KR_HOSTS" ] || kr_reload_units
     kr_move_file "$kr_file" </dev/null
   done || exit 4
-  # Without KR_ARG_STARTS, one that was stopped is left to its own repair, which knows whether it may start.
+  # Without KR_ARG_STARTS, a kubelet that was stopped is left to its own repair, which knows whether it may start.
   case $KR_WAS:${KR_ARG_STARTS:-} in active:* | activating:* | reloading:* | *:?*) kr_kubelet_start ;; esac
 }
 

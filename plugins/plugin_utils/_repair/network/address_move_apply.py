@@ -1,4 +1,4 @@
-"""Moves the control plane of a node to its new address: certificates, the etcd member list, then its files."""
+"""Move the control plane of a node to its new address: certificates, the etcd member list, then its files."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Each part can be repeated, and the manifest of etcd is changed last: until then, the next run finds the old address."""
+    """Move the node to its new address.
+
+    Each part can be repeated, and etcd's manifest is changed last: until then, the next run finds the old address.
+    """
     args = dict(step.args)
     certificates, admin = args.pop("certificates", None), args.pop("admin", None)
     yield work.outcome(work.pipe(MOVE_SCRIPTS, {**args, "do": "try"}), step.title)
@@ -45,6 +48,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 def _with_quorum(
     work: Work, step: Step, args: dict[str, Any], certificates: dict[str, Any], admin: dict[str, Any]
 ) -> Iterator[Part]:
+    """Move a node while the other members have a quorum: snapshot, certificates, member list, then the files."""
     etcd = EtcdMembers(work, args)
     etcd.gate()
     etcd.movable()
@@ -69,6 +73,6 @@ def _with_quorum(
 
 
 def _status(old: str, new: str, text: str) -> str:
-    """The ClusterStatus of kubeadm up to 1.21 with the new address; empty: it does not have the old one."""
+    """Return kubeadm's ClusterStatus (up to 1.21) with the new address, or "" if the text lacks the old address."""
     moved, count = re.subn(rf"(?m)(?<=advertiseAddress: ){re.escape(old)}$", new, text)
     return moved if count else ""

@@ -1,4 +1,4 @@
-"""Repairs for new addresses: address_move on the node that has one, address_follow on the others, and address_members in etcd."""
+"""Plan the repairs for a new address: address_move on its node, address_follow on others, address_members in etcd."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _movable_member(node: Node, cluster: Cluster) -> EtcdFacts:
-    """Refuses if etcd would not work at the new address either."""
+    """Return the node's etcd facts. Refuse if etcd would not work at the new address either."""
     etcd, api, count = node.etcd, node.apiserver, view.quorum(cluster)
     if etcd is None or api is None or node.pki is None:
         raise Refuse(f"the control plane of {node.name} could not be inspected")
@@ -92,13 +92,14 @@ def _movable_member(node: Node, cluster: Cluster) -> EtcdFacts:
             raise Refuse(f"the etcd members would have no quorum: {known}. Give the node its old address back")
     elif count.good and not marked(node):  # if all data is lost, the restore writes a new list of members
         raise Refuse(
-            f"the etcd member of {node.name} has no usable data: give the node its old address back, or run kubeadm reset and join on it"
+            f"the etcd member of {node.name} has no usable data: give the node its old address back, "
+            "or run kubeadm reset and join on it"
         )
     return etcd
 
 
 def _moves_alone(node: Node, cluster: Cluster, old: str) -> bool:
-    """Whether the rest of the cluster works without this node. Then a snapshot and the list of members come before its files."""
+    """Return whether the cluster works without this node. If so, snapshot and member list come before its files."""
     count = view.quorum(cluster)
     others = [name for name in count.good if name != node.name and not former(cluster.node(name), cluster)]
     # By the address at which etcd listens, the next run knows that such a move is unfinished.
@@ -108,7 +109,7 @@ def _moves_alone(node: Node, cluster: Cluster, old: str) -> bool:
 
 
 def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
-    """The old and the new one. Refuses unless the new one is this node's alone."""
+    """Return the node's old and new address. Refuse unless only this node has the new one, and the move is allowed."""
     (old, *more), allowed = former(node, cluster), moves_to(node, cluster)
     new, *others = allowed or [likely_address(node, old)]
     if more or others or ":" in old:
@@ -140,13 +141,13 @@ def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
 
 
 def _allowed(cluster: Cluster) -> dict[str, str]:
-    """The moves of all control plane nodes that have consent: they are made at the same time."""
+    """Map old to new address for all control plane nodes whose move has consent: they move at the same time."""
     both = ((former(node, cluster), moves_to(node, cluster)) for node in cluster.masters)
     return {old[0]: new[0] for old, new in both if len(old) == len(new) == 1}
 
 
 def _file_args(node: Node, cluster: Cluster, swaps: Mapping[str, str]) -> dict[str, Any]:
-    """For address_move.sh. It restarts a kubelet that runs, and may restart kube-apiserver."""
+    """Return the arguments of address_move.sh. Refuse if restarting the kubelet or kube-apiserver would be unsafe."""
     kubelet = facts_of(node, KubeletFacts)
     if kubelet.running and (why := start_problem(node, cluster)):
         raise Refuse(why)
@@ -170,7 +171,7 @@ def _moved(urls: Iterable[str], old: str, new: str) -> list[str]:
 
 
 def _files(node: Node) -> Iterator[str]:
-    """Those that may have the address, but for the manifest of etcd and the files of the kubelet's unit, which the script adds."""
+    """Yield the files that may have the address. The script adds etcd's manifest and the kubelet's unit files."""
     kubelet = facts_of(node, KubeletFacts)
     certs = node.pki.certs if node.pki is not None else ()
     yield from (cert.path for cert in certs if cert.kind == "kubeconfig" or cert.keeper == "root")
@@ -180,7 +181,7 @@ def _files(node: Node) -> Iterator[str]:
 
 
 def _left(old: str, node: Node, cluster: Cluster) -> str:
-    """Where the operator has to change it."""
+    """Tell the operator where the old address has to be replaced by hand."""
     users = [name for name in users_of({old}, cluster) if name != node.name and _moves_alone(node, cluster, old)]
     flags = f", and in --etcd-servers of {briefly(users)}" if users else ""
     return f"replace {old} in your load balancer, DNS, firewall rules and the kubeconfigs of users{flags}"
@@ -198,6 +199,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _followed(node: Node, args: Mapping[str, Any]) -> Node:
+    """Predict the node's facts after its kubeconfigs, /etc/hosts and API server have got the new addresses."""
     swaps, kubelet = dict(zip(args["old"], args["new"], strict=True)), facts_of(node, KubeletFacts)
     url = partial(moved_url, swaps=swaps)
     endpoint = kubelet.endpoint and replace(
@@ -243,15 +245,16 @@ register(
 For a node that cannot get its old address back, also the only control plane node, or all of them. Needs the consent
 C(host.address_move=HOST:ADDRESS) or C(host.addresses_move). Its etcd member keeps its ID and its data.
 
-Adds the new address to the certificates that have the old one. Then replaces the address in the kubeconfigs, in the settings of the
-kubelet, in the static pod manifests, and for the names of the control plane in C(/etc/hosts). The next run continues after an interrupted
-one.
+Adds the new address to the certificates that have the old one. Then replaces the address in the kubeconfigs, in the
+settings of the kubelet, in the static pod manifests, and for the names of the control plane in C(/etc/hosts). The next
+run continues after an interrupted one.
 
-If the rest of the cluster works without the node, a verified snapshot is saved and the etcd member list is changed first, and the play
-must work on one host at a time (C(serial)). Otherwise M(kuberevive.cluster.address_follow), M(kuberevive.cluster.address_members) and
-M(kuberevive.cluster.addon_follow) finish the move.
+If the rest of the cluster works without the node, a verified snapshot is saved and the etcd member list is changed
+first, and the play must work on one host at a time (C(serial)). Otherwise M(kuberevive.cluster.address_follow),
+M(kuberevive.cluster.address_members) and M(kuberevive.cluster.addon_follow) finish the move.
 
-Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not changed.
+Refused if etcd still answers at the old address, or does not run as a static pod. Load balancers and DNS are not
+changed.
 """,
     )
 )
@@ -269,8 +272,8 @@ register(
         undo=Undoing("never", "the control plane does not have its old address"),
         doc="""Let a node use the new address of a control plane node.
 
-Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet. Containers keep running.
-Only after M(kuberevive.cluster.address_move) has had consent.
+Replaces the old one in its kubeconfigs, in C(/etc/hosts) and in C(--etcd-servers), and restarts its kubelet. Containers
+keep running. Only after M(kuberevive.cluster.address_move) has had consent.
 """,
     )
 )
@@ -285,9 +288,9 @@ register(
         undo=Undoing("never", "the nodes do not have their old addresses"),
         doc="""Give the list of etcd's members the new addresses.
 
-The list can only be changed with a quorum, and the members call each other at the addresses in it. So if there is no quorum, a rule of
-C(iptables) on each node sends these calls to the new addresses, until the list has them. No member is replaced, and no data is lost.
-Saves a verified snapshot first. At the end, all members must have the same data.
+The list can only be changed with a quorum, and the members call each other at the addresses in it. So if there is no
+quorum, a rule of C(iptables) on each node sends these calls to the new addresses, until the list has them. No member is
+replaced, and no data is lost. Saves a verified snapshot first. At the end, all members must have the same data.
 """,
     )
 )

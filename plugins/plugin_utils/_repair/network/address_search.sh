@@ -1,9 +1,9 @@
 # shellcheck shell=sh
-# Names the ConfigMaps and workloads that contain an IPv4 address of KR_ARG_OLD. Their content stays on the node.
+# Name the ConfigMaps and workloads that contain an IPv4 address of KR_ARG_OLD. Their content stays on the node.
 # Needs addon_lib.sh.
 # Requires: old
 
-# kr_search RESOURCES FIELD: a failed search is reported, and does not fail the move.
+# kr_search RESOURCES FIELD: report each object with an old address in FIELD. A failed search does not fail the move.
 kr_search() {
   kr_row="{{.kind}} {{.metadata.namespace}}/{{.metadata.name}} {{printf \"%q\" (print $2)}}"
   { kr_kubectl get "$1" -A -o "go-template={{range .items}}$kr_row{{\"\\n\"}}{{end}}" 2>/dev/null && echo whole; } |

@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# Replaces each IPv4 address of KR_ARG_OLD with that of KR_ARG_NEW in the same place, in the text of settings.
+# Replace each IPv4 address of KR_ARG_OLD with its counterpart in KR_ARG_NEW, in the text of settings.
 # Optional: new old
 
-# Only where it says how a node is reached. The name of an image, or the issuer of tokens, must stay what it is.
+# Only these settings say how a node is reached. The name of an image, or the issuer of tokens, must not change.
 KR_MOVE_FLAGS='--([a-z-]*address|node-ip|master|endpoints|etcd-servers[a-z-]*|initial-cluster|[a-z-]+-urls)[= ]'
 KR_MOVE_KEYS='(host|server|[aA]ddress|controlPlaneEndpoint|kubeadm[.]kubernetes[.]io/[a-z.-]+)"?: *'
 
-# kr_move_text text|settings [OLD NEW] <FILE: the text with the new addresses, or the settings that have an old one.
-# KR_MOVE_ALSO: a further pattern of what stands before such a value.
+# kr_move_text text|settings [OLD NEW] <FILE: print the text with the new addresses, or the names of the settings that
+# have an old address. KR_MOVE_ALSO: a pattern for further settings.
 kr_move_text() {
   KR_FROM=${2:-$KR_ARG_OLD} KR_TO=${3:-$KR_ARG_NEW} awk -v show="$1" \
     -v setting="$KR_MOVE_FLAGS|$KR_MOVE_KEYS${KR_MOVE_ALSO:+|$KR_MOVE_ALSO}" '

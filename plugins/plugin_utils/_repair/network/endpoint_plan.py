@@ -12,7 +12,7 @@ from ..registry import Planned, Refuse, StepKind, Undoing, register
 
 __all__: list[str] = []
 
-_ASKED = 5  # nodes, if no kubelet uses the name
+_ASKED = 5  # the most nodes whose /etc/hosts is read if no kubelet uses the name
 _OWN = ("127.", "::1")  # a control plane node may use its own API server by that name
 
 
@@ -30,7 +30,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if len(lines) > 1:
         raise Refuse(f"the other nodes have different addresses for {name} in /etc/hosts: {', '.join(sorted(lines))}")
     address = next(iter(lines), "")
-    # If many lack it, DNS is down rather than a line lost: a control plane node may have its own address there, for itself alone.
+    # If several nodes cannot resolve the name, DNS is more likely down than a line lost. A control plane node may have
+    # its own address in /etc/hosts, for itself alone.
     many = sum(1 for e in known if e.name == name and not e.address) > 1
     single = sorted({n.apiserver.address for n in cluster.masters if n.apiserver is not None}) if many else []
     if address in single:
@@ -43,12 +44,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _uses_ipvs(cluster: Cluster) -> bool:
-    """Then the name has an address on the workers that only their own kernels know."""
+    """Return whether the workers use lvscare, so that the API server's address is only known to their own kernels."""
     return any("lvscare" in pod.path for node in cluster.workers for pod in balancer_pods(node))
 
 
 def _own_address(node: Node, name: str, cluster: Cluster) -> str:
-    """Of a control plane node, if each has its own in /etc/hosts; else empty."""
+    """Return this control plane node's address if each such node maps the name to itself in /etc/hosts, else ""."""
     others = [(n, n.kubelet.endpoint) for n in cluster.masters if n.kubelet is not None and n.kubelet.endpoint]
     own = [holds(n, each.address) for n, each in others if each and (each.name, each.source) == (name, "hosts")]
     is_custom = _uses_ipvs(cluster) or (len(own) > 1 and all(own))
@@ -65,8 +66,8 @@ register(
         undo=Undoing("if_named", "the kubelet would not find the API server"),
         doc="""Add the API server's name to /etc/hosts.
 
-Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control plane node
-uses its own API server by that name, as with sealos, so does this one.
+Uses the address that the other nodes have there. Refused if none of them has one, or if they differ. If each control
+plane node uses its own API server by that name, as with sealos, so does this one.
 
 If cloud-init writes C(/etc/hosts) again at every boot, the result says so.
 """,

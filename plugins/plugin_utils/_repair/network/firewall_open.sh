@@ -1,14 +1,14 @@
 # shellcheck shell=sh
-# Accepts TCP connections from KR_ARG_SOURCES (IPv4 addresses) to KR_ARG_PORTS, with the tool that is in charge of this
+# Accept TCP connections from KR_ARG_SOURCES (IPv4 addresses) to KR_ARG_PORTS, with the tool that is in charge of this
 # node's firewall, also after the next boot. Nothing is removed, flushed, stopped or restarted.
 # Writes only: the rules that are read at boot.
 # Requires: ports sources
-kr_ignore_changes # it decides by the present content of its files
+kr_ignore_changes # this script decides by the present content of the files
 KR_LIST=$(printf %s "$KR_ARG_PORTS" | tr ' \n' ',,')
 KR_COMMENT='Kubernetes, by Kuberevive'
 
-# In every zone that has interfaces, and in the default one, which filters those without a zone. That of Docker's own
-# bridge is not one that nodes come through.
+# kr_by_firewalld: open the ports in every active zone, and in the default zone, which filters interfaces without one.
+# Skip the zone of Docker's bridge: nodes do not connect through it.
 kr_by_firewalld() {
   kr_zones=$({ kr_limit 20 firewall-cmd --get-active-zones; kr_limit 20 firewall-cmd --get-default-zone; } |
     awk '/^[^ \t]/ && $1 !~ /^(docker|trusted)$/ && !seen[$1]++ { print $1 }')
@@ -31,14 +31,14 @@ kr_zone_opened() {
 
 kr_by_ufw() {
   for kr_s in $KR_ARG_SOURCES; do
-    # Before all others, of which one may refuse; if there is none yet, it cannot be before them.
+    # Insert the rule first, because another rule may refuse. Without any rule, inserting fails: then add it.
     set -- allow proto tcp from "$kr_s" to any port "$KR_LIST" comment "$KR_COMMENT"
     kr_limit 30 ufw insert 1 "$@" >/dev/null 2>&1 || kr_limit 30 ufw "$@" >/dev/null ||
       kr_fail "ufw rejected the rule for $kr_s"
   done
 }
 
-# kr_rule SOURCE: the same words as a command's and as a line of a file with rules.
+# kr_rule SOURCE: print the iptables rule, in words that suit both a command and a rules file.
 kr_rule() { echo "-s $1/32 -p tcp -m multiport --dports $KR_LIST -j ACCEPT"; }
 
 kr_by_iptables() {
@@ -55,7 +55,7 @@ kr_by_iptables() {
     done)
     [ -n "$kr_new" ] || continue
     kr_backup "$kr_f"
-    # Before the first rule of the chain, or where its table ends. With counters, every line begins with them.
+    # Insert before the chain's first rule, or at the end of its table. If lines begin with counters, add counters.
     KR_NEW=$kr_new awk '
       /^\*/ { table = $0 }
       table == "*filter" && !done && (/^(\[[0-9]+:[0-9]+\] )?-A INPUT / || /^COMMIT/) {
@@ -69,8 +69,8 @@ kr_by_iptables() {
     kr_note "no file of rules is read at boot: what closed the ports may do it again then"
 }
 
-# kr_reaches_refusal LIST PATTERN CHAIN: whether that chain, or one that it leads to, has a line with the pattern. The
-# function LIST prints the rules of a chain. Those of Kubernetes and of network plugins are their owners' business.
+# kr_reaches_refusal LIST PATTERN CHAIN: succeed if the chain, or one that it jumps to, has a rule with the pattern. The
+# function LIST prints a chain's rules. Chains of Kubernetes and network plugins are left to their owners.
 kr_reaches_refusal() {
   kr_lister=$1 kr_pattern=$2 kr_passed=' '
   shift 2
@@ -79,7 +79,7 @@ kr_reaches_refusal() {
     shift
     case $kr_passed in *" $kr_next "*) continue ;; esac
     kr_passed="$kr_passed$kr_next "
-    # What all firewalls drop, packets of no connection, closes no port.
+    # All firewalls drop invalid packets, which closes no port.
     kr_rules=$("$kr_lister" "$kr_next" 2>/dev/null | grep -vE 'ct state invalid|state INVALID -j')
     ! printf '%s\n' "$kr_rules" | grep -qE -- "$kr_pattern" || return 0
     # shellcheck disable=SC2046 # names of chains
@@ -92,15 +92,15 @@ kr_reaches_refusal() {
 
 kr_iptables_rules() { kr_limit 20 iptables -w -S "$1"; }
 
-# kr_closes: iptables refuses connections to this node. kr_its: its chain is the one of nftables which is called so.
-# One that nft has written it may not be able to read, and before nftables it had chains of its own.
+# kr_closes: succeed if iptables refuses connections to this node. Set kr_its to the nftables chain that iptables
+# manages, if any: iptables may be unable to read a chain that nft wrote, and legacy iptables has chains of its own.
 kr_closes() {
   kr_iptables_rules INPUT >/dev/null 2>&1 || return 1
   case $(kr_limit 20 iptables -V 2>/dev/null) in *nf_tables*) kr_its=ip:filter:INPUT ;; esac
   kr_reaches_refusal kr_iptables_rules '^-P INPUT DROP|-j (DROP|REJECT)( |$)' INPUT
 }
 
-# kr_base_chains: FAMILY:TABLE:CHAIN of each chain of nftables that connections to this node come to first.
+# kr_base_chains: print FAMILY:TABLE:CHAIN for each nftables filter chain on the input hook.
 kr_base_chains() {
   ! kr_have nft || kr_limit 20 nft list chains 2>/dev/null | awk '
     $1 == "table" { table = $2 ":" $3 }
@@ -108,7 +108,7 @@ kr_base_chains() {
     /type filter hook input/ && table ~ /^(inet|ip):/ { print table ":" chain }'
 }
 
-# kr_closed_chains: those of them that refuse connections. That of iptables is left to its own tool.
+# kr_closed_chains: print the base chains that refuse connections, except the chain that iptables manages.
 kr_closed_chains() {
   for kr_chain in $(kr_base_chains); do
     [ "$kr_chain" != "$kr_its" ] || continue
@@ -117,17 +117,17 @@ kr_closed_chains() {
   done
 }
 
-# kr_rules_beside NAME: of that chain in the table of kr_chain.
+# kr_rules_beside NAME: print the rules of the chain NAME in the table of kr_chain.
 # shellcheck disable=SC2046 # two words
 kr_rules_beside() { kr_limit 20 nft list chain $(printf %s "${kr_chain%:*}" | tr ':' ' ') "$1"; }
 
-# kr_chain_words: kr_chain as nft wants it.
+# kr_chain_words: print kr_chain as arguments for nft.
 kr_chain_words() { printf %s "$kr_chain" | tr ':' ' '; }
 
 # shellcheck disable=SC2046 # three words
 kr_chain_rules() { kr_limit 20 nft list chain $(kr_chain_words) 2>/dev/null; }
 
-# Before all other rules of each chain. The comment tells the rule for these nodes and ports from an earlier one.
+# kr_by_nftables: insert the rule first in each closed chain. Its comment tells it from a rule for other nodes or ports.
 kr_by_nftables() {
   kr_new="ip saddr { $(printf %s "$KR_ARG_SOURCES" | tr ' \n' ',,') } tcp dport { $KR_LIST } accept"
   kr_sum=$(printf %s "$kr_new" | cksum)
@@ -140,8 +140,9 @@ kr_by_nftables() {
   kr_nftables_lasting
 }
 
-# The same at boot, in a file of our own that the unit's file includes at its end: only chains that this one makes, and
-# only if nft accepts all of it. With an error in it, the node would start without any firewall.
+# kr_nftables_lasting: make the rule outlast a reboot, in a file of ours that the rules file of nftables.service
+# includes last. Cover only chains which that file creates, and only if nft accepts the result: after an error, the node
+# would boot without any firewall.
 kr_nftables_lasting() {
   kr_f=
   ! kr_limit 10 systemctl -q is-enabled nftables.service 2>/dev/null ||
@@ -169,7 +170,7 @@ kr_nftables_lasting() {
   kr_note "nftables keeps the rule only until the next boot: add it to the file that makes the chain"
 }
 
-# kr_put_rules PATH <content: kr_put, if nft accepts it.
+# kr_put_rules PATH <content: write the file like kr_put, but only if nft accepts the content.
 kr_put_rules() {
   kr_stage "${1%/*}" "$1" "$(stat -L -c %a "$1")" root:root
   if ! kr_limit 20 nft -c -f "$KR_STAGED" 2>/dev/null; then rm -f "$KR_STAGED"; return 1; fi

@@ -25,14 +25,17 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _ports(node: Node) -> set[int]:
-    """What the cluster uses on this node: who closed one of them closed the others, too."""
+    """Return all ports that the cluster uses on this node: a firewall that closed one has closed the others, too."""
     urls = (*node.etcd.peer_urls, *node.etcd.client_urls) if node.etcd is not None else ()
     ports = {int(port) for url in urls if (port := url.rstrip("/").rpartition(":")[2]).isdigit()}
     return ports | ({node.apiserver.port} if node.is_master and node.apiserver is not None else set()) | {KUBELET_PORT}
 
 
 def _addresses(node: Node) -> Iterator[str]:
-    """From where the node connects: neither a virtual IP that it holds, nor a gateway behind which others are, too."""
+    """Return the IPv4 addresses from which the node connects, without virtual IPs.
+
+    The SSH address is only a fallback, because it may be a gateway for other machines, too.
+    """
     kubelet = node.kubelet
     if kubelet is None or not kubelet.addresses:
         return _ipv4(node.login)
@@ -40,7 +43,7 @@ def _addresses(node: Node) -> Iterator[str]:
 
 
 def _endpoint(node: Node) -> Iterator[str]:
-    """Where its kubelet connects to: a load balancer connects to the API servers itself."""
+    """Return the IPv4 address that the kubelet connects to: a load balancer there must reach the API servers, too."""
     kubelet = node.kubelet
     if kubelet is None:
         return _ipv4()
@@ -50,6 +53,7 @@ def _endpoint(node: Node) -> Iterator[str]:
 
 
 def _ipv4(*found: str) -> Iterator[str]:
+    """Yield those of the strings that are IPv4 addresses, except loopback addresses."""
     for each in found:
         try:
             address = ipaddress.ip_address(each)

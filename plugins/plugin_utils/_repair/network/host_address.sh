@@ -1,11 +1,11 @@
 # shellcheck shell=sh
-# Gives this node the IPv4 address KR_ARG_ADDRESS back on KR_ARG_INTERFACE until its next boot. KR_ARG_DO: ask (another
-# node: refuses if a machine answers there) | add. KR_ARG_NOW: the address that the node has instead.
+# Give this node the IPv4 address KR_ARG_ADDRESS back on KR_ARG_INTERFACE until its next boot.
+# KR_ARG_DO: ask (on another node: refuse if a machine answers there) | add. KR_ARG_NOW: the node's present address.
 # KR_ARG_MEMBERS: addresses of the other members of etcd. KR_ARG_TOOL: what configures the interface at boot, or empty.
 # Requires: address interface members now tool
 # Optional: do precheck
 
-# kr_answers PORT: a machine accepts a connection there, or refuses it.
+# kr_answers PORT: succeed if a machine at KR_ARG_ADDRESS accepts or refuses a connection to the port.
 kr_answers() {
   case $(kr_limit 3 curl -sv -m "$KR_FACTOR" --noproxy '*' -o /dev/null "http://$KR_ARG_ADDRESS:$1/" 2>&1) in
     *"onnected to "* | *"stablished connection to "* | *efused*) return 0 ;;
@@ -15,6 +15,7 @@ kr_answers() {
 
 kr_address_taken() { kr_refuse taken "another machine has the address $KR_ARG_ADDRESS: $1"; }
 
+# kr_address_ask: refuse if a machine answers at KR_ARG_ADDRESS, or if there is no tool to find out.
 kr_address_ask() {
   read -r kr_name </proc/sys/kernel/hostname
   kr_have ping || kr_have curl ||
@@ -28,8 +29,8 @@ kr_address_ask() {
   done
 }
 
-# kr_neighbour: what the kernel has learned of the address by ARP, which no firewall keeps a machine from answering:
-# "free", where it lives, or nothing where it did not ask.
+# kr_neighbour: print what ARP says about the address: "free", its MAC address, or nothing if the kernel did not ask. No
+# firewall keeps a machine from answering ARP.
 kr_neighbour() {
   kr_limit 5 ip -4 neigh show dev "$KR_ARG_INTERFACE" | awk -v address="$KR_ARG_ADDRESS" '
     $1 != address { next }
@@ -39,8 +40,8 @@ kr_neighbour() {
 
 kr_has_it() { kr_limit 5 ip -o -4 addr show | grep -qF " $KR_ARG_ADDRESS/"; }
 
-# kr_from_old ADDRESS: connections there come from the old address, for which this member's certificate is valid; else
-# they would come from the new one, and other members of etcd would reject them.
+# kr_from_old ADDRESS: add a route so that connections to ADDRESS come from the old address, for which this member's
+# certificate is valid. Other etcd members would reject connections from the new address.
 kr_from_old() {
   kr_to=$1 kr_via='' kr_on='' kr_from=''
   # shellcheck disable=SC2046 # words
@@ -68,7 +69,7 @@ elif ! kr_has_it; then
     '') kr_refuse unasked "it could not be determined with ARP whether another machine has $KR_ARG_ADDRESS" ;;
     *) kr_address_taken "$(kr_neighbour) answers on $KR_ARG_INTERFACE" ;;
   esac
-  # With the prefix of the network it would be secondary, and go with the address that the node has now.
+  # Use /32: with the network's prefix the address would be secondary, and vanish with the node's present address.
   kr_journal "address $KR_ARG_ADDRESS/32 dev $KR_ARG_INTERFACE"
   kr_limit 5 ip -4 addr add "$KR_ARG_ADDRESS/32" dev "$KR_ARG_INTERFACE" ||
     kr_fail "$KR_ARG_ADDRESS could not be added to $KR_ARG_INTERFACE"

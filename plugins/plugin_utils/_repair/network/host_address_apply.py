@@ -1,4 +1,4 @@
-"""Gives a node its old address back, after nobody has answered at it."""
+"""Give a node its old address back, if no other machine answers there."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _SCRIPT = "host_address.sh"
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """The other control plane nodes are asked first. The node itself asks last, immediately before it takes the address."""
+    """Check from the other control plane nodes that the address is free, then let the node check again and add it."""
     for host in step.args["askers"]:
         yield work.outcome(work.pipe(_SCRIPT, {**step.args, "do": "ask"}, 60, at=host), f"{step.title}: {host}")
     yield work.outcome(work.pipe(_SCRIPT, {**step.args, "do": "add"}), step.title)

@@ -28,7 +28,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     place = home(old, node)
     if place is None:
         raise Refuse(
-            f"no interface of {node.name} has an address in the network of {old}: it may be in another network, or an interface did not"
+            f"no interface of {node.name} has an address in the network of {old}: "
+            "it may be in another network, or an interface did not"
             " start"
         )
     if who := holder(old, node, cluster):
@@ -43,7 +44,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     title = f"add the old address {old} to {place.interface} until the next boot"
     if _CONSENT not in cluster.allow:
         raise Refuse(
-            f"{title}: make sure first that it is reserved for {node.name}, because a DHCP server may give it to another machine",
+            f"{title}: make sure first that it is reserved for {node.name}, "
+            "because a DHCP server may give it to another machine",
             _CONSENT,
         )
     args: dict[str, Any] = {"address": old, "interface": place.interface, "tool": place.tool, "now": place.now}
@@ -53,7 +55,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _members(old: str, node: Node, cluster: Cluster) -> list[str]:
-    """IPv4 addresses of the other members of etcd: they accept only connections from the address in this one's certificate."""
+    """Return the IPv4 addresses of the other etcd members, which only accept this member's certified address."""
     if node.etcd is None:
         return []
     urls = [url for __, url in initial_members(node.etcd.initial_cluster)]
@@ -74,7 +76,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _may_return(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Otherwise only a move can help."""
+    """Return whether to give the old address back, and not to move the node to its new address."""
     gone = lost(node)
     can_move = len({each.address for each in gone}) == 1 and likely_address(node, gone[0].address)
     return bool(gone) and not moves_to(node, cluster) and not (can_move and home(gone[0].address, node) is None)
@@ -98,7 +100,8 @@ register(
 Adds the address that etcd, kube-apiserver or the kubelet are configured with to the interface that has another address
 of the same network. The new address stays. Needs the consent C(host.address_changed).
 
-Refused if another node has the address, or if anything answers there, asked from this node and from the other control plane nodes.
+Refused if another node has the address, or if anything answers there, asked from this node and from the other control
+plane nodes.
 
 The configuration of the network is not changed. Add the address there, or reserve it on the DHCP server.
 """,

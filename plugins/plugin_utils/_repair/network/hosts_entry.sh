@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Adds KR_ARG_NAME with KR_ARG_ADDRESS to /etc/hosts; without an address, only says which one it has there.
+# Add KR_ARG_NAME with KR_ARG_ADDRESS to /etc/hosts. Without an address, only report the name's present address there.
 # Writes only: a line in /etc/hosts.
 # Requires: address name
-kr_ignore_changes # it decides by the present content of its files
+kr_ignore_changes # this script decides by the present content of the files
 KR_HOSTS=/etc/hosts
 kr_at=$(awk -v name="$KR_ARG_NAME" '
   { sub(/#.*/, ""); for (i = 2; i <= NF; i++) if ($i == name) { print $1; exit } }' "$KR_HOSTS")

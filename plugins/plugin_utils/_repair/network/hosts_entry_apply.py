@@ -1,4 +1,4 @@
-"""Adds the API server's name to /etc/hosts, with the address that other nodes have there."""
+"""Add the API server's name to /etc/hosts, with the address that other nodes have there."""
 
 from __future__ import annotations
 
@@ -16,13 +16,17 @@ _SCRIPT = "hosts_entry.sh"
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Kubelets of control plane nodes may use an address, so that only their files tell what the name means."""
+    """Add the name to /etc/hosts. If the plan has no address, read the address from other nodes' /etc/hosts.
+
+    Kubelets of control plane nodes may not use the name, so that the inspection has not resolved it there.
+    """
     name = str(step.args["name"])
     address = str(step.args["address"]) or _of_others(work, name, step.args["others"], step.args.get("single", ()))
     yield work.outcome(work.pipe(_SCRIPT, {"name": name, "address": address}), step.title)
 
 
 def _of_others(work: Work, name: str, hosts: list[str], single: Collection[str]) -> str:
+    """Return the one address that these hosts have for the name in /etc/hosts. Refuse if they have none or several."""
     found: dict[str, str] = {}
     for host in hosts:
         try:

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Sends this node's connections to port KR_ARG_PORT of each address of KR_ARG_OLD to that of KR_ARG_NEW in the same
-# place. KR_ARG_DO: add | remove. The rules are not saved, so a reboot removes them.
+# Redirect this node's connections to port KR_ARG_PORT from each address of KR_ARG_OLD to its counterpart in KR_ARG_NEW.
+# KR_ARG_DO: add | remove. The rules are not saved, so a reboot removes them.
 # Requires: do new old port
 kr_redirect() {
   kr_limit 20 iptables -w -t nat "$1" OUTPUT -p tcp -d "$kr_old" --dport "$KR_ARG_PORT" \
