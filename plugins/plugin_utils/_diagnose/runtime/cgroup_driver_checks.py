@@ -1,6 +1,7 @@
 """Checks of whether the kubelet and the container runtime use the same cgroup driver.
 
-Judged by their logs and behaviour, not by their settings: since 1.31, a kubelet asks the runtime (containerd 2, CRI-O) and ignores its own.
+Judged by their logs and behaviour, not by their settings: since 1.31, a kubelet asks the runtime (containerd 2, CRI-O)
+and ignores its own.
 """
 
 from __future__ import annotations
@@ -27,11 +28,11 @@ _NO_SLICE = re.compile(
 
 @check("kubelet.cgroup_driver", needs=("kubelet",), explained_by=("kubelet.node_reset", "runtime.config_empty"))
 def _kubelet(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet's cgroup driver differs from the container runtime's: with Docker, it exits immediately; otherwise, it is healthy, but
-    no container starts.
+    """The kubelet's cgroup driver differs from the container runtime's: with Docker, it exits immediately; otherwise,
+    it is healthy, but no container starts.
 
-    Repair: `kubelet_cgroup`: lets a kubelet that exits use the driver of Docker. A healthy one is reported only, with the setting, because
-    it would start all pods of the node again.
+    Repair: `kubelet_cgroup`: lets a kubelet that exits use the driver of Docker. A healthy one is reported only, with
+    the setting, because it would start all pods of the node again.
     """
     kubelet = facts_of(node, KubeletFacts)
     own, other = rejected_driver(kubelet)
@@ -46,7 +47,8 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
     path = kubelet.config.path if kubelet.config is not None else "its configuration"
     return Found(
         "critical",
-        f"no container starts on {node.name}: the container runtime uses the cgroup driver systemd, and the kubelet cgroupfs",
+        f"no container starts on {node.name}: the container runtime uses the cgroup driver systemd, "
+        "and the kubelet cgroupfs",
         (
             excerpt(said[-1]),
             f"set cgroupDriver: systemd in {path} (and no --cgroup-driver), and restart the kubelet",
@@ -57,8 +59,8 @@ def _kubelet(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.cgroup_driver", needs=("kubelet", "runtime"))
 def _runtime(node: Node, cluster: Cluster) -> Verdict:
-    """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods are killed and recreated
-    repeatedly.
+    """containerd uses the cgroup driver cgroupfs, and the kubelet systemd, on a machine with cgroup v2: pods are killed
+    and recreated repeatedly.
 
     Repair: reported only, with the line for containerd's configuration.
     """
@@ -69,7 +71,8 @@ def _runtime(node: Node, cluster: Cluster) -> Verdict:
     plugin = "'io.containerd.cri.v1.runtime'" if is_new else '"io.containerd.grpc.v1.cri"'
     return Found(
         "warning",
-        f"pods on {node.name} may be killed at any time: the kubelet uses the cgroup driver systemd, and containerd cgroupfs",
+        f"pods on {node.name} may be killed at any time: the kubelet uses the cgroup driver systemd, "
+        "and containerd cgroupfs",
         (
             f"outside the cgroup of its pod: {excerpt(stray)}",
             f"set SystemdCgroup = true below [plugins.{plugin}.containerd.runtimes.runc.options] in"

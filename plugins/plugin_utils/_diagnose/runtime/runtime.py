@@ -9,26 +9,29 @@ __all__ = ["config_donors", "config_problem", "is_masked", "is_off", "is_restora
 
 
 def is_off(node: Node) -> bool:
-    """Whether the runtime does not run because its unit is masked or disabled."""
+    """Return whether the runtime does not run because its unit is masked or disabled."""
     unit = node.host.unit(facts_of(node, RuntimeFacts).unit) if node.host else None
     return unit is not None and unit.active != "active" and (is_masked(node) or unit.enabled == "disabled")
 
 
 def is_masked(node: Node) -> bool:
-    """Whether somebody masked the runtime's unit."""
+    """Return whether somebody masked the runtime's unit."""
     unit = node.host.unit(facts_of(node, RuntimeFacts).unit) if node.host else None
     return unit is not None and unit.masked
 
 
 def config_donors(node: Node, cluster: Cluster) -> tuple[Node, ...]:
-    """Nodes whose configuration could stand in for this one's: same kind, same path, sound. Own group first."""
+    """Return the other nodes with the same runtime and a sound configuration at the same path, same role first."""
     mine = facts_of(node, RuntimeFacts)
     found = _configured(cluster).get((mine.kind, mine.config.path), []) if mine.config is not None else []
     return tuple(sorted((n for n in found if n.name != node.name), key=lambda other: other.is_master != node.is_master))
 
 
 def config_problem(node: Node, cluster: Cluster) -> str:
-    """Why its configuration cannot be used, or empty. It is also cut off if it ends in the middle of a line of another node's."""
+    """Return why the runtime's configuration cannot be used, or "".
+
+    A file also counts as cut off if it is the beginning of another node's file, and ends in the middle of a line.
+    """
     mine = facts_of(node, RuntimeFacts)
     own = mine.config.content if mine.config is not None else ""
     if mine.config_problem or not own or own.endswith("\n"):
@@ -39,14 +42,14 @@ def config_problem(node: Node, cluster: Cluster) -> str:
 
 
 def is_restorable(node: Node, cluster: Cluster) -> bool:
-    """Whether its configuration is broken and another node's can be put there: one without credentials."""
+    """Return whether the runtime's configuration is broken, and another node has one without credentials to copy."""
     donors = (other.runtime for other in config_donors(node, cluster) if other.runtime)
     return bool(config_problem(node, cluster)) and any(not facts.config_secret for facts in donors)
 
 
 @once
 def _configured(cluster: Cluster) -> dict[tuple[str, str], list[Node]]:
-    """Reachable nodes with a sound configuration, by the runtime's kind and the file's path."""
+    """Group the reachable nodes with a sound configuration by the runtime's kind and the file's path."""
     found: dict[tuple[str, str], list[Node]] = {}
     for node in cluster.nodes:
         facts = node.runtime if node.reachable else None
@@ -57,7 +60,7 @@ def _configured(cluster: Cluster) -> dict[tuple[str, str], list[Node]]:
 
 @once
 def _texts(cluster: Cluster, kind: str, path: str) -> frozenset[str]:
-    """The different sound configurations."""
+    """Return the distinct texts of the sound configurations for this runtime and path."""
     return frozenset(
         n.runtime.config.content for n in _configured(cluster).get((kind, path), ()) if n.runtime and n.runtime.config
     )

@@ -38,7 +38,8 @@ __all__: list[str] = []
 def _down(node: Node, cluster: Cluster) -> Verdict:
     """containerd, CRI-O, Docker or cri-dockerd is not running or does not answer.
 
-    Repair: `runtime_start`: starts it; a running Docker is restarted only if its containers keep running (`live-restore`).
+    Repair: `runtime_start`: starts it; a running Docker is restarted only if its containers keep running
+    (`live-restore`).
     """
     facts = facts_of(node, RuntimeFacts)
     if facts.kind == "none":
@@ -84,14 +85,17 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
     """A database of containerd or Docker is corrupted, usually by a power loss: the daemon crashes on reading it. Or
     the unpacked layers of containerd were deleted, and its databases still list them.
 
-    Repair: `runtime_database`: moves it away, and copies the images of kube-system from another node if they are lost with it. Pods
-    are created again by the kubelet.
+    Repair: `runtime_database`: moves it away, and copies the images of kube-system from another node if they are lost
+    with it. Pods are created again by the kubelet.
     """
     found = corruption(node)
     if found is None:
         return Ok()
     if found.has_lost_layers:
-        summary = f"no pod starts on {node.name}: the unpacked layers of containerd's images are gone, but its databases still list them"
+        summary = (
+            f"no pod starts on {node.name}: the unpacked layers of containerd's images are gone, "
+            "but its databases still list them"
+        )
         return Found("critical", summary, (found.crash.said,))
     does = "is running without its interface for the kubelet (CRI)" if found.is_running else "does not run"
     if not found.is_running and "failed to load plugin" in found.crash.said:
@@ -105,8 +109,8 @@ def _database(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.image_damaged", on="kubelets", needs=("runtime",), explained_by=("runtime.down", "host.disk_full"))
 def _image(node: Node, cluster: Cluster) -> Verdict:
-    """The pause image or that of a control plane component is damaged, usually by a power loss right after it was pulled: its
-    program is empty (`exec format error`), or a layer is lost.
+    """The pause image or that of a control plane component is damaged, usually by a power loss right after it was
+    pulled: its program is empty (`exec format error`), or a layer is lost.
 
     Repair: `image_copy`: replaces it with the image of the same ID from another node.
     """
@@ -119,7 +123,8 @@ def _image(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.container_orphaned", layer="kubelet", needs=("kubelet",), explained_by=("runtime.down",))
 def _orphaned(node: Node, cluster: Cluster) -> Verdict:
-    """A power loss has taken its sandbox from a container, so that the kubelet exits, or its own layer, so that its pod does not start.
+    """A power loss has taken its sandbox from a container, so that the kubelet exits, or its own layer, so that its pod
+    does not start.
 
     Repair: `container_remove`: removes such containers of Docker if they have exited, and keeps their logs.
     """
@@ -138,18 +143,25 @@ def _orphaned(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _unknown(facts: RuntimeFacts) -> str:
+    """Say why the node's runtime could not be identified."""
     if facts.socket:
         return f"no unit of a container runtime is configured to serve {facts.socket}, which the kubelet uses"
     return "several container runtimes are installed, and it is unknown which one the kubelet uses"
 
 
 def _shim(facts: RuntimeFacts) -> Verdict | None:
-    """Whether cri-dockerd keeps kubelet from Docker; None: it does not. Docker itself is never the one to be restarted for it."""
+    """Return a verdict if cri-dockerd keeps the kubelet from Docker or cannot be judged, else None.
+
+    Docker itself is never restarted for a fault of cri-dockerd.
+    """
     name, unit = facts.shim, facts.shim_unit
     if facts.socket_there and (facts.shim_runs or name == "none"):
         return None
     if name == "none":
-        summary = f"the kubelet expects cri-dockerd at {facts.socket}, but this node has neither that socket nor a unit for it"
+        summary = (
+            f"the kubelet expects cri-dockerd at {facts.socket}, "
+            "but this node has neither that socket nor a unit for it"
+        )
         return Found("critical", summary, ("no unit that runs cri-dockerd",))
     if name == "?":
         return CouldNotTell(f"several units run cri-dockerd, and it is unknown which of them serves {facts.socket}")
@@ -167,8 +179,9 @@ def _shim(facts: RuntimeFacts) -> Verdict | None:
 
 @check("runtime.config_empty", needs=("runtime",))
 def _config(node: Node, cluster: Cluster) -> Verdict:
-    """The configuration of the container runtime is empty or damaged, or the interface for the kubelet (CRI) does not start
-    with it: Docker's package of containerd turns it off, and containerd 2 does not accept some configurations of version 1.
+    """The configuration of the container runtime is empty or damaged, or the interface for the kubelet (CRI) does not
+    start with it: Docker's package of containerd turns it off, and containerd 2 does not accept some configurations of
+    version 1.
 
     Repair: `runtime_config`: copies it from another node with the same runtime.
     """
@@ -209,8 +222,8 @@ def _client(node: Node, cluster: Cluster) -> Verdict:
 
 @check("runtime.cri_not_loaded", needs=("runtime",), explained_by=("host.disk_full",))
 def _interface(node: Node, cluster: Cluster) -> Verdict:
-    """containerd is running without its interface for the kubelet (CRI), and not because of its configuration: for example, there are
-    too few inotify instances, or the kernel lacks the file system of its snapshotter.
+    """containerd is running without its interface for the kubelet (CRI), and not because of its configuration: for
+    example, there are too few inotify instances, or the kernel lacks the file system of its snapshotter.
 
     Repair: reported only, with the reason that containerd gives.
     """

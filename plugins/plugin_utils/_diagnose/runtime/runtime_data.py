@@ -1,4 +1,4 @@
-"""Which data of a container runtime is corrupted, by what the runtime and the kubelet say. Pure."""
+"""Tell from the errors of the runtime and the kubelet which data of the runtime is corrupted. Pure."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ BOLT = re.compile(
     r"|invalid database|file size too small|checksum error|boltdb"
     r"|failed to recover state.*(not found|failed to reserve)"
 )
-PAUSE = "the pause image"  # the runtime knows its name
+PAUSE = "the pause image"  # a placeholder: only the runtime knows the image's name
 
 _NOT_ITS_CONTENT = re.compile(
     r"out of memory|cannot allocate|no space left|permission denied|input/output error|timeout"
 )
 _OF_CONTAINERD = {"snapshot": "its snapshotter's metadata.db", "metadata": "its meta.db"}  # by a word in the caller
-# Docker has several files that are independent of each other: words of the error, what it is, and its path.
+# Docker has several independent files. Each row has a pattern of the error, a description, and the file's path.
 _OF_DOCKER = (
     ("libnetwork|network controller|deleting object", "its database of networks", "network/files/local-kv.db"),
     ("/volume/|volume store", "its database of volumes", "volumes/metadata.db"),
@@ -34,9 +34,10 @@ _OF_DOCKER = (
 _DOCKER_RECORDS = re.compile(
     r"network controller.*(networks have same bridge name|failed to allocate gateway.*No available addresses)"
     r"|reference store repository: (EOF|unexpected EOF|invalid character)"
-    r"|key modified\) deleting object"  # it tries again for ever
+    r"|key modified\) deleting object"  # Docker retries forever
 )
-# A layer or blob is lost although the runtime has a record of it. If the kubelet says "exec format error", it is about runc or a plugin.
+# A layer or blob is lost although the runtime has a record of it. An "exec format error" in the kubelet's log is about
+# runc or a plugin.
 _OF_IMAGE = re.compile(
     r"blob not found|content digest sha256:\w+: not found|failed to stat parent|layer does not exist"
     r"|/overlay2/(l|[0-9a-f]{64}(/diff|/link|/lower)?): (invalid argument|no such file|not a directory)"
@@ -45,7 +46,8 @@ _OF_IMAGE = re.compile(
 _LOST_LAYER = re.compile(
     r"failed to stat parent: [^\"\\]+|missing parent .*? bucket: not found|parent snapshot \S+ does not exist"
 )
-# Nothing precedes it if the kubelet only asks for the status of a container. To create one, it would name the pod or the image.
+# The error begins like this if the kubelet only asked for a container's status. An error in creating a container would
+# name the pod or the image first.
 _OF_CONTAINER = re.compile(r"Error response from daemon: \w+ \S+/overlay2/\S+: ")
 _OF_SANDBOX = re.compile(r"CreatePodSandbox|RunPodSandbox|create sandbox")
 
@@ -55,14 +57,18 @@ class Corruption:
     """A database that keeps a daemon from working."""
 
     crash: Crash
-    what: str  # in words
-    part: str = ""  # a pattern of paths within the directory of the daemon; empty: all that is in it
-    is_running: bool = False  # containerd has only given up its CRI plugin
-    has_lost_layers: bool = False  # containerd works, and its databases list unpacked layers that are gone
+    # the database, described for the operator
+    what: str
+    # a pattern of paths within the daemon's data directory; empty means all of it
+    part: str = ""
+    # containerd has only given up its CRI plugin
+    is_running: bool = False
+    # containerd works, and its databases list unpacked layers that are gone
+    has_lost_layers: bool = False
 
 
 def corruption(node: Node) -> Corruption | None:
-    """None also if the runtime has crashed for another reason, or if it is unknown which file of Docker it was."""
+    """Return the runtime's corrupted database, or None, also if the error does not show which file of Docker it is."""
     facts = node.runtime
     if facts is None:
         return None
@@ -72,7 +78,10 @@ def corruption(node: Node) -> Corruption | None:
 
 
 def _lost_layers(node: Node) -> Corruption | None:
-    """Only while no container runs. Otherwise the store has layers that work, and one image is replaced."""
+    """Return the corruption if containerd has lost unpacked layers and no container runs, else None.
+
+    While a container runs, the store has layers that work, and only one image needs to be replaced.
+    """
     if node.runtime is None or not node.runtime.is_idle or node.kubelet is None:
         return None
     said = (*node.kubelet.needs.stuck, *filter(_OF_SANDBOX.search, node.kubelet.needs.errors))
@@ -81,7 +90,7 @@ def _lost_layers(node: Node) -> Corruption | None:
 
 
 def corruption_in(crash: Crash) -> Corruption | None:
-    """The same of one crash."""
+    """Return the corrupted database that this crash points to, or None."""
     if _NOT_ITS_CONTENT.search(crash.said):
         return None
     if crash.unit == "containerd" and BOLT.search(crash.said):
@@ -96,7 +105,7 @@ def corruption_in(crash: Crash) -> Corruption | None:
 
 
 def without_layer(node: Node) -> tuple[str, ...]:
-    """Docker's errors for containers whose own layer is lost.
+    """Return Docker's errors for containers whose own layer is lost.
 
     The kubelet cannot read their status. So it does not replace them, and the API may still show their pods as ready.
     """
@@ -105,7 +114,7 @@ def without_layer(node: Node) -> tuple[str, ...]:
 
 
 def damaged_images(node: Node) -> dict[str, str]:
-    """Image (or PAUSE) -> the error, for the static pods of the control plane that do not run, and for pods without a sandbox."""
+    """Map each damaged image to its error: the pause image (PAUSE), and those of control plane pods that are down."""
     if node.kubelet is None or _lost_layers(node) or without_layer(node):
         return {}
     needs = node.kubelet.needs

@@ -35,7 +35,7 @@ CRICTL = "/etc/crictl.yaml"
 _Fault = Literal["", "lost", "syntax", "cri_off", "cri_refused"]
 _CRI = ("cri", "io.containerd.grpc.v1.cri")
 
-# Its errors for a configuration that it does not accept; whatever else keeps it from loading has another cause.
+# The CRI plugin's errors for a configuration that it rejects. Any other failure to load has another cause.
 _OF_CONFIG = re.compile(r"invalid .*config|unmarshal|unknown field|mutually exclusive|deprecated")
 _NAMES = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-vip", "haproxy", "keepalived")
 _STATES = {"nul": "full of NUL bytes", "dangling": "a dangling link", "not_a_file": "not a file"}
@@ -47,70 +47,94 @@ _LINK = re.compile(r"[^_ ]+_kube-system_(?P<name>.+)-(?P<id>[0-9a-f]{64}) (?:.*_
 class Container:
     """A container of a kube-system static pod, the newest attempt of its name."""
 
-    name: str  # container name: etcd, kube-apiserver, …
+    # container name: etcd, kube-apiserver, …
+    name: str
     id: str
     running: bool
-    created: int = 0  # epoch seconds
+    # epoch seconds
+    created: int = 0
 
 
 @dataclass(frozen=True)
 class Crash:
     """Why a daemon last exited, if it is not running or was recently restarted; or why containerd has no CRI plugin."""
 
-    unit: str  # containerd | docker
-    said: str  # its last error, and where in a database
+    # containerd | docker
+    unit: str
+    # the last error, and the database function in which it happened
+    said: str
 
 
 @dataclass(frozen=True)
 class RuntimeFacts:
-    """What runs containers here."""
+    """Facts about the node's container runtime."""
 
-    kind: str  # containerd | docker | crio | none | unknown (no endpoint is named, or nobody's unit is configured to serve it)
+    # containerd | docker | crio | none | unknown (no endpoint is named, or no unit is configured to serve it)
+    kind: str
     socket: str
     socket_there: bool
-    unit: str  # systemd unit name without .service
-    config: FileFact | None = None  # /etc/containerd/config.toml or /etc/docker/daemon.json
+    # systemd unit name without .service
+    unit: str
+    # /etc/containerd/config.toml or /etc/docker/daemon.json
+    config: FileFact | None = None
     config_sha256: str = ""
-    answers: bool | None = None  # None: could not be asked (no client on the node, or it timed out)
+    # None if the runtime could not be asked: the node has no client, or the client timed out
+    answers: bool | None = None
     containers: tuple[Container, ...] = ()
-    log_tail: tuple[str, ...] = ()  # last lines of the unit's journal, only if it is not active
-    active: str = ""  # the unit's ActiveState; empty: systemctl did not report it
-    config_problem: str = ""  # why the configuration does not parse, or empty
-    config_fault: _Fault = ""  # of which kind that is
-    imports_network: bool = False  # a file that it includes says where network plugins are
-    cri_error: str = ""  # why containerd did not load its CRI plugin, if that is not the configuration's fault
-    cri_refusal: str = ""  # the same if it is
-    config_secret: bool = False  # it holds credentials, so its content was not read
-    live_restore: bool = False  # Docker is configured to let its containers outlive its own restart
-    shim: str = (
-        ""  # cri-dockerd's unit, if kubelet talks to Docker through it: a name, none, or ? if several could be it
-    )
-    shim_unit: Unit | None = None  # what systemd says of that unit; None: it did not report it
-    shim_runs: bool = False  # its process was seen
-    shim_log: tuple[str, ...] = ()  # last lines of its journal, if it does not run
-    lost_images: bool = False  # containerd was asked, and has no image at all
-    plane_images: tuple[str, ...] | None = None  # COMPONENT:TAG of the control plane, on the node; None: not asked
-    is_idle: bool = False  # containerd runs, and no container of Kubernetes does
-    crashes: tuple[Crash, ...] = ()  # its own, and that of the containerd that Docker waits for
-    roots: dict[str, str] = field(
-        default_factory=dict
-    )  # unit -> the directory of its data; reported along with crashes and is_idle
-    crictl_problem: str = ""  # why crictl cannot read CRICTL, or empty
-    ask_error: str = ""  # what the client said if the daemon did not answer
+    # last lines of the unit's journal, only if it is not active
+    log_tail: tuple[str, ...] = ()
+    # the unit's ActiveState; empty if systemctl did not report one
+    active: str = ""
+    # why the configuration does not parse, or empty
+    config_problem: str = ""
+    # the kind of config_problem
+    config_fault: _Fault = ""
+    # a file that the configuration imports says where network plugins are
+    imports_network: bool = False
+    # why containerd did not load its CRI plugin, if that is not the configuration's fault
+    cri_error: str = ""
+    # why containerd did not load its CRI plugin, if that is the configuration's fault
+    cri_refusal: str = ""
+    # the configuration holds credentials, so its content was not read
+    config_secret: bool = False
+    # Docker is configured to let its containers outlive its own restart
+    live_restore: bool = False
+    # cri-dockerd's unit, if the kubelet talks to Docker through it: a name, "none", or "?" if several units fit
+    shim: str = ""
+    # the state of cri-dockerd's unit; None if systemd did not report it
+    shim_unit: Unit | None = None
+    # a process of cri-dockerd was seen
+    shim_runs: bool = False
+    # the last lines of cri-dockerd's journal, if it does not run
+    shim_log: tuple[str, ...] = ()
+    # containerd was asked, and has no image at all
+    lost_images: bool = False
+    # COMPONENT:TAG of each control plane image on the node; None if the runtime was not asked
+    plane_images: tuple[str, ...] | None = None
+    # containerd runs, and no container of Kubernetes does
+    is_idle: bool = False
+    # the runtime's own crash, and that of the containerd that Docker waits for
+    crashes: tuple[Crash, ...] = ()
+    # unit -> its data directory; reported along with crashes and is_idle
+    roots: dict[str, str] = field(default_factory=dict)
+    # why crictl cannot read CRICTL, or empty
+    crictl_problem: str = ""
+    # what the client said if the daemon did not answer
+    ask_error: str = ""
     ending: Ending = field(default_factory=Ending)
 
     @property
     def keeps_containers(self) -> bool:
-        """Whether they outlive a restart of the runtime."""
+        """Return whether containers outlive a restart of the runtime."""
         return self.live_restore or abilities(self.kind).keeps_containers
 
     def container(self, name: str) -> Container | None:
-        """The newest container of that name."""
+        """Return the newest container of that name, or None."""
         return next((c for c in self.containers if c.name == name), None)
 
 
 def parse(section: Section) -> RuntimeFacts:
-    """Typed facts from the section's records."""
+    """Parse section runtime."""
     kind = section.value("kind", "none")
     refusals = section.outputs.get("refusals")
     path = section.value("config")
@@ -156,7 +180,7 @@ def parse(section: Section) -> RuntimeFacts:
 
 
 def problem_of(config: FileFact) -> str:
-    """Why Kubernetes cannot use that configuration, or empty. A file that is not there means the runtime's own defaults."""
+    """Return why Kubernetes cannot use this configuration, or "". A missing file is fine: the runtime has defaults."""
     return _fault_of(config)[1]
 
 
@@ -197,12 +221,13 @@ def _crashes(section: Section, cri_error: str) -> tuple[Crash, ...]:
 
 
 def _refused(output: Output | None) -> str:
-    """What containerd said of its CRI plugin, which it did not load with that configuration."""
+    """Return why containerd's CRI plugin rejects the configuration, or "" if it does not."""
     error = _not_loaded(output)
     return f"the CRI plugin does not load with it: {error}" if _OF_CONFIG.search(error) else ""
 
 
 def _not_loaded(output: Output | None) -> str:
+    """Return the error with which containerd failed to load a CRI plugin, or ""."""
     found = re.search(r'error="((?:[^"\\]|\\.)*)"', output.text if output else "")
     return found[1] if found else ""
 
@@ -227,7 +252,7 @@ def _containers(section: Section, kind: str, asked: Output | None) -> tuple[Cont
         seen = Container(name, key, key in running, started.get(key, 0))
         if name not in found or (seen.running and not found[name].running):
             found[name] = seen
-    for line in section.all("process"):  # its link may be missing if the disk was full
+    for line in section.all("process"):  # a container's log link may be missing if the disk was full
         name, __, rest = line.partition(" ")
         key = rest.partition(" ")[0]
         if name not in found or not found[name].running:
@@ -254,7 +279,7 @@ def _from_logs(section: Section) -> list[tuple[str, str]]:
 
 
 def _of_static_pods(rows: Iterable[re.Match[str] | None]) -> list[tuple[str, str]]:
-    """Newest first. A static pod's UID is a hash; one with dashes was made by the API, so it is not the node's own."""
+    """Return (name, ID) of the static pods' containers. A static pod's UID is a hash; the API's UIDs have dashes."""
     return [(m["name"], m["id"]) for m in rows if m and m["name"] in _NAMES and "-" not in (m["uid"] or "")]
 
 

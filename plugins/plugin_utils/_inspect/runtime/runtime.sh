@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Section runtime: the container runtime's socket, unit, configuration, and the control plane's containers.
 
-# kr_runtime_file PATH: the configuration's record; one with credentials of a registry or a proxy stays on the node.
+# kr_runtime_file PATH: report the configuration file; without its text if it has credentials of a registry or a proxy.
 # guard:            kr_runtime_file FILE
 # leaves the node:  sandbox_image = "registry.k8s.io/pause:3.9"
 # leaves the node:  # Without a password: see https://example.org/docs/Hosts.md
@@ -38,7 +38,7 @@ kr_runtime_config() {
   [ ! -s "$kr_cfg" ] || { kr_sum=$(sha256sum "$kr_cfg" 2>/dev/null); kr_val config_sha256 "${kr_sum%% *}"; }
 }
 
-# kr_runtime_imports: whether a file that containerd's configuration includes says where network plugins are.
+# kr_runtime_imports: report whether a file in containerd's conf.d says where network plugins are.
 kr_runtime_imports() {
   for kr_f in /etc/containerd/conf.d/*.toml; do
     [ ! -f "$kr_f" ] || while read -r kr_w _; do
@@ -47,14 +47,14 @@ kr_runtime_imports() {
   done
 }
 
-# kr_live_restore: yes if Docker's containers outlive its own restart.
+# kr_live_restore: print yes if Docker's containers outlive its own restart.
 kr_live_restore() {
   kr_switch "$kr_text" live-restore
   [ -n "$KR_PICK" ] || kr_lookup "$(kr_yaml "$kr_cfg")" live-restore
   [ "$KR_PICK" != true ] || echo yes
 }
 
-# If the daemon is asked, it also reports its containers; one call.
+# kr_runtime_ask: test whether the daemon answers, if possible with a call that also lists its containers.
 kr_runtime_ask() {
   case $KR_RUNTIME in
     docker)
@@ -72,8 +72,8 @@ kr_runtime_ask() {
   esac
 }
 
-# kr_runtime_store: the images of the control plane that are here; the kubelet logs nothing while a pull hangs. A power
-# loss can also leave containerd without any image. Asked if the kubelet or the control plane does not keep running.
+# kr_runtime_store: if the kubelet or the control plane does not keep running, report the control plane's images. The
+# kubelet logs nothing while a pull hangs, and a power loss can leave containerd without any image.
 kr_runtime_store() {
   [ "$kr_state_of" = active ] || return 0
   if kr_since kubelet && ! kr_is_new 61 && ! kr_static_pod_is_down /; then return 0; fi
@@ -87,7 +87,7 @@ kr_runtime_store() {
     sed -n -E -e 's|.*/||' -e '/^(etcd|kube-(apiserver|controller-manager|scheduler)):/p')"
 }
 
-# kr_runtime_idle: a containerd without any container of Kubernetes could be given a new store.
+# kr_runtime_idle: report whether containerd runs no container of Kubernetes, so that it could be given a new store.
 kr_runtime_idle() {
   set -- /run/containerd/io.containerd.runtime.v2.task/k8s.io/*/init.pid
   [ "$KR_RUNTIME:$kr_state_of" = containerd:active ] && [ ! -e "$1" ] || return 0
@@ -95,14 +95,14 @@ kr_runtime_idle() {
   kr_runtime_root containerd "$kr_text" "$kr_cfg"
 }
 
-# kubelet's links name every container's id, pod and log; a daemon is not needed for it. Newest first.
+# kr_runtime_logs: report the log links of kube-system, newest first. They name each container and pod without a daemon.
 kr_runtime_logs() {
   # shellcheck disable=SC2012 # names here are made by kubelet
   ls -lt /var/log/containers 2>/dev/null |
     sed -n -e 's/^.* \([^ ]*_kube-system_[^ ]*\)\.log -> \(.*\)$/val\tlog\t\1 \2/p' -e 2000q
 }
 
-# Processes tell what runs even if the daemon is dead: name, container id, start as epoch seconds.
+# kr_runtime_processes: report name, container ID and start of each control plane process, even if the daemon is dead.
 kr_runtime_processes() {
   for kr_c in etcd kube-apiserver kube-controller-manager kube-scheduler; do
     kr_find_own "$kr_c"
@@ -114,9 +114,8 @@ kr_runtime_processes() {
   done
 }
 
-# kr_runtime_panics: why a runtime that does not run, or was started again lately or in vain,
-# ended: Go says so before it lists its
-# goroutines, which are all that the journal ends with.
+# kr_runtime_panics: report the last crash of a runtime that is down, was restarted recently, or starts no container. Go
+# prints the reason before its list of goroutines, which fills the end of the journal.
 kr_runtime_panics() {
   [ -n "$KR_RUNTIME_UNIT" ] && kr_have journalctl || return 0
   kr_lately=$(kr_newest 1; echo "$KR_SINCE")
@@ -126,7 +125,7 @@ kr_runtime_panics() {
     # Docker survives a panic in a request, such as that to start a container.
     ! kr_since docker || kr_lately=$((KR_SINCE - 180))
   elif [ "$kr_state_of" = active ]; then
-    # systemd starts it repeatedly; whoever starts it by hand begins a new count.
+    # Only go on if systemd has restarted the runtime. A start by hand resets the count.
     case $NL$KR_SAID$NL in *"${NL}NRestarts=0$NL"*) return 0 ;; *"${NL}NRestarts="*) ;; *) return 0 ;; esac
     kr_since "$KR_RUNTIME_UNIT" || return 0
     # The snapshotter's database is only opened to unpack an image or to make a container.
@@ -145,13 +144,13 @@ kr_runtime_panics() {
 
 kr_runtime_last() { kr_log_end 3 "$1.service" 5000 "$kr_lately" bare | kr_crash_words; }
 
-# kr_runtime_crash UNIT FLAGS CONFIGURATION WORDS
+# kr_runtime_crash UNIT FLAGS CONFIGURATION WORDS: report the crash message WORDS, and the daemon's data directory.
 kr_runtime_crash() {
   [ -z "$4" ] || kr_text "crash_$1" "$4"
   kr_runtime_root "$@"
 }
 
-# kr_runtime_root UNIT FLAGS CONFIGURATION: the directory of its data.
+# kr_runtime_root UNIT FLAGS CONFIGURATION: report the daemon's data directory.
 kr_runtime_root() {
   if [ "$1" = docker ]; then
     kr_lookup "$(kr_yaml "$3")" data-root graph
@@ -164,9 +163,9 @@ kr_runtime_root() {
   kr_val "root_$1" "${KR_PICK:-/var/lib/$1}"
 }
 
-# kr_crash_words <LOG: its last crash, unless it has started since, or failed for another reason; a running containerd
-# may crash only when it is used. If the goroutine that crashed was in the database, a second line has the function
-# there, and the one that called it: a torn page can cause any error.
+# kr_crash_words <LOG: print the daemon's last crash, unless it has since started or failed for another reason; a
+# running containerd may crash only when it is used. If the crash was in database code, print a second line with that
+# function and its caller: a torn page can cause any error.
 # guard:            kr_crash_words <FILE
 # leaves the node:  fatal error: fault\ngoroutine 1 [running]:\ngo.etcd.io/bbolt.Open(0x1)\nin go.etcd.io/bbolt.Open
 # leaves the node:  level=fatal msg="Failed to run CRI service" error="failed to recover state: not found"
@@ -197,8 +196,8 @@ kr_crash_words() {
     END { if (said != "") print safe_line(said); if (said != "" && at != "") print "in " at by }'
 }
 
-# kr_runtime_refusals: containerd goes on without its CRI plugin if that does not accept the configuration; only its
-# journal says so. Read if no kubelet has run for a minute, which is what it does to one.
+# kr_runtime_refusals: report why containerd runs without its CRI plugin, which only its journal shows. Skip this if the
+# kubelet has run for a minute: without the plugin, the kubelet would have exited.
 kr_runtime_refusals() {
   [ "$KR_RUNTIME" = containerd ] && kr_have journalctl || return 0
   if kr_since kubelet && ! kr_is_new 61; then return 0; fi
@@ -211,13 +210,13 @@ kr_runtime_words() {
   kr_limit 3 journalctl -u containerd.service --since "@$KR_SINCE" -o cat --no-pager | kr_refusals
 }
 
-# kr_refusals <LOG: plugins of the CRI that were not loaded.
+# kr_refusals <LOG: print the first two lines about CRI plugins that failed to load.
 # guard:            kr_refusals <FILE
 # leaves the node:  level=warning msg="failed to load plugin" error="invalid config" id=io.containerd.cri.v1.images
 # stays:            level=info msg="starting cri plugin" config="{auth: hunter2}"
 kr_refusals() { grep -E 'failed to load plugin.*[."]cri' | head -n 2 | kr_redact 500; }
 
-# What stands between kubelet and Docker if kubelet has no dockershim any more.
+# kr_runtime_shim: report the state of cri-dockerd, which connects a kubelet without dockershim to Docker.
 kr_runtime_shim() {
   case $KR_SOCKET in */cri-docker*.sock) ;; *) return 0 ;; esac
   kr_val shim "${KR_SHIM:-none}"

@@ -1,4 +1,4 @@
-"""In what the container runtimes differ. How each one is driven is in _sh/runtime/."""
+"""The differences between container runtimes. The commands for each runtime are in _sh/runtime/."""
 
 from __future__ import annotations
 
@@ -9,14 +9,19 @@ __all__ = ["RUNTIMES", "Abilities", "abilities"]
 
 @dataclass(frozen=True)
 class Abilities:
-    """The defaults are those of a runtime that is not known."""
+    """What a container runtime can do. The defaults describe an unknown runtime."""
 
     title: str = "the container runtime"
-    program: str = ""  # of its daemon
-    handles_images: bool = False  # they can be exported and imported
-    keeps_containers: bool = True  # they outlive its restart without a setting
-    takes_empty_config: bool = True  # it starts with an empty configuration file, and uses its defaults
-    tells_cni_paths: bool = False  # its one configuration file shows whether network plugins are in their usual places
+    # the daemon's process name
+    program: str = ""
+    # images can be exported and imported
+    handles_images: bool = False
+    # containers outlive a restart of the runtime by default
+    keeps_containers: bool = True
+    # the runtime starts with an empty configuration file, and uses its defaults
+    takes_empty_config: bool = True
+    # the one configuration file shows whether network plugins are in their usual places
+    tells_cni_paths: bool = False
 
 
 RUNTIMES = {
@@ -29,5 +34,5 @@ RUNTIMES = {
 
 
 def abilities(kind: str) -> Abilities:
-    """Of that RuntimeFacts.kind."""
+    """Return the abilities of the runtime with this RuntimeFacts.kind."""
     return RUNTIMES.get(kind, Abilities())

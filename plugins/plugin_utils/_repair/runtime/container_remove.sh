@@ -1,16 +1,16 @@
 # shellcheck shell=sh
-# Removes the containers of Kubernetes from Docker that have exited, and whose own layer or sandbox it has lost.
+# Remove the exited containers of Kubernetes whose own layer or sandbox Docker has lost.
 # Writes only: those containers; their logs are moved.
 
-# Each as ID:SANDBOX. A sandbox has none.
+# List each container as ID:SANDBOX. For a sandbox itself, SANDBOX is empty.
 kr_exited=$(kr_limit 60 docker ps -a --no-trunc -f label=io.kubernetes.docker.type -f status=exited -f status=created \
   --format '{{.ID}}:{{.Label "io.kubernetes.sandbox.id"}}' </dev/null) &&
-  # After that list: a sandbox is created before its containers.
+  # List all IDs second, so that no sandbox is missed: a sandbox is created before its containers.
   kr_known=$(kr_limit 60 docker ps -aq --no-trunc </dev/null) &&
   kr_root=$(kr_limit 20 docker info --format '{{.DockerRootDir}}' </dev/null) ||
   kr_refuse no_list "the containers of this node could not be listed"
 kr_removed=0
-# Sandboxes first: with one, its containers must go, too.
+# Sandboxes come first: if a sandbox is removed, its containers must go, too.
 for kr_c in $(printf '%s\n' "$kr_exited" | sort -t: -k2); do
   kr_sandbox=${kr_c#*:} kr_c=${kr_c%:*}
   case $(kr_limit 20 docker inspect --format '{{.Id}}' "$kr_c" </dev/null 2>&1) in

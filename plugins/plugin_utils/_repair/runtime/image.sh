@@ -1,21 +1,20 @@
 # shellcheck shell=sh disable=SC2153 # KR_ARG_DO and KR_ARG_ID are both given
-# Images in the store of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO:
-# pack    KR_ARG_IMAGE into a file; says nothing if the image is not there, or for another processor (KR_ARG_MACHINE)
-#         or if its ID is not KR_ARG_ID
-# load    the images in KR_ARG_FILE into the store; KR_ARG_ONLY: of a held manifest; no others have to follow
-#         KR_ARG_OWN: an image of an application that the node had before; it is not pinned
-# replace the damaged KR_ARG_IMAGE by them; the kubelet is stopped meanwhile, unless the manifest is held
-# pull    KR_ARG_IMAGE from its registry, unless it is there; a failure is only noted
-# trial   fails unless a container of the pause image KR_ARG_IMAGE keeps running
-# finish  notes that all images are copied that can be
-# drop    takes KR_ARG_FILE away
-# system  says which images the containers of kube-system have, and the pause images
-# used    says which images all containers have, and the pause images
-# pause   says which pause images are there
-# etcd    says which images of etcd are there
-# lacking says which images of KR_ARG_MANIFEST and the manifests in KR_ARG_HELD_DIR are missing, and which
-#         of the latter are damaged
-# there   says whether KR_ARG_IMAGE is there, its ID, and the processor
+# Manage the images of the node's container runtime (KR_ARG_RUNTIME, at KR_ARG_SOCKET). KR_ARG_DO is one of:
+# pack    export KR_ARG_IMAGE to a file, if it is there and the processor is KR_ARG_MACHINE; its ID must be KR_ARG_ID
+# load    import the images in KR_ARG_FILE
+# replace replace the damaged KR_ARG_IMAGE with KR_ARG_FILE; stop the kubelet meanwhile, unless the manifest is held
+# pull    pull KR_ARG_IMAGE from its registry, unless it is there; a failure is only noted
+# trial   fail if a container of the pause image KR_ARG_IMAGE exits right after its start
+# finish  note that all images that can be copied have been
+# drop    remove KR_ARG_FILE
+# system  report the images of the containers of kube-system, and the pause images
+# used    report the images of all containers, and the pause images
+# pause   report the pause images
+# etcd    report the images of etcd
+# lacking report the missing images of KR_ARG_MANIFEST and of the manifests in KR_ARG_HELD_DIR, and damaged held ones
+# there   report whether KR_ARG_IMAGE is there, its ID, and the processor
+# KR_ARG_ONLY: the image is for a held manifest, and no other images have to follow.
+# KR_ARG_OWN: the image is of an application that the node had before, and is not pinned.
 # Requires: do runtime
 # Optional: apiserver_manifest file held_dir id image machine manifest only own peer
 
@@ -42,9 +41,9 @@ kr_pack() {
     /var/lib/kuberevive/*) ;;
     *) kr_refuse no_room "there is no disk space for a copy of $KR_ARG_IMAGE" ;;
   esac
-  # Of runs that were killed.
+  # Remove the exports that killed runs have left.
   find /var/lib/kuberevive -name 'image-*.tar' -mmin +60 -exec rm -f {} + 2>/dev/null
-  # Half a GiB; below a tenth kubelet evicts pods.
+  # Require half a GiB, and leave a tenth of the disk free: below that, the kubelet evicts pods.
   kr_room "$kr_v" 524288 "$(($(kr_df "$kr_v" 2) / 10))" "a copy of $KR_ARG_IMAGE"
   kr_file=$kr_v/image-$$.tar
   for kr_turn in 1 2 3 4 5 6; do
@@ -55,13 +54,15 @@ kr_pack() {
   kr_value file "$kr_file"
 }
 
-# kr_whole: an archive ends with two empty blocks. So does a layer in it, but one of these files follows the layers.
+# kr_whole: succeed if the archive kr_file is complete. An archive ends with two empty blocks, but so does each layer in
+# it; so also look for the index or manifest, which follows the layers.
 kr_whole() {
   [ "$(tail -c 1024 "$kr_file" | tr -d '\000' | wc -c)" -eq 0 ] &&
     tar -tf "$kr_file" 2>/dev/null | grep -Eqx '(index|manifest)\.json'
 }
 
-# The daemon does the work, so its client may seem idle for long: Docker packs and unpacks the layers first and last.
+# kr_image_bulk ARG…: run kr_bulk with a longer stall limit. The daemon does the work, so its client may seem idle for
+# long: Docker packs and unpacks the layers first and last.
 kr_image_bulk() (
   KR_STALL=240
   kr_bulk "$@"
@@ -74,9 +75,9 @@ kr_import() {
   kr_image_bulk "import of $KR_ARG_IMAGE" "$KR_DONE" kr_rt_import "$KR_ARG_FILE" >/dev/null
 }
 
-# kr_orphans ERROR: fails unless containerd has just said that the directory of its next snapshot exists. Then it knows
-# neither that one nor a later one. Only old ones are moved: containerd removes the one that was in its way if it can,
-# and may have made new ones since.
+# kr_orphans ERROR: move away the snapshot directories that containerd does not know. Fail unless ERROR says that the
+# directory of the next snapshot exists; then containerd knows neither that one nor a later one. Only move old
+# directories: containerd removes the one that was in its way if it can, and may have made new ones since.
 kr_orphans() {
   kr_first=$(printf '%s\n' "$1" |
     sed -n 's|.* \(/[^ ]*/io.containerd.snapshotter.v1.[a-z-]*/snapshots/[0-9][0-9]*\): file exists.*|\1|p')
@@ -96,7 +97,8 @@ kr_orphans() {
   kr_did "moved $kr_first and later snapshots, which containerd does not know, to $kr_to"
 }
 
-# kr_past_orphans COMMAND: one that makes snapshots, and again if orphans were in its way. KR_LAST_WORDS: of its error.
+# kr_past_orphans COMMAND: run a command that makes snapshots, and retry after moving orphans out of its way. Set
+# KR_LAST_WORDS to the last line of its error.
 kr_past_orphans() {
   kr_tries=3
   until kr_said=$("$1" 2>&1); do
@@ -109,7 +111,7 @@ kr_load() {
   [ -n "${KR_ARG_ONLY:-}" ] || kr_mark_unfinished images
   kr_past_orphans kr_import || kr_fail "the copy of $KR_ARG_IMAGE could not be imported: $KR_LAST_WORDS"
   kr_there || kr_fail "$KR_ARG_IMAGE is not there after its import"
-  # The kubelet's garbage collection leaves it then: no registry could give it back.
+  # Pin the image against the kubelet's garbage collection: no registry could give it back.
   [ -n "${KR_ARG_OWN:-}" ] || kr_rt_keep "$KR_ARG_IMAGE" >/dev/null 2>&1 || kr_note "$KR_ARG_IMAGE could not be pinned"
   kr_journal "image $KR_ARG_IMAGE"
   kr_did "copied $KR_ARG_IMAGE from $KR_ARG_PEER"
@@ -126,7 +128,7 @@ kr_list_users() {
   [ "$KR_OWN_USERS" = "$KR_USERS" ] || kr_refuse other_owner "a container of $KR_ARG_IMAGE is not one of Kubernetes"
 }
 
-# kr_users: the same, but refuses if one keeps running. One that cannot execute its program runs for a moment, too.
+# kr_users: list the image's containers, and refuse if one keeps running. Even a broken container runs for a moment.
 kr_users() {
   kr_list_users
   for _ in 1 2 3 4 5; do
@@ -139,7 +141,8 @@ kr_users() {
   kr_refuse in_use "containers of $KR_ARG_IMAGE are running and keep its layers: reboot the node"
 }
 
-# Docker still creates and starts the containers that the kubelet asked for before it was stopped.
+# kr_remove_users: remove the image's containers, repeatedly: Docker still creates and starts those that the kubelet
+# asked for before it was stopped.
 kr_remove_users() {
   for _ in 1 2 3 4 5; do
     kr_said=$(kr_rt_remove_users) || return 0
@@ -148,7 +151,7 @@ kr_remove_users() {
   done
 }
 
-# An import alone would take the damaged layers for the right ones, and keep them.
+# kr_replace: remove the damaged image, then import its copy. An import alone would keep the damaged layers.
 kr_replace() {
   kr_users
   if [ -z "${KR_ARG_ONLY:-}" ]; then
@@ -174,7 +177,7 @@ kr_trial_start() {
   kr_rt_start "$KR_ARG_IMAGE" kuberevive-pause
 }
 
-# A program that cannot be executed exits right after its start, so it is asked for a second later. A container
+# kr_trial: start a pause container, and fail if it has exited a second later, as a damaged program does. A container
 # that does not even start proves nothing: the kubelet may use another runtime or snapshotter than the default.
 kr_trial() {
   kr_past_orphans kr_trial_start || {
@@ -198,8 +201,9 @@ kr_said_there() {
   ! kr_there || { kr_value there yes; kr_value id "$(kr_rt_id "$KR_ARG_IMAGE")"; }
 }
 
-# kr_is_damaged PROGRAM MANIFEST: if that is held, its image (into KR_ARG_IMAGE) is run without a network or a mount.
-# Other errors prove nothing, not even a missing blob: ctr may use another snapshotter than the kubelet does.
+# kr_is_damaged PROGRAM MANIFEST: set KR_ARG_IMAGE to the held manifest's image, run it without network or mounts, and
+# succeed if its program or a layer is damaged. Other errors prove nothing, not even a missing blob: ctr may use another
+# snapshotter than the kubelet does.
 kr_is_damaged() {
   KR_ARG_IMAGE=$(kr_images_in "$KR_ARG_HELD_DIR/${2##*/}" | head -n 1)
   [ -n "$KR_ARG_IMAGE" ] && kr_there || return 1

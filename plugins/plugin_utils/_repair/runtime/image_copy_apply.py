@@ -1,4 +1,4 @@
-"""Copies images that a node lacks, or that are damaged there, from the container runtime of another one."""
+"""Copy images that a node lacks, or that are damaged there, from the container runtime of another node."""
 
 from __future__ import annotations
 
@@ -21,16 +21,17 @@ from ..work import StepRefused, Work
 __all__ = ["apply", "copy_held", "copy_needed", "load_own", "own_images"]
 
 _SCRIPT = "image.sh"
-_NOT_NOW = "not_now"  # a peer is unreachable or has no room. An export may fail for good: discard_unpacked_layers
+# The refusal code if a peer is unreachable or has no room. A failed export does not count: with
+# discard_unpacked_layers, it fails for good.
+_NOT_NOW = "not_now"
 _LOSS = "runtime.database_corrupted"  # a consent
 _BY_HAND = "import it, or let the node reach a registry"
-_CONTROL_PLANE = re.compile(
-    r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]"
-)  # only as its own manifests say
+# These images are only copied in the versions that the node's own manifests name.
+_CONTROL_PLANE = re.compile(r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]")
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """One after the other; then the kubelet is restarted, because it would wait up to five minutes before it tried again."""
+    """Copy the damaged and missing images, then restart the kubelet, which would wait up to five minutes to retry."""
     replaced = (
         part
         for name in step.args["damaged"]
@@ -47,9 +48,9 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def copy_needed(work: Work, step: Step) -> Iterator[Part]:
-    """The images of the node's static pods (also), and those that kube-system uses on a peer, as far as a peer has them.
+    """Copy the images of the node's static pods (argument "also") and of a peer's kube-system, if a peer has them.
 
-    Ends with the proof that the runtime can run a container.
+    End with the proof that the runtime can run a container.
     """
     system, is_finished = _of_kube_system(work, step)
     images = dict.fromkeys((*step.args["also"], *(name for name in system if not _CONTROL_PLANE.search(name))))
@@ -67,7 +68,7 @@ def copy_needed(work: Work, step: Step) -> Iterator[Part]:
     if is_finished:  # else the next run asks that peer again
         yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
     trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
-    if trials:  # old ones may be left that the runtime does not use
+    if trials:  # one must run: old pause images may be left that the runtime does not use
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
         yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
@@ -75,9 +76,9 @@ def copy_needed(work: Work, step: Step) -> Iterator[Part]:
 
 @contextmanager
 def own_images(work: Work, step: Step) -> Iterator[dict[str, str]]:
-    """The images of the node's containers, each with the file there that it was exported to, if the step keeps them.
+    """Export the images of the node's containers if the step keeps them, yield image -> file, then remove the files.
 
-    Refuses if one would be lost, unless another node may have it or the operator accepts that.
+    Refuse if an image would be lost, unless another node may have it or the operator accepts the loss.
     """
     files: dict[str, str] = {}
     try:
@@ -93,21 +94,21 @@ def own_images(work: Work, step: Step) -> Iterator[dict[str, str]]:
         yield files
     finally:
         for file in files.values():
-            with suppress(AnsibleConnectionFailure, AnsibleError):  # the next export takes it away
+            with suppress(AnsibleConnectionFailure, AnsibleError):  # a later export removes the file
                 work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30)
 
 
 def load_own(work: Work, step: Step, files: dict[str, str]) -> Iterator[Part]:
-    """Imports what own_images has exported."""
+    """Import the images that own_images has exported."""
     for image, file in files.items():
         args = {**_store(step), "do": "load", "image": image, "file": file, "peer": "its old store"}
         yield work.outcome(work.pipe(_SCRIPT, {**args, "own": "/pause" not in image}), step.title)
 
 
 def copy_held(work: Work, step: Step) -> Iterator[Part]:
-    """The images of an etcd member and its API server that are about to start. While they are held, no log shows a fault.
+    """Copy the missing or damaged images of a held etcd member and its API server, for which no log shows a fault.
 
-    A damaged one of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
+    A damaged image of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
     """
     if not (step.args.get("peers") and step.args["runtime"]):
         return
@@ -127,12 +128,12 @@ def copy_held(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
-    """Its images on the first peer that has more than the pause image, and whether no peer could know more."""
+    """Return the kube-system images of the first peer that has more than one, and whether no peer could know more."""
     system, is_certain = list[str](), True
     for peer in step.args["peers"]:
         try:
             system = _listed(work, step, "system", peer)
-        except AnsibleError:  # another one may know
+        except AnsibleError:  # another peer may answer
             is_certain = False
         if len(system) > 1:
             return system, True
@@ -140,18 +141,19 @@ def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
 
 
 def _unblock(work: Work, step: Step, images: list[str]) -> Iterator[Part]:
-    """Moves away what the kubelet has noted of interrupted pulls of these images."""
+    """Move away the kubelet's records of interrupted pulls of these images."""
     if images and (root := step.args.get("kubelet_root")):
         args = {**_store(step), "images": images, "kubelet_root": root}
         yield work.outcome(work.pipe("kubelet_lib.sh image_pulls.sh", args), step.title)
 
 
 def _tried(work: Work, step: Step, image: str) -> Answer:
+    """Test whether a container of this pause image runs on the node."""
     return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
 
 
 def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
-    """Those that do not run. Refuses only if none could be replaced: an old one may be on no other node."""
+    """Replace the pause images that do not run. Refuse only if none was replaced: no peer may have an old one."""
     broken = [image for image in _listed(work, step, "pause") if not _tried(work, step, image).values.get("runs")]
     refusals = []
     for image in broken:
@@ -164,17 +166,20 @@ def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _store(step: Step) -> dict[str, Any]:
+    """Return the arguments of image.sh that select the runtime."""
     return {"runtime": step.args["runtime"], "socket": step.args["socket"]}
 
 
 def _listed(work: Work, step: Step, which: str, host: str = "") -> list[str]:
+    """Return the images that image.sh lists for `which`, on this node or on `host`."""
     return work.pipe(_SCRIPT, {**_store(step), "do": which}, 60, at=host).values.get("images", "").split()
 
 
 def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only: bool = False) -> Part:
-    """One image, from the first of the step's peers with the same processor that has it; nothing if it is there already.
+    """Copy a missing or damaged image from the first peer that has the image and the same processor.
 
-    A damaged one is only removed when its replacement is on the node. is_only: those of kube-system do not follow.
+    A damaged image is only removed once its replacement is on the node. `is_only` means that the images of kube-system
+    do not follow.
     """
     args = {**_store(step), "image": image}
     own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
@@ -194,13 +199,13 @@ def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only:
         loaded = work.pipe("kubelet_lib.sh image.sh", {**args, **how})
     finally:
         for where in (host, ""):
-            with suppress(AnsibleConnectionFailure, AnsibleError):  # the next one takes it away
+            with suppress(AnsibleConnectionFailure, AnsibleError):  # a later export removes the file
                 work.pipe(_SCRIPT, {**args, "do": "drop", "file": file}, 30, at=where)
     return work.outcome(loaded, step.title)
 
 
 def _packed(work: Work, step: Step, args: dict[str, Any]) -> tuple[str, str]:
-    """The first node that has the image, and the file there that it was exported to."""
+    """Export the image on the first peer that has it, and return that peer and the file. Refuse if no peer can."""
     reasons, code = [], "no_image"
     for host in step.args["peers"]:
         try:

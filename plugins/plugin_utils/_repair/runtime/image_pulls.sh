@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Lets the kubelet use KR_ARG_IMAGES, which are in the store, although a pull of them was interrupted.
+# Let the kubelet use KR_ARG_IMAGES, which are in the store, although a pull of them was interrupted.
 # With KubeletEnsureSecretPulledImages, it writes an intent before each pull. If it finds both the intent and the image
 # when it starts, it records the image as pulled with unknown credentials, and no pod gets it until a registry answers.
 # Writes only: the kubelet's own records of pulls.
@@ -9,7 +9,8 @@ kr_pulls=$KR_ARG_KUBELET_ROOT/image_manager
 
 kr_pull_file() { printf '%s/sha256-%s\n' "$1" "$(printf %s "$2" | sha256sum | cut -c1-64)"; }
 
-# A record that names credentials decides which pods may use the image, and stays.
+# kr_interrupted_pulls: print the intents and records of these images. Skip a record that names credentials, because it
+# decides which pods may use the image.
 kr_interrupted_pulls() {
   for kr_image in $KR_ARG_IMAGES; do
     kr_id=$(kr_rt_id "$kr_image") && [ -n "$kr_id" ] || continue
@@ -29,7 +30,7 @@ if [ -d "$kr_pulls" ] && [ -n "$(kr_interrupted_pulls)" ]; then
     inactive | failed) ;;
     *) trap kr_start_kubelet EXIT ;;
   esac
-  kr_stop_kubelet # it also has them in memory
+  kr_stop_kubelet # the kubelet also has the records in memory
   for kr_left in $(kr_interrupted_pulls); do
     kr_move_away "$kr_pulls/$kr_left"
     kr_did "moved $kr_pulls/$kr_left away, which an interrupted pull had left"

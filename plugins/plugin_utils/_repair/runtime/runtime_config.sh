@@ -1,14 +1,14 @@
 # shellcheck shell=sh
-# Puts KR_ARG_PATH back with KR_ARG_CONTENT, and restarts the runtime if it had read the bad one.
+# Restore KR_ARG_PATH with KR_ARG_CONTENT, and restart the runtime if it has read the bad file.
 # Writes only: the runtime's own configuration.
 # Requires: content mode path peer unit
 
-# Whether the runtime started after the bad file came to be; if that cannot be determined: yes. By the
-# node's uptime: the date that systemd writes bears a time zone by a name that several have (CST), and that of
-# a clock that was wrong at boot.
+# kr_read_bad: succeed if the runtime is down, or started after the file went bad, or if that is unknown. Go by the
+# node's uptime: systemd's dates have ambiguous zone names (CST), and the clock may have been wrong at boot.
 kr_read_bad() {
   kr_runtime_active || return 0
-  [ "$KR_ARG_UNIT" != docker ] || return 1 # it would not have started with it, and a restart can end every container
+  # Docker would not have started with the bad file, and a restart can end every container.
+  [ "$KR_ARG_UNIT" != docker ] || return 1
   kr_since=$(kr_limit 10 systemctl show --no-pager -p ActiveEnterTimestampMonotonic "$KR_ARG_UNIT.service" |
     cut -d= -f2)
   [ "${kr_since:-0}" -gt 0 ] 2>/dev/null || return 0

@@ -1,4 +1,4 @@
-"""Restores the configuration of the container runtime."""
+"""Restore the configuration of the container runtime."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """A runtime starts without the programs that its configuration names, but then no pod does."""
+    """Write the configuration. Refuse if it names a program or file that only the peer has: no pod would start."""
     if step.args["peer"]:
         need_named(work, step.args["path"], step.args["content"], step.args["peer"])
     yield work.outcome(work.pipe("runtime_lib.sh runtime_config.sh", step.args), step.title)

@@ -1,19 +1,20 @@
 # shellcheck shell=sh
-# Moves corrupted data of KR_ARG_DAEMON (containerd or docker) into a directory within its own, KR_ARG_ROOT, and starts
-# the runtime. KR_ARG_PART: a pattern of paths there; empty: the directories of all plugins of containerd, which are
-# useless without the databases. Others may have files beside them.
+# Move corrupted data of KR_ARG_DAEMON (containerd or docker) into a subdirectory of its data directory KR_ARG_ROOT, and
+# start the runtime. KR_ARG_PART: a pattern of the paths to move. If it is empty, the directories of all plugins of
+# containerd are moved, which are useless without the databases; files of other programs beside them stay.
 # KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
-# KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps those of pods.
-# If it does not start, says its crash (kr_crash_words, of the probe).
+# KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps the addresses of pods.
+# If the runtime does not start, report its crash (with the probe's kr_crash_words).
 # Optional: addresses daemon docker_root part root shared supplied unit
 kr_old_data=$KR_ARG_ROOT/kuberevive-$KR_RUN
 
-# kr_refuse_loss CODE TEXT: KR_ARG_SHARED would accept it.
+# kr_refuse_loss CODE TEXT: refuse, and name the consent that would accept the loss.
 kr_refuse_loss() {
   kr_value consent runtime.database_corrupted
   kr_refuse "$1" "$2: allow runtime.database_corrupted"
 }
 
+# kr_of_kubernetes_only: refuse if the move could cost containers of other owners, or images that no other node has.
 kr_of_kubernetes_only() {
   for kr_d in "$KR_ARG_ROOT"/io.containerd.runtime.v2.task/*; do
     case $KR_ARG_UNIT:${kr_d##*/} in containerd:k8s.io | docker:moby | docker:plugins.moby | *:'*') continue ;; esac
@@ -56,14 +57,14 @@ kr_stop_daemons() {
   done
 }
 
-# No sandbox is left that could give its address back.
+# kr_free_addresses: release the pods' IP addresses, because no sandbox is left that could give its address back.
 kr_free_addresses() {
   set -- "$KR_ARG_ADDRESSES"/*[.:]*[.:]*
   [ "$KR_ARG_UNIT" = containerd ] && [ -n "$KR_ARG_ADDRESSES" ] && [ -f "$1" ] || return 0
   mkdir -p "$kr_old_data/addresses" && mv "$@" "$kr_old_data/addresses/" && kr_did "freed $# addresses of its pods"
 }
 
-# One whose containers are running would forget them, and the kubelet would start all of them a second time.
+# The runtime would forget running containers, and the kubelet would start all of them a second time.
 if kr_shims; then
   kr_refuse containers_run \
     "containers of this node are still running, and $KR_ARG_DAEMON would no longer know them: reboot the node first"

@@ -1,4 +1,4 @@
-"""Starts the container runtime without its corrupted database, and brings the images of kube-system back from another node."""
+"""Start the container runtime without its corrupted database, and copy the images of kube-system from a peer."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ _SCRIPTS = "runtime.sh runtime_lib.sh kubelet_lib.sh runtime_database.sh"
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry."""
+    """Start the runtime without the corrupted data, and restore its images.
+
+    The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry.
+    """
     with own_images(work, step) as saved:
         yield from _renew(work, step)
         yield from load_own(work, step, saved)
@@ -27,6 +30,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _renew(work: Work, step: Step) -> Iterator[Part]:
+    """Move corrupted databases away, one after the other, until the runtime starts."""
     args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps", "kubelet_root")}
     moved = {args["part"]}
     answer = work.pipe(_SCRIPTS, args)
@@ -39,7 +43,7 @@ def _renew(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _next(answer: Answer, step: Step) -> Corruption | None:
-    """Its list of images only if they can be had again, as in the plan."""
+    """Return Docker's next corrupted database, or None. As in the plan, its image list needs a peer or consent."""
     found = (
         corruption_in(Crash("docker", answer.values.get("crash", "").strip()))
         if step.args["unit"] == "docker"

@@ -1,26 +1,26 @@
 # shellcheck shell=sh
-# How the container runtime KR_ARG_RUNTIME is asked and started; for runtime_start.sh and runtime_config.sh.
+# Functions that query and start the container runtime KR_ARG_RUNTIME.
 # Optional: runtime socket unit
 
 kr_runtime_active() { [ "$(kr_limit 10 systemctl is-active "$KR_ARG_UNIT.service" 2>/dev/null)" = active ]; }
 
-# kr_runtime_answers: by its client, or if there is none by its socket.
+# kr_runtime_answers: succeed if the runtime answers its client or, without a client, if its socket exists.
 kr_runtime_answers() {
   [ -z "$KR_ARG_SOCKET" ] || [ -S "$KR_ARG_SOCKET" ] || return 1
   kr_rt_answers
 }
 
-# kr_shims: containers of containerd are running. The kernel keeps 15 characters of a name.
+# kr_shims: succeed if containers of containerd are running. The kernel keeps 15 characters of a process name.
 kr_shims() { grep -qx containerd-shim /proc/[0-9]*/comm 2>/dev/null; }
 
-# kr_runtime_log: its last words, without what systemd says about each start, and each container that outlives it.
+# kr_runtime_log: print the runtime's last two log lines, without systemd's lines about starts and left-over containers.
 kr_runtime_log() {
   kr_limit 5 journalctl -u "$KR_ARG_UNIT" -n 2000 --no-pager -o cat 2>/dev/null |
     grep -vE "^($KR_ARG_UNIT.service: |(Starting|Stopped|Failed to start) |This usually indicates unclean| *\$)" |
     tail -n 2 | kr_redact 400 | tr '\n' ' '
 }
 
-# kr_runtime_up VERB: start or restart it, and wait until it answers.
+# kr_runtime_up VERB: start or restart the runtime, and wait until it answers.
 kr_runtime_up() {
   kr_rt_before_start
   kr_limit 10 systemctl reset-failed "$KR_ARG_UNIT.service" 2>/dev/null

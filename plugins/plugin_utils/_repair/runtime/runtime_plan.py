@@ -71,7 +71,7 @@ def _plan_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileFact]:
-    """A node and its file, if all of the same role have that one. Without such nodes, all others must."""
+    """Return a donor and its file. Refuse unless all donors of the same role (or, without any, all donors) agree."""
     alike = [each for each in donors if each.is_master == node.is_master] or donors
     variants = {facts_of(each, RuntimeFacts).config_sha256: each.name for each in reversed(alike)}
     if len(variants) > 1:  # perhaps in the data directory, or the address range
@@ -83,6 +83,7 @@ def _agreed(node: Node, path: str, donors: tuple[Node, ...]) -> tuple[str, FileF
 
 
 def _places(config: FileFact | None) -> set[str]:
+    """Return the settings of _PLACES that differ from their defaults, as "KEY VALUE"."""
     text = config.content if config is not None else ""
     return {f"{key} {value}" for key in _PLACES for value in values_of(text, key) if value not in _DEFAULTS}
 
@@ -98,7 +99,7 @@ def _discards_layers(config: FileFact | None) -> bool:
 
 
 def _with_cri(content: str) -> str:
-    """The same configuration without the plugin's name in disabled_plugins."""
+    """Return the configuration without the CRI plugin in disabled_plugins."""
     names = re.compile(r"^(\s*disabled_plugins\s*=\s*\[)([^\]]*)\]", re.MULTILINE)
     return names.sub(lambda m: f"{m[1]}{re.sub(_CRI_ITEM, '', m[2]).strip(', ')}]", content)
 
@@ -114,7 +115,7 @@ def _effect_config(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _by_its_configuration(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """This step also starts the runtime with the restored configuration."""
+    """Return whether runtime_config can bring the runtime up: the step restores the file and starts the unit."""
     return not _lacks_shim(node) and not is_masked(node) and is_restorable(node, cluster)
 
 
@@ -129,11 +130,12 @@ RUNTIME_CONFIG = register(
         undo=Undoing("never", "the container runtime did not start with the earlier configuration"),
         doc="""Restore the configuration of the container runtime from another node.
 
-Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any, the same role.
-Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned off is turned on in the same
-file, if that has other settings or no other node has one.
+Replaces an empty or invalid configuration with that of the nodes with the same container runtime and, if there are any,
+the same role. Refused if theirs differ. Restarts the runtime if it uses the invalid one. A CRI plugin that is turned
+off is turned on in the same file, if that has other settings or no other node has one.
 
-A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent C(config.revert).
+A file that was edited by hand is corrected by M(kuberevive.cluster.config_revert), or else replaced with the consent
+C(config.revert).
 
 Refused if the file names a program or a file that the other node has and this node lacks.
 
@@ -146,7 +148,7 @@ A configuration with credentials is never copied to other nodes; the step is ref
 
 
 def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Needs consent unless another node can supply the images that are lost with the databases."""
+    """Plan runtime_database. Ask for consent if images would be lost that no other node can supply."""
     facts, found = facts_of(node, RuntimeFacts), corruption(node)
     if found is None:
         raise ValueError(f"no database of {node.name} is corrupted")
@@ -159,7 +161,8 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     if loses_images and not supplied and _DATABASE not in cluster.allow:
         role = "control plane node" if node.is_master else "worker"
         raise Refuse(
-            f"no other {role} of this run can supply its images: make sure that this node reaches a registry, and allow this repair",
+            f"no other {role} of this run can supply its images: make sure that this node reaches a registry, "
+            "and allow this repair",
             _DATABASE,
         )
     needs = node.kubelet.needs if node.kubelet is not None else PodNeeds()
@@ -207,16 +210,18 @@ register(
         doc="""Start containerd or Docker without a corrupted database.
 
 Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
-networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied from another node,
-and a pause container must run.
+networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied
+from another node, and a pause container must run.
 
-If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them again.
+If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them
+again.
 
-With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers had written outside
-of volumes is lost.
+With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers
+had written outside of volumes is lost.
 
-Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the same role has
-the images, or if there are containers that are not those of Kubernetes, this needs the consent C(runtime.database_corrupted).
+Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the
+same role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
+C(runtime.database_corrupted).
 """,
     )
 )
@@ -225,7 +230,8 @@ the images, or if there are containers that are not those of Kubernetes, this ne
 def _plan_containers(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     if node.runtime is None or node.runtime.kind != "docker":
         raise Refuse(
-            "only containers of Docker are removed: find them with crictl ps -a --pod ID, and remove them with crictl rm"
+            "only containers of Docker are removed: find them with crictl ps -a --pod ID, "
+            "and remove them with crictl rm"
         )
     return Planned("remove the exited containers whose sandbox or layer is lost")
 
@@ -242,8 +248,8 @@ register(
         undo=Undoing("never", "the containers had exited, and their logs are in the backup directory"),
         doc="""Remove exited containers whose sandbox or layer is lost.
 
-If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have exited are
-removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
+If Docker has such a container, an old kubelet exits, or does not start its pod. Only containers of Kubernetes that have
+exited are removed, as the garbage collection of the kubelet would do. Their logs are moved to the backup directory.
 """,
     )
 )
@@ -260,7 +266,8 @@ def _plan_start(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
     elif not facts.shim:
         if not facts.keeps_containers:
             raise Refuse(
-                f"restarting {facts.unit} would stop all containers on {node.name}, because live-restore is not enabled: restart it"
+                f"restarting {facts.unit} would stop all containers on {node.name}, "
+                "because live-restore is not enabled: restart it"
                 " manually, one node at a time"
             )
         says.append(f"restart {facts.unit}")
@@ -286,7 +293,10 @@ def _effect_start(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _by_a_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Masked units are not changed, and runtime_database starts the runtime itself, but not cri-dockerd."""
+    """Return whether runtime_start should start the runtime or cri-dockerd.
+
+    Masked units are not changed, and runtime_database starts the runtime itself, but not cri-dockerd.
+    """
     facts = facts_of(node, RuntimeFacts)
     if _lacks_shim(node):
         unit = facts.shim_unit
@@ -295,7 +305,7 @@ def _by_a_start(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _lacks_shim(node: Node) -> bool:
-    """Whether Docker itself is running, so that cri-dockerd is the one that is down."""
+    """Return whether Docker itself is running, so that cri-dockerd is the one that is down."""
     facts = facts_of(node, RuntimeFacts)
     return bool(facts.shim) and facts.active in ("active", "")
 

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Starts the container runtime, and cri-dockerd (KR_ARG_SHIM) if kubelet talks to Docker through it. Restarts a
+# Start the container runtime, and cri-dockerd (KR_ARG_SHIM) if the kubelet talks to Docker through it. Restart a
 # runtime only if it runs, has not answered for half a minute, and its containers outlive that (KR_ARG_KEEPS).
 # Writes only: the runtime's own pid file.
 # Requires: keeps shim shim_socket unit
 
-# A pid file that a dead Docker left (20.10 and older refuse to start over it).
+# kr_stale_pid: move away a pid file that a dead Docker left. Docker 20.10 and older refuse to start with one.
 kr_stale_pid() {
   [ "$KR_ARG_UNIT" = docker ] && [ -s /var/run/docker.pid ] || return 0
   kr_pid=$(head -c 20 /var/run/docker.pid)
@@ -32,7 +32,7 @@ kr_shim_serves() {
   [ "$(kr_limit 10 systemctl is-active "$KR_ARG_SHIM.service" 2>/dev/null)" = active ] && [ -S "$KR_ARG_SHIM_SOCKET" ]
 }
 
-# cri-dockerd holds no container: its restart ends none.
+# kr_shim_start: start or restart cri-dockerd unless it serves its socket. Its restart ends no container.
 kr_shim_start() {
   [ -n "$KR_ARG_SHIM" ] && ! kr_shim_serves || return 0
   kr_limit 10 systemctl reset-failed "$KR_ARG_SHIM.service" 2>/dev/null
