@@ -1,4 +1,4 @@
-"""The flags of a command line, as the programs themselves read them: -name=value, --name=value, or the value as the next word."""
+"""Parse command line flags as the programs do: -name=value, --name=value, or the value as the next word."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _COLLECTED = frozenset(
 
 
 def flags_of(arguments: Iterable[str]) -> tuple[str, ...]:
-    """Each as --name=value, in order; --name if it has no value."""
+    """Return the flags in order, each as --name=value, or as --name if the flag has no value."""
     found: list[str] = []
     open_flag = False  # whether the next word may be the last one's value
     for argument in arguments:
@@ -37,9 +37,9 @@ def flags_of(arguments: Iterable[str]) -> tuple[str, ...]:
 
 
 def flag_values(flags: Iterable[str]) -> dict[str, str]:
-    """What the component has of each, by its name: the last value, of a list all values with commas between; empty: none.
+    """Map each flag's name to its effective value: the last one, or for a list flag all of them, joined by commas.
 
-    flags: as flags_of has them.
+    `flags` is the result of flags_of.
     """
     found: dict[str, str] = {}
     for flag in flags:
@@ -50,12 +50,12 @@ def flag_values(flags: Iterable[str]) -> dict[str, str]:
 
 
 def flag_value(flags: Iterable[str], name: str) -> str:
-    """One of flag_values; empty if it is not given."""
+    """Return the effective value of one flag, or "" if the flag is not given."""
     # Kubernetes reads --a_b as --a-b.
     parts = (flag.partition("=") for flag in flags)
     return flag_values(key.replace("_", "-") + equals + value for key, equals, value in parts).get(name, "")
 
 
 def initial_members(entries: Iterable[str]) -> list[tuple[str, str]]:
-    """Name and peer URL of each entry of etcd's --initial-cluster; a member with several URLs has as many entries."""
+    """Return (name, peer URL) for each entry of etcd's --initial-cluster. A member has one entry for each URL."""
     return [(name, url.strip()) for name, __, url in (entry.partition("=") for entry in entries if entry)]

@@ -21,22 +21,26 @@ _OTHER_WAYS = {"token", "tokenFile", "exec", "auth-provider", "username"}
 
 @dataclass(frozen=True)
 class User:
-    """How a kubeconfig logs in. Without a certificate and another way: not at all."""
+    """A kubeconfig's credentials. A user with neither a certificate nor `other_way` cannot log in."""
 
     name: str = ""
-    embedded: str | None = None  # its certificate in base64, verbatim; empty: the value is not a certificate
-    path: str = ""  # of its certificate, if that is a file of its own
-    key_path: str = ""  # empty: the key is embedded, or there is none
-    other_way: bool = False  # by token, plugin or password
+    # the certificate in base64, verbatim; empty if the value is not a certificate
+    embedded: str | None = None
+    # the certificate's path, if it is a file of its own
+    path: str = ""
+    # empty if the key is embedded, or there is none
+    key_path: str = ""
+    # the user logs in by token, plugin or password
+    other_way: bool = False
 
     @property
     def has_certificate(self) -> bool:
-        """Whether it logs in with one, be it good or not."""
+        """Return whether the user has a client certificate, valid or not."""
         return self.embedded is not None or bool(self.path)
 
     @property
     def pem(self) -> str:
-        """The embedded certificate."""
+        """Return the embedded certificate as PEM, or ""."""
         return decoded(self.embedded or "")
 
 
@@ -44,17 +48,20 @@ class User:
 class Kubeconfig:
     """A kubeconfig, resolved by its current context. If that names no existing entry, the only entry is used."""
 
-    context: bool = False  # whether its current context is there
+    # whether the current context exists
+    context: bool = False
     cluster: str = ""
     server: str = ""
-    authority: str = ""  # the cluster's CA in base64
+    # the cluster's CA in base64
+    authority: str = ""
     user: User = User()
     users: tuple[User, ...] = ()
-    contexts: tuple[str, ...] = ()  # the names of all
+    # the names of all contexts
+    contexts: tuple[str, ...] = ()
 
 
 def read_kubeconfig(file: FileFact, context_name: str = "") -> Kubeconfig | None:
-    """context_name: instead of the current one. None: it is not a kubeconfig."""
+    """Parse a kubeconfig by its current context, or by `context_name`. Return None if the file is no kubeconfig."""
     data = _loaded(file.content) if file.usable else None
     if not isinstance(data, dict) or "users" not in data:
         return None
@@ -83,7 +90,7 @@ def _loaded(text: str) -> Any:
 
 
 def decoded(text: str) -> str:
-    """What is embedded as base64; empty if it is none."""
+    """Decode base64 to text, or return "" if that fails."""
     try:
         return base64.b64decode(text).decode("utf-8", errors="replace")
     except (binascii.Error, ValueError):
@@ -95,7 +102,7 @@ def _text(entry: dict[str, Any], key: str) -> str:
 
 
 def _entries(data: dict[str, Any], plural: str, singular: str) -> list[tuple[str, dict[str, Any]]]:
-    """Each with its name."""
+    """Return (name, settings) for each of the kubeconfig's clusters, contexts or users."""
     listed = data.get(plural)
     named = (
         [(_text(e, "name"), e.get(singular)) for e in listed if isinstance(e, dict)] if isinstance(listed, list) else []
@@ -104,7 +111,7 @@ def _entries(data: dict[str, Any], plural: str, singular: str) -> list[tuple[str
 
 
 def _named(entries: list[tuple[str, dict[str, Any]]], wanted: str) -> dict[str, Any]:
-    """The entry of that name, else the only one there is, else nothing. The node's reader chooses alike."""
+    """Return the entry of that name, else the only entry, else {}. The reader on the node chooses alike."""
     alone = entries[0][1] if len(entries) == 1 else {}
     return next((entry for name, entry in entries if wanted and name == wanted), alone)
 

@@ -1,4 +1,4 @@
-"""Lines of logs: of containers as kubelet keeps them (CRI format, or Docker's JSON lines), of units as journalctl shows them."""
+"""Parse the logs of containers (CRI format, or Docker's JSON lines) and of units (journalctl)."""
 
 from __future__ import annotations
 
@@ -32,13 +32,15 @@ class LogTail:
     """The end of the newest log of a container, or of a unit's journal."""
 
     path: str = ""
-    written: int = 0  # epoch seconds on the node of the last line
-    restarts: int = 0  # as the file's name, or systemd, counts them
+    # epoch seconds on the node of the last line
+    written: int = 0
+    # as the file's name, or systemd, counts them
+    restarts: int = 0
     lines: tuple[Line, ...] = ()
 
 
 def last_log_lines(section: Section, component: str) -> LogTail:
-    """What kr_log_tail printed of that component."""
+    """Parse what kr_log_tail printed for the component."""
     path = section.value(f"{component}.log")
     output = section.outputs.get(f"{component}.tail")
     attempt = _ATTEMPT.search(path)
@@ -51,22 +53,22 @@ def last_log_lines(section: Section, component: str) -> LogTail:
 
 
 def written_at(section: Section, path: str, tail: str) -> int:
-    """When a log was last written, in seconds since the epoch; 0: unknown. tail: the name of the output with its end.
+    """Return when a log was last written, in epoch seconds, or 0. `tail` names the output with the log's end.
 
-    A journal has no file, and the kubelet may have deleted one since it was read: then it is the time of the newest line.
+    Without a file, use the time of the newest line: a journal has no file, and the kubelet may have deleted one.
     """
     text = section.outputs[tail].text if tail in section.outputs else ""
     return section.file(path).mtime or max((int(line.at.timestamp()) for line in lines(text) if line.at), default=0)
 
 
 def lines(text: str) -> tuple[Line, ...]:
-    """Every line that is not empty; what is in neither format is kept as is."""
+    """Parse each non-empty line into time and text. A line in an unknown format is kept as it is."""
     found = (_line(raw) for raw in text.splitlines() if raw.strip("\0 \t"))
     return tuple(line for line in found if line.text)
 
 
 def moment(text: str) -> datetime | None:
-    """An RFC 3339 time of any precision, as UTC."""
+    """Parse an RFC 3339 time of any precision as UTC, or return None."""
     match = _MOMENT.match(text)
     if match is None:
         return None
@@ -89,7 +91,7 @@ def _line(raw: str) -> Line:
         except ValueError:
             if raw.startswith(_DOCKER):  # cut at the probe's width: what is left is still worth reading
                 return Line(None, raw.removeprefix(_DOCKER).lstrip(' "').replace('\\"', '"'))
-            return Line(None, raw.strip())  # the first of a tail by bytes, or torn by a power cut
+            return Line(None, raw.strip())  # the first line of a tail by bytes, or a line torn by a power cut
         if isinstance(entry, dict) and "log" in entry:
             return Line(moment(str(entry.get("time", ""))), str(entry["log"]).rstrip())
     return Line(None, raw.strip())

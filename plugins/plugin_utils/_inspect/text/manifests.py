@@ -1,4 +1,4 @@
-"""A static pod's manifest as kubelet reads it: the first document of YAML, or JSON; and which of its containers is the component."""
+"""Parse a static pod's manifest as the kubelet does, and find the container that runs the component."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ CONTROL_PLANE = ("etcd", "kube-apiserver", "kube-controller-manager", "kube-sche
 
 
 class ManifestUnreadable(ValueError):
-    """kubelet would not take it either, or which container is meant cannot be determined; the message says why."""
+    """The kubelet would reject the manifest, or the component's container cannot be told. The message says why."""
 
 
 def first_document(text: str) -> Any:
-    """kubelet reads that one and never looks at what follows. Raises ManifestUnreadable."""
+    """Parse JSON or the first YAML document, which is all that the kubelet reads. Raise ManifestUnreadable."""
     if text.lstrip().startswith("{"):
         try:
             return json.loads(text)
@@ -46,7 +46,7 @@ def first_document(text: str) -> Any:
 
 
 def pod_of(text: str) -> dict[str, Any]:
-    """The pod. Raises ManifestUnreadable if it is not a Pod with containers."""
+    """Parse a manifest. Raise ManifestUnreadable unless it is a complete Pod with containers."""
     pod = first_document(text)
     if not isinstance(pod, dict) or pod.get("kind") != "Pod":
         raise ManifestUnreadable("it is not a Pod")
@@ -60,7 +60,7 @@ def pod_of(text: str) -> dict[str, Any]:
 
 
 def incomplete(pod: Mapping[str, Any]) -> str:
-    """Why a Pod that was cut off cannot run, although the rest can be read; empty: it can."""
+    """Return why a Pod that parses cannot run because it was cut off, or "" if the Pod is complete."""
     if not pod.get("metadata"):
         return ""  # only a part of a manifest, which the filters take as well
     volumes = {v.get("name") for v in pod["spec"].get("volumes") or () if isinstance(v, dict)}
@@ -74,13 +74,16 @@ def incomplete(pod: Mapping[str, Any]) -> str:
 
 
 def _lacks_its_end(pod: Mapping[str, Any]) -> bool:
-    """kubeadm sorts the keys. Cut off within its container, the manifest is still a Pod, but the component finds none of its files."""
+    """Return whether a control plane manifest ends within spec.containers.
+
+    kubeadm sorts the keys, so such a manifest is still a Pod, but has no volumes with the component's files.
+    """
     labels = pod["metadata"].get("labels") if isinstance(pod["metadata"], dict) else None
     return isinstance(labels, dict) and labels.get("component") in CONTROL_PLANE and set(pod["spec"]) == {"containers"}
 
 
 def component_of(pod: Mapping[str, Any], component: str) -> Any:
-    """The container that runs the component: by its command, its name or its image. Raises ManifestUnreadable."""
+    """Return the container that runs the component, by command, name or image, or raise ManifestUnreadable."""
     containers = pod["spec"]["containers"]
     if len(containers) == 1:
         return containers[0]
@@ -97,7 +100,7 @@ def component_of(pod: Mapping[str, Any], component: str) -> Any:
 
 
 def image_of(pod: Mapping[str, Any], component: str) -> str:
-    """The image of the component; if it is unknown which container runs it, that of the first."""
+    """Return the component's image, or the first container's if the component's container is unknown."""
     try:
         return str(component_of(pod, component)["image"])
     except ManifestUnreadable:
@@ -105,7 +108,7 @@ def image_of(pod: Mapping[str, Any], component: str) -> str:
 
 
 def command_line(container: Mapping[str, Any]) -> list[str]:
-    """Command and arguments; of a shell's script its words. Raises ManifestUnreadable if they are no lists."""
+    """Return command and args, with a shell script split into words. Raise ManifestUnreadable if they are no lists."""
     lists = [container.get(key) or [] for key in ("command", "args")]
     if not all(isinstance(each, list) for each in lists):
         raise ManifestUnreadable("its command is not a list of strings")
@@ -123,5 +126,5 @@ def _base(argument: str) -> str:
 
 
 def address_pattern(address: str) -> re.Pattern[str]:
-    """Matches that IP address in a manifest, but not as a part of a longer one."""
+    """Return a pattern that matches the IP address, but not as a part of a longer address."""
     return re.compile(rf"(?<![\d.:a-f]){re.escape(address)}(?![\d.a-f])")

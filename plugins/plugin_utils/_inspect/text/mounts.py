@@ -1,4 +1,4 @@
-"""Which files of the node a pod's manifest names: by its mounts, and by paths in its commands as they are on the node."""
+"""Find the files of the node that a pod's manifest names, in its mounts and in its commands."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ _PATH = re.compile(r"(?:^|[=,:])(/[^=,:\s]+)")
 
 
 def mounts_of(pod: dict[str, Any]) -> tuple[str, ...]:
-    """Files and directories of the node that a container mounts."""
+    """Return the host paths that the pod's containers mount."""
     return tuple(dict.fromkeys(host for __, host in _mounts(pod)))
 
 
 def paths_of(pod: dict[str, Any]) -> tuple[str, ...]:
-    """Absolute paths in its containers' commands, arguments and variables that are in one of its mounts, as the node has them."""
+    """Return the host path of each mounted path that the containers' commands, arguments or variables name."""
     found: dict[str, None] = {}
     for container in _containers(pod):
         variables = [str(e.get("value") or "") for e in _dicts(container.get("env"))]
@@ -36,7 +36,7 @@ def path_on_node(pod: dict[str, Any], path: str) -> str:
 
 
 def _mounts(pod: dict[str, Any]) -> Iterator[tuple[str, str]]:
-    """(path in the container, path on the node)."""
+    """Yield (path in the container, path on the node) for each hostPath mount."""
     spec = pod.get("spec") or {}
     hosts = {v.get("name"): str((v.get("hostPath") or {}).get("path") or "") for v in _dicts(spec.get("volumes"))}
     for container in _containers(pod):

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
-# Finds the settings, variables and commands in configuration files, and passes them through the rules of redact.sh. A
-# file need not parse, and a broken file stays broken.
+# Blank the secrets in configuration files: find their settings, variables and commands, and apply the rules of
+# redact.sh. A file need not parse, and a broken file stays broken.
 
-# Units, environment files, TOML and JSON, line by line.
+# awk functions that blank secrets line by line in units, environment files, TOML and JSON.
 KR_BY_LINE=$KR_RULES'
   BEGIN { in_file = 1 }
   function count(text, what) { return gsub(what, "", text) }
@@ -73,7 +73,7 @@ KR_BY_LINE=$KR_RULES'
     return hiding ? new : new end
   }'
 
-# The modes:
+# The awk program that prints files without their secrets. Its modes:
 #   component, config   the manifest of a control plane component, the configuration of a kubelet
 #   foreign             any other pod: its keys, and only the values of names, images and paths
 #   plain               a file that holds no secret
@@ -90,7 +90,7 @@ KR_GUARD=$KR_BY_LINE'
       "certificate-authority|client-certificate|client-key|insecure-skip-tls-verify"
     plain = "^(apiVersion|kind|name|namespace|" plain ")$"
   }
-  # If awk saw fewer bytes than the file has, it contains NULs.
+  # Print the file with the number of bytes read. If awk saw fewer bytes than the file has, the file contains NULs.
   function finish() {
     if (collected != "") { torn = !cut; say(lead "blanked") }
     if (opened) torn = 1
@@ -113,7 +113,7 @@ KR_GUARD=$KR_BY_LINE'
     is_strict = key ~ /^(command|args)$/ && (is_sidecar || is_hook)
     if (key ~ /^(command|args)$/ && !is_hook) command_at = at
   }
-  # The value of a key, or (without a key) an item of a list; without its quotes.
+  # Return the unquoted value of a key, or (without a key) a list item, with its secrets blanked.
   function scalar(key, text) {
     if (text == "" || text == "null" || text == "~") return text
     if (zone == "secret") return foreign ? "blanked" : hidden(text)
@@ -130,7 +130,7 @@ KR_GUARD=$KR_BY_LINE'
     if (last_key == "command" && !is_strict && !is_hook) is_sidecar = 0
     return text
   }
-  # scalar() of a text as is, with its quotes; what comes behind it as a comment is kept if it says nothing.
+  # Apply scalar() to a value as written, keeping its quotes. Keep a trailing comment unless it may hold a secret.
   function value(key, text,   quote, inner, rest, new) {
     quote = substr(text, 1, 1)
     if (quote == "\"" || quote == "\047") {
@@ -150,7 +150,7 @@ KR_GUARD=$KR_BY_LINE'
     return foreign || zone != "" || is_strict || tolower(comment) ~ /pass|secret|token|cred|value|key/ ||
       safe_text(comment) != comment
   }
-  # Braces and brackets that are still open, over lines.
+  # Count in level the braces and brackets that are still open, across lines.
   function weigh(text,   i, c) {
     for (i = 1; i <= length(text); i++) {
       c = substr(text, i, 1)
@@ -160,7 +160,7 @@ KR_GUARD=$KR_BY_LINE'
       else if (c == "}" || c == "]") level--
     }
   }
-  # The same of what appears in braces and brackets behind that key.
+  # Return YAML in flow style (braces and brackets) as one line, with its secrets blanked.
   function flow(text,   i, c, quote, part, out, depth, at) {
     depth = 1000 # deeper than any column
     for (i = 1; i <= length(text); i++) {
@@ -196,7 +196,7 @@ KR_GUARD=$KR_BY_LINE'
     match(text, /[ \t\n]*$/); part = substr(text, RSTART)
     return before value(key, substr(text, 1, RSTART - 1)) part
   }
-  # Of a line that is neither a key nor an item: a flag that has lost its dash, or a key without its colon or blank.
+  # Blank the secrets in a mistyped line: a flag that has lost its dash, or a key without its colon or blank.
   function mistyped(text,   key) {
     if (zone != "") return "blanked"
     if (text ~ /^--[a-z][a-z0-9-]*=/) return scalar("", text)
@@ -281,11 +281,11 @@ KR_GUARD=$KR_BY_LINE'
   }
   END { if (name != "") finish() }'
 
-# kr_awk_lines: into KR_AWK_LINES how many lines awk takes "a, NUL, b" for: busybox' ends a line at each NUL.
+# kr_awk_lines: set KR_AWK_LINES to the number of lines that awk sees in "a, NUL, b": Busybox ends a line at each NUL.
 KR_AWK_LINES=
 kr_awk_lines() { KR_AWK_LINES=$(printf 'a\000b' | awk 'END { print NR }'); }
 
-# kr_guard mode=MODE PATH…: busybox' awk is given another byte for each NUL.
+# kr_guard mode=MODE PATH…: print the files without their secrets. The awk of Busybox gets another byte for each NUL.
 kr_guard() {
   [ -n "$KR_AWK_LINES" ] || kr_awk_lines
   if [ "$KR_AWK_LINES" = 1 ]; then
@@ -298,15 +298,15 @@ kr_guard() {
   done
 }
 
-# kr_guarded PATH MODE: its record, with as much of its content as may leave the node.
+# kr_guarded PATH MODE: print the file's record, and queue the file in KR_GUARDED for kr_guard to print its content.
 kr_guarded() {
   kr_stat "$1"
   [ "$KR_STATE" = ok ] || return 0
-  printf 'content\t%s\n' "$1" # follows
+  printf 'content\t%s\n' "$1" # the content follows later
   KR_GUARDED=$KR_GUARDED${NL}mode=$2$NL$1
 }
 
-# kr_pod PATH: a static pod's manifest. Of a backup as much leaves the node as of its original, to compare them.
+# kr_pod PATH: report a static pod's manifest. A backup is blanked like its original, so that the two can be compared.
 kr_pod() {
   case $KR_SECRET in *"$NL$1$NL"*) kr_file "$1"; return ;; esac
   kr_original=$1

@@ -14,7 +14,8 @@ from .scalars import NUMBER, YAML_BOOLEANS, number
 
 __all__ = ["dump_yaml", "first_nodes", "first_yaml", "load_yaml"]
 
-_DEEP = 10_000  # levels; some ten thousand more exhaust the stack of its Python binding, which ends the process
+# Levels of nesting. Some ten thousand more exhaust the stack of libyaml's Python binding, which ends the process.
+_DEEP = 10_000
 _TAG = "tag:yaml.org,2002:"
 
 
@@ -48,7 +49,7 @@ def dump_yaml(*documents: Any) -> str:
 
 
 def load_yaml(text: str) -> Any:
-    """The only document. Raises yaml.YAMLError or ValueError."""
+    """Parse a text with a single YAML document. Raise yaml.YAMLError or ValueError."""
     try:
         return yaml.load(_plain(text), Loader=_loader(text))
     except RecursionError:
@@ -56,7 +57,7 @@ def load_yaml(text: str) -> Any:
 
 
 def first_yaml(text: str) -> Any:
-    """The first of its documents; None: there is none. Raises yaml.YAMLError or ValueError."""
+    """Parse the first YAML document, or return None if there is none. Raise yaml.YAMLError or ValueError."""
     try:
         return next(yaml.load_all(_plain(text), Loader=_loader(text)), None)
     except RecursionError:
@@ -64,7 +65,7 @@ def first_yaml(text: str) -> Any:
 
 
 def first_nodes(text: str) -> yaml.Node | None:
-    """The same before it becomes values: each node knows its line. Raises yaml.YAMLError or ValueError."""
+    """Parse the first YAML document into nodes, which know their lines. Raise yaml.YAMLError or ValueError."""
     try:
         root: yaml.Node | None = next(yaml.compose_all(_plain(text), Loader=_loader(text)), None)
     except RecursionError:
@@ -73,11 +74,11 @@ def first_nodes(text: str) -> yaml.Node | None:
 
 
 def _plain(text: str) -> str:
-    """libyaml takes no subclass of str, and str() leaves the unsafe texts of ansible-core 2.16 as they are."""
+    """Return an exact str: libyaml takes no subclass, and str() keeps the unsafe texts of ansible-core 2.16."""
     return str.__str__(text)
 
 
 def _loader(text: str) -> Any:
-    """The fast one, unless there may be too many levels: one for each bracket, or two for each column of indentation."""
+    """Return the fast loader, unless nesting may be too deep: a level per bracket, two per column of indentation."""
     columns = max(map(len, re.findall(r"^[ ?-]+", text, re.MULTILINE)), default=0)
     return _FAST if text.count("[") + text.count("{") + 2 * columns < _DEEP else _SLOW
