@@ -25,7 +25,7 @@ _LAYERS = {
     "kube-scheduler": ("controllers",),
 }
 _FIRST_START = "--initial-cluster"  # a running etcd ignores these flags, and replacing a member sets them
-_NAMED = 3  # the most lines that a summary names
+_MAX_LINES = 3  # the most lines that a summary names
 
 
 class _Edit(NamedTuple):
@@ -55,7 +55,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
         grave = [f for f in roots.get(node.name, ()) if f.severity == "critical" or f.id in causes] or roots.get(
             node.name, []
         )
-        edits = _unexplained(cluster, node)
+        edits = _unexplained_edits(cluster, node)
         for edit in sorted(edits, key=lambda edit: not any(edit.is_in(finding) for finding in grave)):
             own = [finding for finding in grave if _layer(finding) in _LAYERS[edit.component]]
             # An edit may show in another component: etcd on another port stops kube-apiserver. An edit of which only
@@ -63,7 +63,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             others = (*own, *grave) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
             about = next(chain(filter(edit.is_in, grave), others), None)
             if about and about not in told:
-                told[about] = replace(about, summary=f"{about.summary}{CHANGED_BEFORE}{_named(edit)}")
+                told[about] = replace(about, summary=f"{about.summary}{CHANGED_BEFORE}{_describe_edit(edit)}")
     return tuple(told.get(finding, finding) for finding in findings)
 
 
@@ -71,7 +71,7 @@ def _layer(finding: Finding) -> str:
     return finding.code.partition(".")[0]
 
 
-def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
+def _unexplained_edits(cluster: Cluster, node: Node) -> list[_Edit]:
     """Return the recent edits that no error message points to: edits of broken components first, then the newest.
 
     A file that is lost as a whole has findings of its own.
@@ -91,10 +91,10 @@ def _unexplained(cluster: Cluster, node: Node) -> list[_Edit]:
     return [edit for __, edit in sorted(found, key=lambda each: each[0])]
 
 
-def _named(edit: _Edit) -> str:
+def _describe_edit(edit: _Edit) -> str:
     """Describe the edit for a summary: "--etcd-servers (line 24) in PATH"."""
     words = list(
         dict.fromkeys(f"{d.key or 'text'} ({'removed at ' * (d.new is None)}line {d.line})" for d in edit.lines)
     )
-    rest = f" and {counted(words[_NAMED:], 'more line')}" if words[_NAMED:] else ""
-    return f"{', '.join(words[:_NAMED])}{rest} in {edit.path}" if words else edit.path
+    rest = f" and {counted(words[_MAX_LINES:], 'more line')}" if words[_MAX_LINES:] else ""
+    return f"{', '.join(words[:_MAX_LINES])}{rest} in {edit.path}" if words else edit.path

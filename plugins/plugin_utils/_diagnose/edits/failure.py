@@ -66,11 +66,11 @@ class Failure:
 def failure_of(cluster: Cluster, node: Node, component: str) -> Failure | None:
     """Return why the component does not work, or None if it works or was not inspected."""
     is_of_cluster = cluster.node(node.name) is node
-    return _kept(cluster, node.name, component) if is_of_cluster else _failure(cluster, node, component)
+    return _cached_failure(cluster, node.name, component) if is_of_cluster else _failure(cluster, node, component)
 
 
 @once
-def _kept(cluster: Cluster, host: str, component: str) -> Failure | None:
+def _cached_failure(cluster: Cluster, host: str, component: str) -> Failure | None:
     return _failure(cluster, cluster.node(host), component)
 
 
@@ -101,17 +101,17 @@ def _by_manifest(node: Node, component: str, seen: Seen, files: tuple[ConfigFile
         return None
     if not seen.runs and (error := syntax_error(manifest)):
         place, why = error
-        subject, cause = f"{seen.name} is not started", f"{_where(place, files)} cannot be parsed: {why}"
+        subject, cause = f"{seen.name} is not started", f"{_describe_place(place, files)} cannot be parsed: {why}"
         return Failure(component, why, places=(place,), subject=subject, cause=cause, is_own=True)
     shared = [place for place in places_in(manifest) if place.key == "hostNetwork"]
     has_container = any(run.began and not run.ended for run in seen.ending.runs[:1]) and not seen.runs
     if (boolean(shared[-1].value) is False if shared else has_container) and places_in(manifest):
         places = tuple(shared[-1:]) or (Place(manifest.path, 0, "hostNetwork"),)
-        cause = f"{_where(places[0], files)} is not true, so it has a network of its own"
+        cause = f"{_describe_place(places[0], files)} is not true, so it has a network of its own"
         return Failure(component, cause, places=places, subject=f"{seen.name} is cut off", cause=cause, is_own=True)
     if component == "etcd" and node.etcd is not None and node.etcd.data_unmounted:
         places = tuple(place for place in places_in(manifest) if place.key == "--data-dir")[-1:]
-        where = _where(places[0], files) if places else "--data-dir"
+        where = _describe_place(places[0], files) if places else "--data-dir"
         cause = f"{where} names {node.etcd.data_flag}, which is in none of the pod's volumes"
         return Failure(component, cause, places=places, subject="etcd does not use its data", cause=cause, is_own=True)
     return None
@@ -151,7 +151,7 @@ def _cause(
     A place is only named if no other place is as likely.
     """
     is_clear = len(places) == 1 or len({place.key for place in places}) == 1 or bool(places and words.get("what"))
-    where = _where(places[0], files) if is_clear else ""
+    where = _describe_place(places[0], files) if is_clear else ""
     words = {**words, "message": message, "place": where, "value": places[0].value if is_clear else ""}
     template = rule.cause if rule is not None else "{message}"
     if not all(words.get(name) for name in re.findall(r"{(\w+)}", template)):
@@ -160,7 +160,7 @@ def _cause(
     return f"{text}; see {where}" if text and where and "{place}" not in template else text
 
 
-def _where(place: Place, files: tuple[ConfigFile, ...]) -> str:
+def _describe_place(place: Place, files: tuple[ConfigFile, ...]) -> str:
     """Describe a place for the operator: "--flag (line 12 of its manifest)"."""
     is_manifest = any(file.path == place.file and file.form == "manifest" for file in files)
     name = "its manifest" if is_manifest else place.file

@@ -53,7 +53,7 @@ def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFil
     run = _last_run(seen)
     is_current = not seen.is_stopped and (run is None or not _is_outdated(run, seen, files))
     has_run = run is not None and is_current and bool(run.words or run.ended)
-    if seen.is_pod and not seen.runs and not has_run and (refusal := _of_kubelet(node, component)):
+    if seen.is_pod and not seen.runs and not has_run and (refusal := _kubelet_error(node, component)):
         return LastWords(refusal, verb="is not started", is_of_kubelet=True, is_current=not seen.is_stopped)
     if seen.is_pod and node.kubelet is not None and not node.kubelet.running:
         is_current = False
@@ -64,7 +64,7 @@ def last_words(node: Node, component: str, seen: Seen, files: Sequence[ConfigFil
     line = _reason(run.words, has_crashed=is_crash and not run.signal)
     is_refused = bool(line) and not seen.is_pod and (run.code is None or bool(run.reason))
     verb = "is not started" if is_refused else "exits" if line else "ends"
-    return LastWords(line, _ended(run, seen), verb, run, is_current=is_current and run.reason != "stopped")
+    return LastWords(line, _describe_end(run, seen), verb, run, is_current=is_current and run.reason != "stopped")
 
 
 def _last_run(seen: Seen) -> Run | None:
@@ -81,9 +81,11 @@ def _last_run(seen: Seen) -> Run | None:
 def _from_log(seen: Seen, is_current: bool) -> LastWords:
     """Pick the error from the current log. A line of a running process only counts if a rule matches the line."""
     if not seen.runs:
-        return LastWords(_reason(seen.log, has_crashed=False) or _known(seen.log[-1:]), is_current=is_current)
+        return LastWords(
+            _reason(seen.log, has_crashed=False) or _last_known_error(seen.log[-1:]), is_current=is_current
+        )
     log = [line for line in seen.log if not _KUBELET_GIVES_UP.search(line)]  # those are about pods, not the kubelet
-    return LastWords(_known(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
+    return LastWords(_last_known_error(log, ("server", "lock", "setting")), verb="does not work", is_current=is_current)
 
 
 def _is_recurring(run: Run) -> bool:
@@ -91,7 +93,7 @@ def _is_recurring(run: Run) -> bool:
     return bool(run.code) and run.reason != _OF_A_REBOOT and run.code not in _AFTER_A_REQUEST
 
 
-def _known(log: Sequence[str], checks: Sequence[str] = ()) -> str:
+def _last_known_error(log: Sequence[str], checks: Sequence[str] = ()) -> str:
     """Return the newest line that matches a rule (one with any of `checks`, if given), or ""."""
     found = ((line, match(line)) for line in reversed(log))
     return next((line for line, each in found if each and (not checks or each.rule.check in checks)), "")
@@ -102,7 +104,7 @@ def _reason(words: Sequence[str], has_crashed: bool) -> str:
     words = _joined([line for line in words if not _ROUTINE.search(line)])
     line = next((line for line in reversed(words) if _FATAL.search(line)), words[-1] if words and has_crashed else "")
     if (found := match(line)) and found.rule.name == "waited_in_vain":  # an earlier line says for what
-        return _known(words, ("server",)) or line
+        return _last_known_error(words, ("server",)) or line
     return line
 
 
@@ -117,7 +119,7 @@ def _joined(words: Sequence[str]) -> list[str]:
     return found
 
 
-def _of_kubelet(node: Node, component: str) -> str:
+def _kubelet_error(node: Node, component: str) -> str:
     """Return the kubelet's newest error about starting the component's pod, or ""."""
     errors = node.kubelet.needs.errors if node.kubelet is not None else ()
     about = re.compile(rf'\b{component}-[^/"]+"|/{component}\.\w+"')
@@ -139,7 +141,7 @@ def _is_outdated(run: Run, seen: Seen, files: Sequence[ConfigFile]) -> bool:
     )
 
 
-def _ended(run: Run, seen: Seen) -> str:
+def _describe_end(run: Run, seen: Seen) -> str:
     """Describe how the run ended, or return "" if that is unknown."""
     if run.reason in ("OOMKilled", "oom-kill"):
         return "killed for lack of memory"

@@ -51,16 +51,16 @@ def manifest_of(pod: MirrorPod, component: str, text: str) -> str:
     for line in said_in(text, "manifest"):
         written.setdefault(tuple(filter(None, line.path)), set()).add(line.value)
     whole = {"apiVersion": "v1", "kind": "Pod", "metadata": meta, "spec": stored["spec"]}
-    return dump_yaml(_like(whole, parsed(text), (), written))
+    return dump_yaml(_as_written(whole, parsed(text), (), written))
 
 
-def _like(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> Any:
+def _as_written(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> Any:
     """Return a stored value as the manifest would write it, or None if the manifest could leave the value out.
 
     `own` is the same part of the present manifest, if known.
     """
     if isinstance(value, list):
-        return [_like(item, _same_item(item, own, n), path, written) or item for n, item in enumerate(value)]
+        return [_as_written(item, _same_item(item, own, n), path, written) or item for n, item in enumerate(value)]
     if not isinstance(value, dict):
         if not value:  # protobuf has no way to leave these out
             return value if str(value).lower() in written.get(path, ()) and value is not None else None
@@ -71,7 +71,7 @@ def _like(value: Any, own: Any, path: _Path, written: dict[_Path, set[str]]) -> 
     present = own if isinstance(own, dict) else {}
     in_its_order = (key for key in present if key in value)
     keys = [next(in_its_order) if key in present else key for key in sorted(value)]
-    found = {key: _like(value[key], present.get(key), (*path, key), written) for key in keys}
+    found = {key: _as_written(value[key], present.get(key), (*path, key), written) for key in keys}
     return {key: each for key, each in found.items() if each is not None} or None
 
 

@@ -23,7 +23,7 @@ __all__: list[str] = []
 MIB = 1024 * 1024
 
 
-def _one(verdicts: Iterable[Verdict]) -> Verdict:
+def _merge_verdicts(verdicts: Iterable[Verdict]) -> Verdict:
     """Merge verdicts into the one finding that a node has per code: worst severity, all summaries and evidence."""
     found = sorted((v for v in verdicts if isinstance(v, Found)), key=lambda v: v.severity != "critical")
     if not found:
@@ -45,7 +45,7 @@ def _disk_full(node: Node, cluster: Cluster) -> Verdict:
     no images while the API server is down.
     """
     host = facts_of(node, HostFacts)
-    return _one(_full(host)) if host.disks else CouldNotTell("df did not answer")
+    return _merge_verdicts(_full(host)) if host.disks else CouldNotTell("df did not answer")
 
 
 def _full(host: HostFacts) -> Iterator[Verdict]:
@@ -56,7 +56,10 @@ def _full(host: HostFacts) -> Iterator[Verdict]:
         yield Found(
             "critical" if critical else "warning",
             f"{disk.mount} is {_used(disk)} full: {human(disk.free)} of {human(disk.size)} left",
-            (f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}", *_room(host, disk)),
+            (
+                f"{disk.mount} ({disk.device}, {disk.fstype}) contains {', '.join(disk.holds)}",
+                *_space_evidence(host, disk),
+            ),
         )
 
 
@@ -72,10 +75,10 @@ def _inodes(node: Node, cluster: Cluster) -> Verdict:
     Repair: `disk_space`.
     """
     host = facts_of(node, HostFacts)
-    return _one(_crowded(host)) if host.disks else CouldNotTell("df did not answer")
+    return _merge_verdicts(_disks_without_inodes(host)) if host.disks else CouldNotTell("df did not answer")
 
 
-def _crowded(host: HostFacts) -> Iterator[Verdict]:
+def _disks_without_inodes(host: HostFacts) -> Iterator[Verdict]:
     for disk in host.disks:
         if disk.read_only or not lacks_inodes(disk):
             continue
@@ -87,11 +90,11 @@ def _crowded(host: HostFacts) -> Iterator[Verdict]:
         )
 
 
-def _first(cluster: Cluster) -> Node | None:
+def _first_inspected_master(cluster: Cluster) -> Node | None:
     return next((n for n in cluster.masters if n.host is not None), None)
 
 
-@check("host.run_in_progress", needs=("host",), reported_by=_first)
+@check("host.run_in_progress", needs=("host",), reported_by=_first_inspected_master)
 def _other_run(node: Node, cluster: Cluster) -> Verdict:
     """Another run is repairing the cluster, so its state is changing. No node is changed until that run has ended.
 
@@ -264,10 +267,10 @@ def _read_only(node: Node, cluster: Cluster) -> Verdict:
     Repair: reported only; the node is not changed.
     """
     host = facts_of(node, HostFacts)
-    return _one(_locked(host)) if host.disks else CouldNotTell("df did not answer")
+    return _merge_verdicts(_read_only_disks(host)) if host.disks else CouldNotTell("df did not answer")
 
 
-def _locked(host: HostFacts) -> Iterator[Verdict]:
+def _read_only_disks(host: HostFacts) -> Iterator[Verdict]:
     for disk in host.disks:
         if not disk.read_only or disk.mount in host.fstab_read_only:
             continue
@@ -313,7 +316,7 @@ def _mounts(node: Node, cluster: Cluster) -> Verdict:
     directory.
     """
     host = facts_of(node, HostFacts)
-    return _one(_absent(host)) if host.disks else CouldNotTell("df did not answer")
+    return _merge_verdicts(_absent(host)) if host.disks else CouldNotTell("df did not answer")
 
 
 def _absent(host: HostFacts) -> Iterator[Verdict]:
@@ -350,7 +353,7 @@ def _services(node: Node, cluster: Cluster) -> Verdict:
     """
     if not facts_of(node, HostFacts).units_known:
         return CouldNotTell("systemctl did not answer")
-    return _one(
+    return _merge_verdicts(
         Found("critical" if p.is_outage else "warning", p.summary, (p.unit.status,)) for p in unit_problems(node)
     )
 
@@ -359,7 +362,7 @@ def _used(disk: Disk) -> str:
     return f"{100 - disk.free * 100 / disk.size:.0f} %"
 
 
-def _room(host: HostFacts, disk: Disk) -> tuple[str, ...]:
+def _space_evidence(host: HostFacts, disk: Disk) -> tuple[str, ...]:
     """Return evidence about what can be freed on the disk, and about its largest files."""
     lines = [
         f"can be freed: {f.files} files of kind {f.rung}, {human(f.size)}"

@@ -67,11 +67,11 @@ def _unreachable(node: Node, cluster: Cluster) -> Verdict:
         f"kube-apiserver is ready at {n.apiserver.endpoint} ({n.name})" for n in serving(cluster) if n.apiserver
     )
     summary = f"{node.name} cannot connect to {failed.to.at}, where its kubelet expects the API server"
-    evidence = (failed.line, *_bridge(node, failed.to, cluster), *ready)
+    evidence = (failed.line, *_workaround(node, failed.to, cluster), *ready)
     return Found("critical", summary, evidence, settling=_has_balancer(cluster))
 
 
-def _bridge(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
+def _workaround(node: Node, to: Unreached, cluster: Cluster) -> Iterator[str]:
     """Yield advice: what should answer at the dead endpoint, and how one API server can stand in for a while."""
     if to.address.startswith("127."):  # no other address may take the place of localhost
         yield from _local_balancer(node, cluster)

@@ -70,19 +70,19 @@ def former(node: Node, cluster: Cluster) -> list[str]:
     """Return the node's former addresses. If the settings were changed by hand, only a certificate may still tell."""
     if gone := lost(node):
         return list(dict.fromkeys(each.address for each in gone))
-    kubelet, named = node.kubelet, _certified(node)
+    kubelet, named = node.kubelet, _certified_addresses(node)
     if kubelet is None or not kubelet.addresses or kubelet.addresses_cut or node.etcd is None:
         return []
     # Behind NAT, a member advertises an address that its machine does not have.
     away = {each for each in named - hosts_of(node.etcd.peer_urls) if not holds(node, each)}
-    away = away.difference(*(_certified(other) for other in cluster.etcd_hosts if other is not node))
+    away = away.difference(*(_certified_addresses(other) for other in cluster.etcd_hosts if other is not node))
     if len(away) != 1 or holder(old := away.pop(), node, cluster):
         return []
     is_missed = old not in marked(node) and old in _dead_ends(cluster)
     return [old] if named == {old} or is_missed else []
 
 
-def _certified(node: Node) -> set[str]:
+def _certified_addresses(node: Node) -> set[str]:
     """Return the IPv4 addresses in etcd's peer certificate, which unlike the API server's names no load balancer."""
     cert = node.pki.cert("etcd-peer") if node.pki is not None else None
     return {san[3:] for san in (cert.sans if cert else ()) if re.fullmatch(r"IP:(?!127\.|0\.)[0-9.]+", san)}
@@ -132,7 +132,7 @@ def outdated(node: Node, cluster: Cluster) -> dict[str, str]:
     return {
         old: new
         for old, new in moves(cluster).items()
-        if _connects(node, old, by_name=not is_by_dns) or (api is not None and _at(old, api.etcd_servers))
+        if _connects(node, old, by_name=not is_by_dns) or (api is not None and _is_host_in(old, api.etcd_servers))
     }
 
 
@@ -216,7 +216,7 @@ def _connects(node: Node, address: str, by_name: bool = True) -> bool:
     kubelet = node.kubelet
     if by_name and kubelet is not None and kubelet.endpoint is not None and kubelet.endpoint.address == address:
         return True
-    return _at(address, [*servers, kubelet.kubeconfig_server if kubelet is not None else ""])
+    return _is_host_in(address, [*servers, kubelet.kubeconfig_server if kubelet is not None else ""])
 
 
 def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
@@ -231,12 +231,12 @@ def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
     if kubelet is not None:
         servers += [(kubelet.kubeconfig.path, kubelet.kubeconfig_server)] if kubelet.kubeconfig is not None else []
         certs += (kubelet.serving,) if kubelet.serving is not None else ()
-    if paths := list(dict.fromkeys(path for path, server in servers if _at(address, [server]))):
+    if paths := list(dict.fromkeys(path for path, server in servers if _is_host_in(address, [server]))):
         yield f"kubeconfigs that connect to it: {', '.join(paths)}"
     if paths := [cert.path for cert in certs if f"IP:{address}" in cert.sans]:
         yield f"certificates that are valid for it: {', '.join(paths)}"
     lists = (m.etcd.members for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.members)
-    if entry := next((m for m in next(lists, ()) if _at(address, m.peer_urls)), None):
+    if entry := next((m for m in next(lists, ()) if _is_host_in(address, m.peer_urls)), None):
         yield f"etcd's member list: {entry.name or entry.id}"
     if names := clients_of(address, node, cluster):
         yield f"nodes that connect to it: {briefly(names)}"
@@ -253,17 +253,17 @@ def flags_with(address: str, node: Node) -> Iterator[tuple[str, str]]:
             ("--advertise-client-urls", etcd.client_urls),
             ("--initial-cluster", entries),
         ):
-            if _at(address, urls):
+            if _is_host_in(address, urls):
                 yield "etcd", flag
     if api is not None:
         if plain(api.address) == address:
             yield "kube-apiserver", "--advertise-address"
-        if _at(address, api.etcd_servers):
+        if _is_host_in(address, api.etcd_servers):
             yield "kube-apiserver", "--etcd-servers"
         if any(plain(probe.host) == address for probe in api.probes):
             yield "kube-apiserver", "its probes"
 
 
-def _at(address: str, urls: Iterable[str]) -> bool:
+def _is_host_in(address: str, urls: Iterable[str]) -> bool:
     """Return whether any of the URLs has this address as its host."""
     return any(plain(urlsplit(url).hostname or "") == address for url in urls)

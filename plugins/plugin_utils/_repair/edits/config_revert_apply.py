@@ -29,10 +29,10 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     """Take back the edits of one component after the other."""
     for each in step.args["components"]:
         texts = {path: _as_inspected(work, path, checksum) for path, checksum in each["sums"].items()}
-        yield _tried(work, step.title, each, texts)
+        yield _try_reverts(work, step.title, each, texts)
 
 
-def _tried(work: Work, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
+def _try_reverts(work: Work, title: str, of: Mapping[str, Any], texts: dict[str, str]) -> Part:
     """Apply the first way that helps. If the component worked before, its start proves nothing: the findings decide."""
     ways, lines = _possible(work, of["ways"], texts), list[str]()
     while True:

@@ -68,7 +68,7 @@ _SLIPS: dict[str, tuple[tuple[str, Any], ...]] = {
 }
 
 
-class _Reading(NamedTuple):
+class _ParseScore(NamedTuple):
     """A score of how well a text parses: the lower, the better."""
 
     # the number of lines from the parser's error to the end; 0 if the text parses
@@ -81,28 +81,28 @@ class _Reading(NamedTuple):
 
 def parses(form: str, text: str) -> bool:
     """Return whether the syntax is valid. Units and environment files always pass: systemd skips bad lines."""
-    return not _reading(form, text).unread
+    return not _parse_score(form, text).unread
 
 
 @lru_cache(maxsize=64)
 def mended(form: str, text: str) -> str | None:
     """Correct the text's indentation or punctuation, keeping all settings. Return None if it still does not parse."""
-    lines, reading = lines_of(text), _reading(form, text)
+    lines, reading = lines_of(text), _parse_score(form, text)
     for __ in range(_ROUNDS):
         if not any(reading):
             break
         better = _best(form, lines, reading)
         if better == lines:
             break
-        reading, lines = _reading(form, text_of(better)), better
+        reading, lines = _parse_score(form, text_of(better)), better
     return None if reading.unread else text_of(lines)
 
 
-def _best(form: str, lines: list[str], reading: _Reading) -> list[str]:
+def _best(form: str, lines: list[str], reading: _ParseScore) -> list[str]:
     """Return the lines after the one correction that scores best, or unchanged if no correction helps."""
     best = lines
     for each in _corrections(form, lines, reading):
-        if (its := _reading(form, text_of(each)))[:2] < reading[:2]:
+        if (its := _parse_score(form, text_of(each)))[:2] < reading[:2]:
             reading, best = its, each
             if not any(reading):
                 break
@@ -111,13 +111,13 @@ def _best(form: str, lines: list[str], reading: _Reading) -> list[str]:
 
 def without_broken_lines(form: str, text: str) -> str | None:
     """Remove the line, or else the block, at which parsing fails. Return None if that is not needed or not enough."""
-    lines, reading = lines_of(text), _reading(form, text)
+    lines, reading = lines_of(text), _parse_score(form, text)
     if not reading.unread:
         return None
     near = _suspects(lines, reading)
     spans = [*((at, at + 1) for at in near), *((at, block_end(form, lines, at)) for at in near)]
     texts = (text_of([*lines[:start], *lines[end:]]) for start, end in spans)
-    return min((each for each in texts if parses(form, each)), key=lambda each: _reading(form, each), default=None)
+    return min((each for each in texts if parses(form, each)), key=lambda each: _parse_score(form, each), default=None)
 
 
 def indent_of(line: str) -> int:
@@ -142,15 +142,15 @@ def block_end(form: str, lines: list[str], at: int) -> int:
     return end
 
 
-def _reading(form: str, text: str) -> _Reading:
+def _parse_score(form: str, text: str) -> _ParseScore:
     last, load = len(lines_of(text)), first_yaml if "\n---\n" in text else load_yaml
     if error := unparsable(form, text, load):
-        return _Reading(max(1, last - (error[0] or last) + 1), 0)
+        return _ParseScore(max(1, last - (error[0] or last) + 1), 0)
     if form not in ("manifest", "yaml"):
-        return _Reading(0, 0)
+        return _ParseScore(0, 0)
     document = load(text)
     flaws = tuple(_flaws(document, ""))
-    return _Reading(0 if isinstance(document, dict) else last + 1, len(flaws), flaws)
+    return _ParseScore(0 if isinstance(document, dict) else last + 1, len(flaws), flaws)
 
 
 def _flaws(value: Any, parent: str) -> Iterator[str]:
@@ -173,7 +173,7 @@ def _flaws(value: Any, parent: str) -> Iterator[str]:
         yield value.split()[-1]
 
 
-def _suspects(lines: list[str], reading: _Reading) -> list[int]:
+def _suspects(lines: list[str], reading: _ParseScore) -> list[int]:
     """Return the indexes of the lines that may have the mistake, the most likely first."""
     at = len(lines) - reading.unread
     steps = [indent_of(line) - indent_of(above) for above, line in pairwise(["", *lines])]
@@ -185,7 +185,7 @@ def _suspects(lines: list[str], reading: _Reading) -> list[int]:
     return [n for n in near if 0 <= n < len(lines) and lines[n].strip() and not lines[n].lstrip().startswith("#")]
 
 
-def _corrections(form: str, lines: list[str], reading: _Reading) -> Iterator[list[str]]:
+def _corrections(form: str, lines: list[str], reading: _ParseScore) -> Iterator[list[str]]:
     """Yield variants of the text that each differ in one line or block, the preferred variants first."""
     suspects = _suspects(lines, reading)
     if form in ("manifest", "yaml"):

@@ -61,7 +61,7 @@ class Trouble:
 def ways_of(trouble: Trouble) -> tuple[Way, ...]:
     """Return the reverts to try. Each one parses, and a guess only changes what is known to be harmless."""
     files, found = trouble.files, list[Way]()
-    for way in _all(trouble):
+    for way in _all_reverts(trouble):
         texts = {path: _readable(files[path], text) for path, text in way.texts.items()}
         texts = {
             path: text for path, text in texts.items() if text is None or lines_of(text) != lines_of(files[path].text)
@@ -100,7 +100,7 @@ def _readable(file: ConfigFile, text: str | None) -> str | None:
     return text if text is None or parses(file.form, text) else mended(file.form, text) or text
 
 
-def _all(trouble: Trouble) -> Iterator[Way]:
+def _all_reverts(trouble: Trouble) -> Iterator[Way]:
     """Yield every revert, unchecked, first the one that keeps most of the edit."""
     files, failure = trouble.files, trouble.failure
     places = [each for each in (failure.places if failure else ()) if _is_in(each, files)][:_PLACES]
@@ -110,12 +110,12 @@ def _all(trouble: Trouble) -> Iterator[Way]:
     for file in suspect:
         yield from _guess(f"correct the syntax of {file.path}", file, mended(file.form, file.text))
     for place in places:
-        yield from _keeping(trouble, files[place.file], place)
+        yield from _keep_flag(trouble, files[place.file], place)
     for place in places:
-        yield from _taken_back(trouble, place)
-    yield from _as_before(trouble)
+        yield from _revert_setting(trouble, place)
+    yield from _revert_recent_files(trouble)
     for place in places:
-        yield from _giving_up(trouble, files[place.file], place)
+        yield from _reset_or_remove(trouble, files[place.file], place)
     for file in suspect:
         best = trouble.changes.best(file.path)
         if file.form == "manifest" and failure and (best is None or best.source == "backup"):
@@ -135,7 +135,7 @@ def _guess(title: str, file: ConfigFile, text: str | None) -> Iterator[Way]:
         yield Way(title, {file.path: text})
 
 
-def _keeping(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
+def _keep_flag(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
     """Yield the guesses that keep the flag: mount its file, correct its spelling, or drop an item of its list."""
     at, message = place.line - 1, trouble.failure.message if trouble.failure else ""
     named = [
@@ -150,7 +150,7 @@ def _keeping(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
         yield from _guess(f"take back a part of {place.key} in {file.path}", file, text)
 
 
-def _giving_up(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
+def _reset_or_remove(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way]:
     """Yield the guess that gives a usual flag its usual value, or that removes another flag or setting."""
     at, key = place.line - 1, place.key
     if usual := trouble.flags.get(key):
@@ -161,7 +161,7 @@ def _giving_up(trouble: Trouble, file: ConfigFile, place: Place) -> Iterator[Way
         yield from _guess(f"take back {key} in {file.path}", file, guesses.without(file.form, file.text, at, key))
 
 
-def _taken_back(trouble: Trouble, place: Place) -> Iterator[Way]:
+def _revert_setting(trouble: Trouble, place: Place) -> Iterator[Way]:
     """Yield the revert of just this flag or setting to the best reference in which it differs.
 
     If that leaves half of an edit to one protection, also yield the revert of the whole file.
@@ -204,7 +204,7 @@ def _one_flag_back(text: str, difference: Difference, place: Place) -> str | Non
     return guesses.with_flag(text, place.line - 1, place.key, before[0] if before else "")
 
 
-def _as_before(trouble: Trouble) -> Iterator[Way]:
+def _revert_recent_files(trouble: Trouble) -> Iterator[Way]:
     """Yield the revert of all recently changed files, each to its best reference."""
     files, by_file = trouble.files, dict[str, list[Difference]]()
     references: dict[str, Reference] = {}

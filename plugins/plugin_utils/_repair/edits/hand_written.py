@@ -29,7 +29,9 @@ def is_hand_written(file: FileFact | None, others: Iterable[str]) -> bool:
     if file is None or file.state != "ok" or _NOT_TEXT.search(file.content):
         return False
     own = _settings(file.content)
-    return own not in ([], _OF_THE_PACKAGE) and not any(_begins(own, _settings(each), file) for each in others)
+    return own not in ([], _OF_THE_PACKAGE) and not any(
+        _is_truncated_copy(own, _settings(each), file) for each in others
+    )
 
 
 def need_consent(cluster: Cluster, file: FileFact | None, new: str, source: str) -> str:
@@ -45,7 +47,11 @@ def need_consent(cluster: Cluster, file: FileFact | None, new: str, source: str)
 def is_torn(cluster: Cluster, node: Node, component: str) -> bool:
     """Return whether the component's manifest or configuration was emptied, garbled or cut off, and not edited."""
     file = main_file(node, component)
-    if component == "kubelet" and node.kubelet is not None and (has_cut_flags(node.kubelet) or _is_login_cut(node)):
+    if (
+        component == "kubelet"
+        and node.kubelet is not None
+        and (has_cut_flags(node.kubelet) or _is_kubeconfig_cut(node))
+    ):
         return True
     return file is not None and file.state != "missing" and not is_hand_written(file, _texts(cluster, component))
 
@@ -62,7 +68,7 @@ def main_file(node: Node, component: str) -> FileFact | None:
     return replace(file, content=next((each.content for each in node.kubelet.pods if each.path == file.path), ""))
 
 
-def _is_login_cut(node: Node) -> bool:
+def _is_kubeconfig_cut(node: Node) -> bool:
     """Return whether the kubelet's kubeconfig is unusable, and only the beginning of a peer's."""
     history = node.history
     if node.kubelet is None or not node.kubelet.kubeconfig_problem or history is None or "kubelet" not in history.peers:
@@ -83,7 +89,7 @@ def _settings(text: str) -> list[str]:
     return [line.rstrip() for line in text.split("\n") if not _NOT_COMPARED.match(line)]
 
 
-def _begins(own: list[str], other: list[str], file: FileFact) -> bool:
+def _is_truncated_copy(own: list[str], other: list[str], file: FileFact) -> bool:
     """Return whether `own` is a truncated copy of `other`.
 
     Only the names of settings are compared, because each node has values of its own. The last line may end anywhere.

@@ -49,7 +49,7 @@ def _plan_disk(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
             where = ", ".join(big) or "no large files were found within the time limit of the probe"
             left.append(f"nothing on {disk.mount} is safe to remove; largest: {where}")
             continue
-        target = max(_target(disk), int(disk.size * _TARGET_SHARE) + _for_etcd(node, cluster, disk))
+        target = max(_target(disk), int(disk.size * _TARGET_SHARE) + _bytes_for_etcd(node, cluster, disk))
         missing = max(target - disk.free, 0) if lacks[0] else size
         estimates[disk.mount] = [min(size, missing), files]
         about = f"about {human(min(size, missing)) if lacks[0] else f'{files} inodes'}"
@@ -75,7 +75,7 @@ def _target(disk: Disk) -> int:
     return int(min(max(disk.size * _TARGET_SHARE, _TARGET_BYTES), disk.size * 0.5))
 
 
-def _for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
+def _bytes_for_etcd(node: Node, cluster: Cluster, disk: Disk) -> int:
     """Return the bytes that replacing a lost etcd member needs on this disk.
 
     The lost member needs room for its database and log; a peer for a snapshot, and twice that to spare.
@@ -241,7 +241,7 @@ def _plan_services(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) 
     limit = kubelet is not None and kubelet.given_up
     if kubelet is not None and kubelet.load != "masked" and (kubelet.enabled == "disabled" or limit):
         enable.append("kubelet")
-    begin = _to_begin(node, cluster)
+    begin = _plane_units_to_start(node, cluster)
     done = [f"enable and start {name}" for name in (*start, *begin)]
     done += [f"start {name}" for name in attempt]
     done += [f"enable {name}" for name in enable if name != "kubelet" or not limit]
@@ -269,7 +269,7 @@ def _resolver_stopped(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return resolver_stopped(node)
 
 
-def _to_begin(node: Node, cluster: Cluster) -> list[str]:
+def _plane_units_to_start(node: Node, cluster: Cluster) -> list[str]:
     """Return the control plane units to start; none if this node's etcd has lost its data and must be replaced first.
 
     Leave out etcd if a lost member elsewhere may start by itself, because this member would fill it.

@@ -36,13 +36,13 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         for entry in stale:
             wanted = [moved_url(url, moves) for url in entry.peer_urls]
             # A member drops its connections to one that has moved, so the leader may change in between.
-            if why := wait(60, partial(_updated, etcd, entry.id, wanted)):
+            if why := wait(60, partial(_set_peer_urls, etcd, entry.id, wanted)):
                 raise PartFailed(f"the peer URL of etcd member {entry.name} could not be changed: {why}")
             yield did(True, f"changed the peer URL of etcd member {entry.name} to {', '.join(wanted)}")
     yield etcd.prove()
 
 
-def _updated(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
+def _set_peer_urls(etcd: EtcdMembers, member: str, urls: list[str]) -> str:
     """Set the member's peer URLs. Return "" on success, else the error."""
     with etcd.list_locked():
         answer = etcd.ask_peer("/v3/cluster/member/update", json.dumps({"ID": member, "peerURLs": urls}), 20)

@@ -50,9 +50,9 @@ _CONTROLLERS = ("kube-controller-manager", "kube-scheduler")
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     old, new = _addresses(node, cluster)
-    swaps = {**moves(cluster), **_allowed(cluster), old: new}
+    swaps = {**moves(cluster), **_allowed_moves(cluster), old: new}
     consent = move_consent(node, new) if move_consent(node, new) in cluster.allow else MOVE_ALL
-    args = {**_file_args(node, cluster, swaps), "from": old, "to": new, "left": _left(old, node, cluster)}
+    args = {**_file_args(node, cluster, swaps), "from": old, "to": new, "left": _manual_steps(old, node, cluster)}
     args["flags"] = sorted({flag for __, flag in flags_with(old, node) if flag.startswith("--")})
     if not node.is_master:
         return Planned(f"move the kubelet of {node.name} from {old} to {new}", args, consent)
@@ -140,7 +140,7 @@ def _addresses(node: Node, cluster: Cluster) -> tuple[str, str]:
     return old, new
 
 
-def _allowed(cluster: Cluster) -> dict[str, str]:
+def _allowed_moves(cluster: Cluster) -> dict[str, str]:
     """Map old to new address for all control plane nodes whose move has consent: they move at the same time."""
     both = ((former(node, cluster), moves_to(node, cluster)) for node in cluster.masters)
     return {old[0]: new[0] for old, new in both if len(old) == len(new) == 1}
@@ -180,7 +180,7 @@ def _files(node: Node) -> Iterator[str]:
     yield from (file.path for file in files if file is not None)
 
 
-def _left(old: str, node: Node, cluster: Cluster) -> str:
+def _manual_steps(old: str, node: Node, cluster: Cluster) -> str:
     """Tell the operator where the old address has to be replaced by hand."""
     users = [name for name in users_of({old}, cluster) if name != node.name and _moves_alone(node, cluster, old)]
     flags = f", and in --etcd-servers of {briefly(users)}" if users else ""

@@ -64,10 +64,10 @@ def copy_needed(work: Work, step: Step) -> Iterator[Part]:
         except StepRefused as refusal:
             is_finished = is_finished and refusal.code != _NOT_NOW
             yield Part(lines=(f"{refusal}",))
-    yield from _unblock(work, step, lacked)
+    yield from _clear_interrupted_pulls(work, step, lacked)
     if is_finished:  # else the next run asks that peer again
         yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
-    trials = [_tried(work, step, image) for image in _listed(work, step, "pause")]
+    trials = [_test_pause(work, step, image) for image in _listed(work, step, "pause")]
     if trials:  # one must run: old pause images may be left that the runtime does not use
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
@@ -140,21 +140,21 @@ def _of_kube_system(work: Work, step: Step) -> tuple[list[str], bool]:
     return system, is_certain
 
 
-def _unblock(work: Work, step: Step, images: list[str]) -> Iterator[Part]:
+def _clear_interrupted_pulls(work: Work, step: Step, images: list[str]) -> Iterator[Part]:
     """Move away the kubelet's records of interrupted pulls of these images."""
     if images and (root := step.args.get("kubelet_root")):
         args = {**_store(step), "images": images, "kubelet_root": root}
         yield work.outcome(work.pipe("kubelet_lib.sh image_pulls.sh", args), step.title)
 
 
-def _tried(work: Work, step: Step, image: str) -> Answer:
+def _test_pause(work: Work, step: Step, image: str) -> Answer:
     """Test whether a container of this pause image runs on the node."""
     return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
 
 
 def _replace_pause(work: Work, step: Step) -> Iterator[Part]:
     """Replace the pause images that do not run. Refuse only if none was replaced: no peer may have an old one."""
-    broken = [image for image in _listed(work, step, "pause") if not _tried(work, step, image).values.get("runs")]
+    broken = [image for image in _listed(work, step, "pause") if not _test_pause(work, step, image).values.get("runs")]
     refusals = []
     for image in broken:
         try:
@@ -190,7 +190,7 @@ def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only:
             "no_id", f"the ID of {image} is unknown, so no other can replace it: remove it with crictl rmi"
         )
     args["id"] = own.get("id", "")
-    host, file = _packed(work, step, {**args, "machine": own.get("machine", "")})
+    host, file = _export_on_peer(work, step, {**args, "machine": own.get("machine", "")})
     try:
         source = agreed(work, file, [host])
         work.say("runtime", f"copying {image} ({human(source.size)}) from {host}")
@@ -204,7 +204,7 @@ def _copy(work: Work, step: Step, image: str, is_damaged: bool = False, is_only:
     return work.outcome(loaded, step.title)
 
 
-def _packed(work: Work, step: Step, args: dict[str, Any]) -> tuple[str, str]:
+def _export_on_peer(work: Work, step: Step, args: dict[str, Any]) -> tuple[str, str]:
     """Export the image on the first peer that has it, and return that peer and the file. Refuse if no peer can."""
     reasons, code = [], "no_image"
     for host in step.args["peers"]:

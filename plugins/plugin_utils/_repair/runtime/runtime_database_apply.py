@@ -24,25 +24,25 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
     The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry.
     """
     with own_images(work, step) as saved:
-        yield from _renew(work, step)
+        yield from _move_databases_away(work, step)
         yield from load_own(work, step, saved)
     yield from copy_needed(work, step)
 
 
-def _renew(work: Work, step: Step) -> Iterator[Part]:
+def _move_databases_away(work: Work, step: Step) -> Iterator[Part]:
     """Move corrupted databases away, one after the other, until the runtime starts."""
     args = {key: value for key, value in step.args.items() if key not in ("also", "peers", "keeps", "kubelet_root")}
     moved = {args["part"]}
     answer = work.pipe(_SCRIPTS, args)
     # Docker reads its databases one after the other, so that a second corrupted one only shows now.
-    while (found := _next(answer, step)) and found.part not in moved:
+    while (found := _next_corruption(answer, step)) and found.part not in moved:
         yield replace(work.outcome(answer, step.title), failed="")
         moved.add(found.part)
         answer = work.pipe(_SCRIPTS, {**args, "daemon": "docker", "root": args["docker_root"], "part": found.part})
     yield work.outcome(answer, step.title)
 
 
-def _next(answer: Answer, step: Step) -> Corruption | None:
+def _next_corruption(answer: Answer, step: Step) -> Corruption | None:
     """Return Docker's next corrupted database, or None. As in the plan, its image list needs a peer or consent."""
     found = (
         corruption_in(Crash("docker", answer.values.get("crash", "").strip()))
