@@ -11,13 +11,13 @@ _AUTH_KEYS = ("client-ca-file", "requestheader-client-ca-file")
 
 
 def missing_authorities(cluster: Cluster, config: AuthConfig) -> tuple[str, ...]:
-    """Keys of CAs that it does not have at all, and that a running kube-apiserver adds within a minute."""
+    """Return the CA entries that the ConfigMap lacks entirely. A running kube-apiserver adds them within a minute."""
     lost = lost_authorities(cluster, config)
     return tuple(key for key in _AUTH_KEYS if key not in config.keys and key in lost)
 
 
 def lost_authorities(cluster: Cluster, config: AuthConfig) -> dict[str, str]:
-    """Of the CAs on the masters' disks those that are not in it, by key."""
+    """Map each entry of the ConfigMap that lacks a master's CA to a line of evidence."""
     lost = {}
     places = ((_AUTH_KEYS[0], "ca", config.client_cas), (_AUTH_KEYS[1], "front-proxy-ca", config.front_proxy_cas))
     for key, name, held in places:

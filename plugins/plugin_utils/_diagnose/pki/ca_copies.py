@@ -22,13 +22,15 @@ class Copy:
     """A place where a node has the certificate of a CA."""
 
     path: str
-    name: str  # of the CA
+    # the CA's name
+    name: str
     held: Cert
-    embedded: str = ""  # of a kubeconfig: its certificate-authority-data
+    # the certificate-authority-data, if the file is a kubeconfig
+    embedded: str = ""
 
 
 def ends_soon(ca: Cert, now: datetime) -> bool:
-    """Whether it expires within a year, or within a tenth of its lifetime if that is shorter."""
+    """Return whether the CA expires within a year, or within a tenth of its lifetime if that is shorter."""
     if ca.not_after is None or ca.not_before is None:
         return False
     return ca.not_after - now < min(_EARLY, (ca.not_after - ca.not_before) / 10)
@@ -36,13 +38,13 @@ def ends_soon(ca: Cert, now: datetime) -> bool:
 
 @once
 def newest(cluster: Cluster, key: str) -> Cert | None:
-    """Of the control plane nodes' CA certificates for that public key, the one that lasts longest."""
+    """Return the masters' CA certificate for that public key that expires last, or None."""
     same = (ca for m in cluster.masters for name in CAS if (ca := ca_of(m, name)) and ca.public_sha256 == key)
     return max(same, key=lambda ca: ca.not_after or cluster.now, default=None)
 
 
 def _copies(node: Node) -> Iterator[Copy]:
-    """Bundles are left to whoever made them."""
+    """Yield the node's copies of CAs in files and kubeconfigs. Bundles are left to whoever made them."""
     kubelet, pki = node.kubelet, node.pki
     files = {
         ca.path: Copy(ca.path, name, ca) for name in CAS if (ca := ca_of(node, name)) and len(ca_keys(node, name)) == 1
@@ -57,7 +59,7 @@ def _copies(node: Node) -> Iterator[Copy]:
 
 
 def outdated_copies(node: Node, cluster: Cluster) -> tuple[Copy, ...]:
-    """Those that expire soon, although a control plane node has a certificate for the same key and name that does not."""
+    """Return the node's CA copies that expire soon although a master has a renewal with the same key and name."""
     ending = (copy for copy in _copies(node) if ends_soon(copy.held, cluster.now))
     return tuple(
         copy
@@ -69,14 +71,17 @@ def outdated_copies(node: Node, cluster: Cluster) -> tuple[Copy, ...]:
 
 @once
 def cluster_ca(cluster: Cluster) -> Node | None:
-    """A control plane node with the CA of the cluster, if they all have the same one and no other."""
+    """Return a master that has the cluster's CA, or None unless all masters have the same single CA."""
     masters = [m for m in cluster.masters if ca_of(m, "ca")]
     is_agreed = dispute(cluster, "ca") is None and all(len(ca_keys(m, "ca")) == 1 for m in masters)
     return masters[0] if masters and is_agreed else None
 
 
 def foreign_copies(node: Node, cluster: Cluster) -> tuple[Copy, ...]:
-    """Those of components that have the name of the cluster's CA, but another key. The CA of a load balancer has another name."""
+    """Return the components' CA copies that have the name of the cluster's CA, but another key.
+
+    The name is compared because a load balancer may have its own CA, under another name.
+    """
     master = cluster_ca(cluster)
     ca = ca_of(master, "ca") if master is not None else None
     if ca is None:

@@ -1,4 +1,4 @@
-"""Which names clients use that serving certificates lack, and whether the CA that would sign them is the cluster's. Pure."""
+"""Finds the names that serving certificates lack, and whether the CA that would sign is the cluster's. Pure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ __all__ = ["ca_keys", "ca_unproven", "copied_from", "is_foreign", "missing_names
 
 
 def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
-    """Certificate -> what it lacks, as DNS:name or IP:address."""
+    """Map each serving certificate to the names that clients use and that it lacks, as DNS:name or IP:address."""
     if node.pki is None:
         return {}
     wanted = {
@@ -34,9 +34,9 @@ def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
 
 
 def copied_from(node: Node, cluster: Cluster) -> tuple[str, tuple[str, ...]]:
-    """The master whose certificates this one has instead of its own, and which they are; else empty.
+    """Return the master whose certificates this node has instead of its own, and their names; else ("", ()).
 
-    They lack this node's names, and have just those of a master that lacks none.
+    Copied certificates lack this node's SANs, and have exactly the SANs of a master that lacks none.
     """
     lacking = missing_names(node, cluster)
     for other in cluster.masters if lacking else ():
@@ -48,7 +48,7 @@ def copied_from(node: Node, cluster: Cluster) -> tuple[str, tuple[str, ...]]:
 
 
 def _addresses(node: Node, certificates: tuple[str, ...]) -> set[str]:
-    """In these certificates, without those that every node has, or may have."""
+    """Return the IP addresses in the node's named certificates, except loopback and virtual IPs."""
     moving = {"127.0.0.1", "::1", *(node.kubelet.floating if node.kubelet is not None else ())}
     return {san[3:] for name in certificates for san in _names(node, name) if san.startswith("IP:")} - moving
 
@@ -59,8 +59,9 @@ def _names(node: Node, name: str) -> frozenset[str]:
 
 
 def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
-    """Names that at least two peers have (a single peer's may be its own) and any kubeconfig uses: a name that
-    nobody uses may be on its way out, one control plane node after the other.
+    """Return the API server SANs that all peers have and that some kubeconfig uses.
+
+    This needs two peers: a single peer's name may be its own. An unused name may be being removed node by node.
     """
     used = {san_of(host).lower() for host, *__ in _endpoints(cluster)}
     others = [names for other in cluster.masters if other is not node and (names := _names(other, "apiserver"))]
@@ -70,7 +71,7 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
 
 
 def _of_any_other(node: Node, cluster: Cluster) -> frozenset[str]:
-    """Names that a peer has, and that lead to any API server: those that pods use, and those of load balancers."""
+    """Return the peers' SANs that lead to any API server: those of the kubernetes Service and of load balancers."""
     primary = node.apiserver.service_networks[:1] if node.apiserver is not None else ()
     shared = {
         "DNS:kubernetes.default.svc",
@@ -82,21 +83,22 @@ def _of_any_other(node: Node, cluster: Cluster) -> frozenset[str]:
 
 @once
 def _balancers(cluster: Cluster) -> frozenset[str]:
-    """Names that kubelets use, and that do not lead to one control plane node."""
+    """Return the SANs for the kubelets' endpoints that resolve to no master's address."""
     endpoints = {n.kubelet.endpoint for n in cluster.nodes if n.kubelet is not None}
     resolved = (each for each in endpoints if each is not None and each.address)
     return frozenset(san_of(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
 
 
 def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
-    """Hosts in kubeconfigs that lead to this API server: an address of its node, or one that moves between control
-    plane nodes, with its port. A server on another port may terminate TLS itself.
+    """Return the SANs for kubeconfig servers that reach this API server, by a node address or a virtual IP.
+
+    The port must match: a server on another port may terminate TLS itself.
     """
     api = node.apiserver
     if api is None:
         return frozenset()
     moving = _moving(cluster)
-    # What it advertises may be the address of another machine.
+    # The advertised address may belong to another machine.
     own = {plain(api.address)} - {
         plain(a) for m in cluster.masters if m is not node and m.kubelet for __, a in m.kubelet.addresses
     }
@@ -112,7 +114,7 @@ def _moving(cluster: Cluster) -> frozenset[str]:
 
 @once
 def _endpoints(cluster: Cluster) -> frozenset[tuple[str, int, str]]:
-    """Host, port and address where the kubelets and the control plane's kubeconfigs expect an API server."""
+    """Return (host, port, address) of each API server in the kubeconfigs of kubelets and the control plane."""
     found = set()
     for node in cluster.nodes:
         endpoint = node.kubelet.endpoint if node.kubelet is not None else None
@@ -131,13 +133,14 @@ def _endpoints(cluster: Cluster) -> frozenset[tuple[str, int, str]]:
 
 
 def _advertised(node: Node, cluster: Cluster, name: str) -> frozenset[str]:
-    """The hosts that this member advertises, if another member's certificate has its own."""
+    """Return the SANs for the hosts that this etcd member advertises, if some peer's certificate covers that peer's."""
     if not any(_own_hosts(m, name) <= _names(m, name) != frozenset() for m in cluster.masters if m is not node):
         return frozenset()
     return _own_hosts(node, name)
 
 
 def _own_hosts(node: Node, name: str) -> frozenset[str]:
+    """Return the SANs for the etcd member's client URLs (name "etcd-server"), or else for its peer URLs."""
     if node.etcd is None:
         return frozenset()
     urls = node.etcd.client_urls if name == "etcd-server" else node.etcd.peer_urls
@@ -145,18 +148,21 @@ def _own_hosts(node: Node, name: str) -> frozenset[str]:
 
 
 def san_of(host: str) -> str:
-    """The entry of a certificate for that name or address."""
+    """Return the subject alternative name for a host: DNS:name or IP:address."""
     return f"IP:{plain(host)}" if ":" in host or host.replace(".", "").isdigit() else f"DNS:{host}"
 
 
 def _covers(cert: Cert, name: str) -> bool:
-    """Whether it has that name, or a wildcard for it."""
+    """Return whether the certificate has that SAN, or a wildcard for it."""
     held = {san.lower() for san in cert.sans}
     return name.lower() in held or f"dns:*.{name.partition('.')[2]}".lower() in held
 
 
 def is_foreign(cert: Cert, node: Node) -> bool:
-    """Whether a different CA with the same name as this node's signed it. A custom CA would have another name."""
+    """Return whether the certificate's issuer has the name of this node's CA, but another key.
+
+    A custom CA would have another name.
+    """
     authority = node.pki.cert(authority_of(cert)) if node.pki is not None else None
     if cert.state != "ok" or cert.signed_by or authority is None or authority.state != "ok":
         return False
@@ -164,7 +170,7 @@ def is_foreign(cert: Cert, node: Node) -> bool:
 
 
 def ca_keys(node: Node, name: str) -> frozenset[str]:
-    """The public keys of every CA in that file (several while one is exchanged); empty: none could be read."""
+    """Return the public key hashes in the file of that CA: several during a rotation, none if it is unreadable."""
     ca = node.pki.cert(name) if node.pki is not None else None
     if ca is None or ca.state != "ok" or not ca.public_sha256 or node.pki is None:
         return frozenset()
@@ -173,17 +179,23 @@ def ca_keys(node: Node, name: str) -> frozenset[str]:
 
 
 def ca_unproven(node: Node, cluster: Cluster, name: str) -> str:
-    """Why it is not certain that this node's CA of that name is the one that the cluster trusts; empty: it is."""
+    """Return why the node's CA of that name may not be the one that the cluster trusts, or ""."""
     ca = node.pki.cert(name) if node.pki is not None else None
     if node.pki is None or ca is None or not ca.public_sha256:
         return f"the CA {name} of {node.name} could not be read"
     others = {m.name: keys for m in cluster.masters if m is not node and (keys := ca_keys(m, name))}
     if unlike := [other for other, keys in others.items() if ca.public_sha256 not in keys]:
-        return f"{briefly(unlike)} trust a different CA than {ca.path} of {node.name}: restore the CA, or finish its rotation, first"
+        return (
+            f"{briefly(unlike)} trust a different CA than {ca.path} of {node.name}: restore the CA, "
+            "or finish its rotation, first"
+        )
     if is_rekeyed(cluster):
         return ""
     if name == "ca" and (unlike := [host for host, keys in _trusting(cluster).items() if ca.public_sha256 not in keys]):
-        return f"the kubelets of {briefly(unlike)} trust a different CA than {ca.path}: restore the CA, or finish its rotation, first"
+        return (
+            f"the kubelets of {briefly(unlike)} trust a different CA than {ca.path}: restore the CA, "
+            "or finish its rotation, first"
+        )
     is_trusted = name == "ca" and any(w.name in _trusting(cluster) for w in cluster.workers)
     if not others and not is_trusted and not any(c.signed_by == name and c.kind != "ca" for c in node.pki.certs):
         return (
@@ -194,4 +206,5 @@ def ca_unproven(node: Node, cluster: Cluster, name: str) -> str:
 
 @once
 def _trusting(cluster: Cluster) -> dict[str, tuple[str, ...]]:
+    """Map each host to the public keys of the CAs that its kubelet trusts."""
     return {n.name: n.kubelet.ca_public for n in cluster.nodes if n.kubelet is not None and n.kubelet.ca_public}

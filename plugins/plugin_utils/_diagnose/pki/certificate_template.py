@@ -1,4 +1,4 @@
-"""What an unreadable certificate contained: from its equivalent on another master, or as kubeadm makes it. Pure."""
+"""Reconstructs the content of an unreadable certificate from a peer's, or from kubeadm's defaults. Pure."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ _RBAC_ADMINS = 29  # minor version from which admin.conf is no longer of system:
 
 
 def template(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
-    """CN, O (by comma), SANs (by comma), usages (by comma), server, cluster name; None: unknown."""
+    """Return the fields with which to reissue an unreadable certificate, or None if they are unknown.
+
+    The fields are CN, organizations, SANs, usages, server and cluster name. Lists are separated by commas.
+    """
     peers = [p for p in cluster.control_plane if p.name != node.name and p.pki]
     alike = [
         (p, c) for p in peers for c in (facts_of(p, PkiFacts).cert(cert.name),) if c and c.state == "ok" and c.subject
@@ -34,7 +37,10 @@ def template(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
 
 
 def _pair_of_kubeadm(cert: Cert, node: Node, cluster: Cluster) -> list[str] | None:
-    """With the names that the nodes are known to use. Others, such as those of certSANs, are lost: hence only with new keys."""
+    """Return kubeadm's default fields for a certificate, with the names that the nodes are known to use.
+
+    Other names, such as certSANs, are lost, so this is only used when the cluster moves to new keys.
+    """
     name, api = _node_name(node), node.apiserver
     if api is None or not name:
         return None
@@ -60,7 +66,7 @@ def _pair_of_kubeadm(cert: Cert, node: Node, cluster: Cluster) -> list[str] | No
 
 
 def _pair(theirs: Cert, node: Node, peer: Node) -> list[str] | None:
-    """The peer's own name and addresses give way to this node's."""
+    """Return the fields of a peer's certificate with this node's name and addresses swapped in, or None."""
     swaps = {_address(peer): _address(node), _node_name(peer): _node_name(node)}
     # Behind NAT or a virtual IP etcd has another address than kube-apiserver advertises.
     if _etcd_host(peer) in [san.partition(":")[2] for san in theirs.sans]:
@@ -71,13 +77,14 @@ def _pair(theirs: Cert, node: Node, peer: Node) -> list[str] | None:
         return None
     swaps = {a: b for a, b in swaps.items() if a and b}
     if set(swaps.values()) <= {san.partition(":")[2] for san in theirs.sans} and theirs.sans:
-        swaps = {}  # it names all of them
+        swaps = {}  # the peer's certificate already names this node
     sans = [f"{kind}:{swaps.get(value, value)}" for kind, __, value in (s.partition(":") for s in theirs.sans)]
     common = swaps.get(theirs.common_name, theirs.common_name)
     return [common, ",".join(theirs.organizations), ",".join(dict.fromkeys(sans)), ",".join(theirs.usages), "", ""]
 
 
 def _kubeconfig(cert: Cert, node: Node, cluster: Cluster, peers: list[Cert]) -> list[str] | None:
+    """Return the fields of a kubeconfig, from the peers' equivalents or kubeadm's defaults, or None."""
     subject = (
         (peers[0].common_name, ",".join(peers[0].organizations))
         if peers
@@ -96,7 +103,10 @@ def _kubeconfig(cert: Cert, node: Node, cluster: Cluster, peers: list[Cert]) -> 
 
 
 def _has_admin_group(node: Node, cluster: Cluster) -> bool:
-    """Whether kubeadm's group of administrators has rights here. The package kubeadm may be ahead of the cluster, so it counts last."""
+    """Return whether the group kubeadm:cluster-admins has rights in this cluster.
+
+    The kubeadm package may be newer than the cluster, so its version counts last.
+    """
     if any(m.rbac is not None and ADMINS in m.rbac.objects for m in cluster.masters):
         return True
     image = versions(node).get("kube-apiserver")
@@ -104,6 +114,7 @@ def _has_admin_group(node: Node, cluster: Cluster) -> bool:
 
 
 def _made_by_kubeadm(name: str, node: Node, cluster: Cluster) -> tuple[str, str] | None:
+    """Return the CN and organization that kubeadm gives to that kubeconfig, or None."""
     modern = _has_admin_group(node, cluster)
     return {
         "controller-manager.conf": ("system:kube-controller-manager", ""),
@@ -114,7 +125,7 @@ def _made_by_kubeadm(name: str, node: Node, cluster: Cluster) -> tuple[str, str]
 
 
 def _local_server(cert: Cert, node: Node) -> str:
-    """controller-manager and scheduler talk to the apiserver beside them."""
+    """Return the server URL for controller-manager.conf or scheduler.conf, which use their node's API server."""
     sister = "scheduler.conf" if cert.name == "controller-manager.conf" else "controller-manager.conf"
     other = facts_of(node, PkiFacts).cert(sister)
     if other is not None and other.server:
@@ -124,7 +135,7 @@ def _local_server(cert: Cert, node: Node) -> str:
 
 
 def _common_server(node: Node, cluster: Cluster, peers: list[Cert]) -> str:
-    """The address all administrators use; kubelet.conf may name the local one, so it is asked last."""
+    """Return the server URL for administrators. kubelet.conf may name the local server, so it counts last."""
     own = [c.server for n in ("admin.conf", "super-admin.conf") for c in (facts_of(node, PkiFacts).cert(n),) if c]
     kubelets = [n.kubelet.kubeconfig_server for n in (*cluster.workers, node) if n.kubelet]
     return next((s for s in (*own, *(c.server for c in peers), *kubelets) if s), "")

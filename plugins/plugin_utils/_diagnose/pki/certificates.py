@@ -1,4 +1,4 @@
-"""Which certificate needs what: shared by the checks and the repairs of layer pki. Pure."""
+"""Decides which certificates need renewal and can get it, for the checks and repairs of layer pki. Pure."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _ALWAYS = timedelta(days=20000)  # in seconds it fits 32 bits, which is all that
 
 
 def managed(node: Node) -> tuple[Cert, ...]:
-    """The components' certificates; a kubeconfig that logs in by token or plugin has none, or was not read."""
+    """Return the components' certificates, without kubeconfigs that use a token or plugin or were not read."""
     left = _OF_ETCD if uses_others(node) else ()  # unused files left by a former etcd member
     known = (
         c for c in facts_of(node, PkiFacts).certs if c.kind in MANAGED and c.state != "withheld" and c.name not in left
@@ -64,17 +64,17 @@ def stray_directory(node: Node) -> Cert | None:
 
 
 def renew_within(cluster: Cluster) -> timedelta:
-    """The remaining lifetime at which a certificate is renewed."""
+    """Return the remaining lifetime at which certificates are renewed."""
     return timedelta(days=float(cluster.settings.get("kuberevive_renew_within") or RENEW_WITHIN))
 
 
 def renew_within_on(node: Node, cluster: Cluster) -> timedelta:
-    """The same on one node: all its certificates expire within it if the operator wants them all renewed."""
+    """Return the node's renewal threshold, which covers every certificate if the operator asked to renew all."""
     return _ALWAYS if node.name in cluster.renew_all else renew_within(cluster)
 
 
 def authority_of(cert: Cert) -> str:
-    """Name of the CA that signs it: the one that did, else the one kubeadm uses."""
+    """Return the name of the CA that signed the certificate, else of the CA that kubeadm would use."""
     if cert.signed_by:
         return cert.signed_by
     if cert.name.startswith("etcd-") or cert.name == "apiserver-etcd-client":
@@ -83,7 +83,7 @@ def authority_of(cert: Cert) -> str:
 
 
 def authority_problem(facts: PkiFacts, cert: Cert, now: datetime) -> str:
-    """Why nothing can be signed in its place, in one clause; empty: it can."""
+    """Return why this node's CA cannot sign a successor of the certificate, or ""."""
     if cert.state == "ok" and cert.sha256 and not cert.signed_by:
         return f"{cert.name} was not signed by any CA of this node, so only its issuer can renew it"
     name = authority_of(cert)
@@ -103,12 +103,15 @@ def _signing_problem(ca: Cert, now: datetime) -> str:
     if ca.key_state == "mismatch":
         return f"the key {ca.key_path} does not match the CA {ca.path}"
     if ca.key_state not in ("ok", "unknown"):
-        return f"the CA's key {ca.key_path} is {ca.key_state} (an external CA?): sign the certificate where the key is stored"
+        return (
+            f"the CA's key {ca.key_path} is {ca.key_state} (an external CA?): "
+            "sign the certificate where the key is stored"
+        )
     return ""
 
 
 def broken(cert: Cert) -> str:
-    """Why it cannot be used although it should be there, in a few words; empty: it can."""
+    """Return why the certificate's file or private key is unusable, or ""."""
     if cert.state != "ok":
         return f"{cert.path} {FILE_PROBLEMS.get(cert.state, cert.state)}"
     if cert.key_state in ("ok", "unknown"):
@@ -121,19 +124,19 @@ def broken(cert: Cert) -> str:
 
 
 def future(cert: Cert, now: datetime) -> bool:
-    """Whether it is not valid yet."""
+    """Return whether the certificate is not valid yet."""
     return cert.not_before is not None and cert.not_before > now + _FUTURE
 
 
 def soon(cert: Cert, within: timedelta) -> timedelta:
-    """The remaining lifetime at which this one is renewed: half, for short-lived certificates."""
+    """Return the certificate's renewal threshold: `within`, capped at half its lifetime unless all are renewed."""
     if cert.not_after is None or cert.not_before is None or within == _ALWAYS:
         return within
     return min(within, (cert.not_after - cert.not_before) / 2)
 
 
 def expires_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
-    """Its CA, if that expires no later, so that renewal would gain nothing; else None."""
+    """Return the certificate's CA if that expires at most a day later, so that renewal gains nothing; else None."""
     ca = facts.cert(authority_of(cert))
     if ca is None or ca.not_after is None or cert.not_after is None:
         return None
@@ -141,24 +144,24 @@ def expires_with_its_ca(cert: Cert, facts: PkiFacts) -> Cert | None:
 
 
 def near_expiry(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
-    """Whether it expires soon, and a new one would last longer."""
+    """Return whether the certificate expires soon and a new one would last longer."""
     if cert.not_after is None or cert.expired(now) or cert.not_after - now > soon(cert, within):
         return False
     return expires_with_its_ca(cert, facts) is None
 
 
 def needs_renewal(cert: Cert, facts: PkiFacts, now: datetime, within: timedelta) -> bool:
-    """Whether a managed certificate has to be recreated."""
+    """Return whether the certificate is expired, not valid yet, near expiry or damaged."""
     return bool(cert.expired(now) or future(cert, now) or near_expiry(cert, facts, now, within) or broken(cert))
 
 
 def admin_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
-    """Users' kubeconfigs that are copies of this cluster's admin.conf: same subject, signed by its CA."""
+    """Return the users' kubeconfigs that are copies of admin.conf: same subject, signed by this cluster's CA."""
     return tuple(c for c in _like_admin(node, cluster) if c.from_authority)
 
 
 def unproven_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
-    """Those that no CA on this node can verify."""
+    """Return the users' kubeconfigs with the subject of admin.conf that the node has no CA to verify."""
     return tuple(c for c in _like_admin(node, cluster) if c.from_authority is None)
 
 
@@ -169,7 +172,7 @@ def _like_admin(node: Node, cluster: Cluster) -> list[Cert]:
 
 
 def stale_copies(node: Node, cluster: Cluster) -> tuple[Cert, ...]:
-    """Copies of admin.conf that the CA did sign and that have expired or soon will, and root's if a power cut left it empty."""
+    """Return the copies of admin.conf that need renewal, and root's kubeconfig if a power cut left it empty."""
     facts, within = facts_of(node, PkiFacts), renew_within(cluster)
     old = [c for c in admin_copies(node, cluster) if needs_renewal(c, facts, cluster.now, within)]
     return (*old, *(c for c in facts.certs if _lost(c)))
@@ -180,12 +183,12 @@ def _lost(cert: Cert) -> bool:
 
 
 def refreshable(cert: Cert) -> bool:
-    """Whether a step can recognize that copy: by its owner, and by the hash of its certificate unless it is empty."""
+    """Return whether a step can recognize a copy of admin.conf: by its only writer and, unless empty, its hash."""
     return bool(cert.keeper and (_lost(cert) or cert.content_sha256))
 
 
 def age(moment: datetime | None, now: datetime) -> str:
-    """'2026-11-20 21:59 UTC (3 hours ago)' or '(in 12 days)'."""
+    """Format a time with its distance from now: '2026-11-20 21:59 UTC (3 hours ago)' or '… (in 12 days)'."""
     if moment is None:
         return "at an unknown time"
     seconds = (moment - now).total_seconds()
@@ -200,31 +203,31 @@ def age(moment: datetime | None, now: datetime) -> str:
 
 
 def rotation_is_late(cert: Cert, now: datetime) -> bool:
-    """Whether it is past the kubelet's latest rotation point (90 % of its lifetime)."""
+    """Return whether the certificate is well past the kubelet's latest rotation point (90 % of its lifetime)."""
     if cert.not_after is None or cert.not_before is None:
         return False
     return (now - cert.not_before) / (cert.not_after - cert.not_before) >= _ROTATED
 
 
 def unusable_cas(node: Node) -> list[Cert]:
-    """CAs whose certificate cannot be read or has another's key."""
+    """Return the CAs whose certificate cannot be read or does not match its key."""
     cas = (c for c in facts_of(node, PkiFacts).certs if c.kind == "ca")
     return [c for c in cas if c.state != "ok" or (c.key_state == "mismatch" and not is_key_of_signer(c, node))]
 
 
 def signers(node: Node) -> list[Cert]:
-    """The CAs with which kube-controller-manager signs for kubelets, if they have files of their own. The last one counts."""
+    """Return the separate CAs that kube-controller-manager's flags name to sign for kubelets. The last one wins."""
     flags = ("--cluster-signing-cert-file", "--cluster-signing-kubelet-client-cert-file")
     return [c for flag in flags for c in facts_of(node, PkiFacts).others if c.name.endswith(flag)]
 
 
 def is_key_of_signer(ca: Cert, node: Node) -> bool:
-    """Whether its key_path, which is --cluster-signing-key-file, belongs to another CA."""
+    """Return whether the CA's key_path, which is --cluster-signing-key-file, belongs to a separate signing CA."""
     return ca.name == "ca" and any(c.public_sha256 != ca.public_sha256 for c in signers(node)[:1])
 
 
 def lost_admin_conf(node: Node) -> Cert | None:
-    """What should be there, if kubeadm is installed and its other kubeconfigs are."""
+    """Return a Cert in state "missing" if kubeadm set up the node and admin.conf is gone, else None."""
     facts = facts_of(node, PkiFacts)
     path, scheduler = f"{facts.conf_dir}/admin.conf", facts.cert("scheduler.conf")
     is_kubeadm = facts.kubeadm and scheduler is not None and scheduler.path == f"{facts.conf_dir}/scheduler.conf"

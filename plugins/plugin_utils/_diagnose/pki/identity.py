@@ -40,52 +40,57 @@ _Witnesses = dict[str, list[str]]  # public key -> hosts that have something tha
 
 @dataclass(frozen=True)
 class Proof:
-    """The outcome of a dispute."""
+    """The decision which of several conflicting keys is the cluster's."""
 
-    key: str  # public_sha256 of the right key; empty: not proven
-    why: str  # the evidence, or why there is none
+    # public_sha256 of the right key; empty if none is proven
+    key: str
+    # the evidence, or why there is none
+    why: str
     is_rotation: bool = False
 
 
 def ca_of(node: Node, name: str) -> Cert | None:
-    """That CA of a node, if it can be read."""
+    """Return the node's CA of that name, or None if it cannot be read."""
     ca = node.pki.cert(name) if node.pki is not None else None
     return ca if ca is not None and ca.state == "ok" else None
 
 
 def account_files(node: Node, role: str = "") -> tuple[AccountKey, ...]:
-    """Its service account keys: those that sign, those that are accepted (takes), or both."""
+    """Return the node's service account keys with that role: "signs", "takes" (accepted), or "" for both."""
     return tuple(dict.fromkeys(k for k in (node.pki.accounts if node.pki else ()) if role in ("", k.role)))
 
 
 def keys_of(node: Node, name: str) -> frozenset[str]:
-    """The public keys that could be read of a CA, or of the service accounts."""
+    """Return the node's readable public keys of the named CA, or of the service accounts (ACCOUNTS)."""
     if name == ACCOUNTS:
         return frozenset(k.public_sha256 for k in account_files(node) if k.public_sha256)
     return ca_keys(node, name)
 
 
 def takes_several(node: Node) -> bool:
-    """Whether a file of its API server has several service account keys, as during a rotation. Which ones is unknown."""
+    """Return whether a file of the API server has several service account keys, as during a rotation.
+
+    The probe does not report which keys these are.
+    """
     return any(k.state == "ok" and not k.public_sha256 for k in account_files(node, "takes"))
 
 
 def has_other(node: Node, name: str, key: str) -> bool:
-    """Whether the node signs with another key, or does not accept that one."""
+    """Return whether the node signs with a key other than `key`, or does not accept `key`."""
     if name != ACCOUNTS:
         return bool(ca_keys(node, name)) and key not in ca_keys(node, name)
     return _rejects(node, key) or any(k.public_sha256 not in ("", key) for k in account_files(node, "signs"))
 
 
 def _rejects(node: Node, key: str) -> bool:
-    """False if it is unknown what its API server accepts."""
+    """Return whether the node's API server is known to reject tokens signed with `key`."""
     taken = {k.public_sha256 for k in account_files(node, "takes")}
     return bool(taken) and not taken & {"", key}
 
 
 @once
 def dispute(cluster: Cluster, name: str) -> Proof | None:
-    """name: of a CA, or ACCOUNTS. None: all control plane nodes agree."""
+    """Decide which key of a CA, or of ACCOUNTS, is the cluster's. Return None if there is no conflict."""
     candidates = _account_candidates(cluster) if name == ACCOUNTS else _ca_candidates(cluster, name)
     if not candidates:
         return None
@@ -109,13 +114,14 @@ def dispute(cluster: Cluster, name: str) -> Proof | None:
 
 
 def _accepted(node: Node, name: str) -> tuple[frozenset[str], ...]:
-    """By its control plane, and by its kubelet."""
+    """Return the sets of keys that the node accepts: its control plane's and, for a CA, its kubelet's."""
     if name == ACCOUNTS:
         return (frozenset(k.public_sha256 for k in account_files(node, "takes")),)
     return ca_keys(node, name), frozenset(node.kubelet.ca_public if node.kubelet and name == "ca" else ())
 
 
 def _account_candidates(cluster: Cluster) -> frozenset[str]:
+    """Return the conflicting service account keys, or none if no API server rejects a signing key."""
     signing = {k.public_sha256 for m in cluster.masters for k in account_files(m, "signs")} - {""}
     if not any(_rejects(m, key) for m in cluster.masters for key in signing):
         return frozenset()
@@ -124,6 +130,7 @@ def _account_candidates(cluster: Cluster) -> frozenset[str]:
 
 
 def _ca_candidates(cluster: Cluster, name: str) -> frozenset[str]:
+    """Return the conflicting public keys of that CA, or none if there is no conflict."""
     held = [keys for m in cluster.masters if (keys := ca_keys(m, name))]
     if all(one & other for one in held for other in held) and not (name == "ca" and lost_ca(cluster)):
         return frozenset()
@@ -132,10 +139,11 @@ def _ca_candidates(cluster: Cluster, name: str) -> frozenset[str]:
 
 @once
 def lost_ca(cluster: Cluster) -> Cert | None:
-    """A CA of the same name that no control plane node has any more, although it signed for their kubelets, and a worker trusts it.
+    """Return the cluster's earlier CA if it was replaced on all masters, else None.
 
-    If no worker was inspected, the kubeconfigs of these kubelets stand in for it. Earlier certificates count: kubeadm writes a new one
-    into kubelet.conf, and leaves those that the kubelet has rotated.
+    That CA has the same name, signed for the masters' kubelets, and a worker still trusts it. If no worker was
+    inspected, the kubeconfigs of the masters' kubelets stand in. A kubelet's earlier certificates count: kubeadm writes
+    a new one into kubelet.conf, and leaves those that the kubelet has rotated.
     """
     if is_rekeyed(cluster):
         return None
@@ -160,7 +168,7 @@ def _authorities(cluster: Cluster, name: str) -> dict[str, Cert]:
 
 
 def _evidence(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses]]:
-    """The strongest first. The first that speaks for any key decides."""
+    """Yield (description, witnesses) for each sort of evidence, strongest first. The first with a witness decides."""
     if name == ACCOUNTS:
         yield from _tokens(cluster)
     elif name == "ca":
@@ -175,13 +183,14 @@ def _evidence(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses]]:
 
 
 def _signed(cluster: Cluster, name: str, certs: Iterable[tuple[Node, Cert | None]]) -> _Witnesses:
+    """Map the key of each candidate CA to the hosts whose certificate in `certs` it signed."""
     found = [(node.name, cert) for node, cert in certs if cert is not None]
     cas = _authorities(cluster, name)
     return {key: [host for host, cert in found if is_signed_by(cert, ca)] for key, ca in cas.items()}
 
 
 def _of_all(cluster: Cluster, name: str, witnesses: _Witnesses) -> _Witnesses:
-    """A node's own files come from the same place as its CA, so they only count if all control plane nodes say the same."""
+    """Keep only the keys that all masters witness: one node's files come from the same place as its CA."""
     masters = {m.name for m in cluster.masters if keys_of(m, name)}
     return {key: hosts for key, hosts in witnesses.items() if masters <= set(hosts)}
 
@@ -210,10 +219,11 @@ def _certificates(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses
 
 
 def _tokens(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
-    """Every API server issues tokens with its own key, and they are renewed within an hour: a recent one proves nothing.
+    """Yield the evidence that pods' tokens give for each service account key.
 
-    The time of a file changes when it is copied, and anybody can put a token into a Secret. So neither counts against a key that
-    was installed with the CA, and a Secret only counts for such a key.
+    A recent token proves nothing: every API server signs with its own key, and tokens are renewed within an hour. A
+    file's time changes when it is copied, and anybody can put a token into a Secret. So neither counts against a key
+    that was installed with the CA, and a Secret only counts for such a key.
     """
     candidates, installed = (
         _account_candidates(cluster),
@@ -233,7 +243,7 @@ def _tokens(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
 
 
 def _installed(cluster: Cluster, name: str) -> _Witnesses:
-    """The keys that were created or copied together with the CA of the cluster."""
+    """Map each key to the masters on which it was created or copied together with the cluster's CA."""
     proof = dispute(cluster, "ca")
     found: _Witnesses = {}
     for master in cluster.masters:

@@ -14,20 +14,23 @@ TO_OLD, TO_NEW = "pki.old_keys", "pki.new_keys"  # consents
 
 @once
 def trusted_cas(cluster: Cluster) -> dict[str, Cert]:
-    """By their public keys, the certificates of the CAs that kubelets trust."""
+    """Return the CA certificates that kubelets trust, by public key."""
     kubelets = [node.kubelet for node in cluster.nodes if node.kubelet is not None]
     found = [ca for each in kubelets for ca in (each.ca, *embedded_cas(each.kubeconfig_authority))]
     return {ca.public_sha256: ca for ca in found if ca is not None and ca.state == "ok"}
 
 
 def replaced_account_key(cluster: Cluster) -> str:
-    """The one key that has signed tokens of system pods, and that no control plane node has; else empty."""
+    """Return the key that signed tokens of system pods and that no master has; "" unless there is exactly one."""
     known = retired(cluster).union(*(keys_of(master, ACCOUNTS) for master in cluster.masters))
     return _only(system_token_keys(cluster) - known)
 
 
 def wanted_key(cluster: Cluster, name: str) -> str:
-    """The public key of a CA, or of ACCOUNTS, by what is left of its files, else by those who rely on it; empty: unknown."""
+    """Return the public key that a CA, or ACCOUNTS, should have, or "" if it is unknown.
+
+    The remaining files decide, or else the kubelets and tokens that rely on the key.
+    """
     left = {each.key for m in cluster.masters for each in files_of(m, name) if each.key and each.state == "ok"}
     if left:
         return _only(left)
@@ -39,5 +42,5 @@ def _only(keys: set[str]) -> str:
 
 
 def copy_of(cluster: Cluster, key: str) -> tuple[str, str] | None:
-    """Host and path of a file with the private half of that key."""
+    """Return the host and path where the private half of that key was found, or None."""
     return next(((host, found[key]) for host, found in cluster.found_keys.items() if key in found), None)

@@ -35,7 +35,7 @@ __all__ = ["unless_seen"]
 
 
 def unless_seen(node: Node, certs: Sequence[object], kinds: Sequence[str] = MANAGED) -> Verdict:
-    """What to say when nothing was found: ok only when everything of those kinds was inspected."""
+    """Return the verdict of a check without a finding: Ok only if all certificates of those kinds were read."""
     withheld = [c.path for c in facts_of(node, PkiFacts).certs if c.state == "withheld" and c.kind in kinds]
     if withheld:
         return CouldNotTell(f"unsupported format, so not read: {', '.join(withheld)}")
@@ -75,7 +75,10 @@ def cert_expired(node: Node, cluster: Cluster) -> Verdict:
     "pki.kubeconfig_expired",
     on="masters",
     needs=("pki",),
-    vital="it is unknown when the kubeconfigs of components and administrators expire; the API server rejects expired ones",
+    vital=(
+        "it is unknown when the kubeconfigs of components and administrators expire; "
+        "the API server rejects expired ones"
+    ),
 )
 def kubeconfig_expired(node: Node, cluster: Cluster) -> Verdict:
     """The client certificate in the kubeconfig of a control plane component or in admin.conf has expired.
@@ -113,7 +116,8 @@ def admin_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
 def user_kubeconfig_stale(node: Node, cluster: Cluster) -> Verdict:
     """The same, but another user can write to the file, for example `~/.kube/config` as described by `kubeadm init`.
 
-    Repair: `kubeconfig_refresh` with consent `pki.user_kubeconfig`; reported only if several users can write to the file.
+    Repair: `kubeconfig_refresh` with consent `pki.user_kubeconfig`; reported only if several users can write to the
+    file.
     """
     theirs = [c for c in stale_copies(node, cluster) if c.keeper != "root"]
     if not theirs:
@@ -134,7 +138,7 @@ def _no_stale_copy(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _copy(cert: Cert, cluster: Cluster) -> str:
-    """A copy and what is wrong with it, in a line."""
+    """Describe in one line what is wrong with a copy of admin.conf."""
     whose = f"{cert.path} (of {cert.owner or '?'})"
     what = f"{broken(cert)} (of {cert.owner or '?'})"
     if not broken(cert):
@@ -147,7 +151,7 @@ def _copy(cert: Cert, cluster: Cluster) -> str:
 
 
 def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity, what: str) -> Verdict:
-    """Those expiring that soon. what: text after the count."""
+    """Report the certificates that expire within that time. `what` follows their count in the summary."""
     facts, certs = facts_of(node, PkiFacts), managed(node)
     near = [c for c in certs if near_expiry(c, facts, cluster.now, within)]
     if not near:
@@ -161,8 +165,8 @@ def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity,
 
 @check("pki.cert_near_expiry", on="control_plane", needs=("pki",))
 def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
-    """A control plane certificate expires soon: within `kuberevive_renew_within` days (default 60), or half its lifetime if that
-    is shorter.
+    """A control plane certificate expires soon: within `kuberevive_renew_within` days (default 60), or half its
+    lifetime if that is shorter.
 
     Repair: `certs_renew`, one control plane node at a time, while all others are healthy.
     """
@@ -249,7 +253,8 @@ def ca_expired(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.ca_near_expiry", on="masters", needs=("pki",), explained_by=("pki.ca_copy_outdated",))
 def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
-    """A CA expires within a year, or within a tenth of its lifetime if that is shorter. No certificate that it signs can outlast it.
+    """A CA expires within a year, or within a tenth of its lifetime if that is shorter. No certificate that it signs
+    can outlast it.
 
     Repair: `ca_renew`, with consent: a new certificate for the same key and name.
     """
@@ -268,7 +273,8 @@ def ca_near_expiry(node: Node, cluster: Cluster) -> Verdict:
 def ca_missing(node: Node, cluster: Cluster) -> Iterable[Verdict]:
     """A CA certificate that a component uses is missing or unusable, or certificates expired and the CA key is missing.
 
-    Repair: `keys_restore`, for a certificate or key that another control plane node has; otherwise restore the CA from a backup.
+    Repair: `keys_restore`, for a certificate or key that another control plane node has; otherwise restore the CA from
+    a backup.
     """
     cas = [c for c in facts_of(node, PkiFacts).certs if c.kind == "ca"]
     if bad := unusable_cas(node):
@@ -338,6 +344,6 @@ def served_cert_stale(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _lacks_key(ca: Cert | None, cluster: Cluster) -> bool:
-    """Whether its key is all that keeps this CA from signing."""
+    """Return whether the CA is valid, but its private key is missing or unreadable."""
     is_valid = ca is not None and ca.state == "ok" and not ca.expired(cluster.now) and not future(ca, cluster.now)
     return ca is not None and is_valid and ca.key_state not in ("ok", "unknown", "mismatch")

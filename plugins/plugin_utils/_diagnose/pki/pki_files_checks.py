@@ -17,8 +17,8 @@ __all__: list[str] = []
 
 @check("pki.key_readable", on="control_plane", needs=("pki",))
 def key_readable(node: Node, cluster: Cluster) -> Verdict:
-    """Every user of a control plane node can read a private key, or a kubeconfig with one. Some of these keys give full control of the
-    cluster.
+    """Every user of a control plane node can read a private key, or a kubeconfig with one. Some of these keys give full
+    control of the cluster.
 
     Repair: `key_mode`.
     """
@@ -65,8 +65,8 @@ def kubeconfig_is_directory(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.kubeconfig_server_silent", on="masters", needs=("pki",))
 def kubeconfig_server_silent(node: Node, cluster: Cluster) -> Verdict:
-    """admin.conf or the kubeconfig of a controller names an IPv4 address that does not answer, and that is neither a node's nor the one
-    that the kubelets use: usually a control plane node or load balancer that was removed.
+    """admin.conf or the kubeconfig of a controller names an IPv4 address that does not answer, and that is neither a
+    node's nor the one that the kubelets use: usually a control plane node or load balancer that was removed.
 
     Repair: reported only, with the command that changes it.
     """

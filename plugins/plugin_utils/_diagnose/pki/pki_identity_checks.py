@@ -20,7 +20,7 @@ __all__: list[str] = []
 
 
 def _against(node: Node, cluster: Cluster, name: str) -> Proof | None:
-    """The dispute, unless it has shown that this node is right."""
+    """Return the dispute about that CA or key; None if there is none, or this node has the right key or no key."""
     proof = dispute(cluster, name)
     if proof is None or not keys_of(node, name):
         return None
@@ -39,11 +39,12 @@ def _evidence(node: Node, cluster: Cluster, name: str, proof: Proof) -> Iterator
 
 @check("pki.ca_differs", on="masters", needs=("pki",))
 def ca_differs(node: Node, cluster: Cluster) -> Verdict:
-    """The CA, front-proxy CA or etcd CA of a control plane node is not that of the cluster, for example after `kubeadm init` was run
-    again or the wrong backup was restored. The right one is proven by what it has signed, never by how many nodes have it.
+    """The CA, front-proxy CA or etcd CA of a control plane node is not that of the cluster, for example after `kubeadm
+    init` was run again or the wrong backup was restored. The right one is proven by what it has signed, never by how
+    many nodes have it.
 
-    Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one. If it was
-    replaced on all of them: `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
+    Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one. If
+    it was replaced on all of them: `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
     """
     proofs = {name: proof for name in CAS if (proof := _against(node, cluster, name))}
     if not proofs:
@@ -61,8 +62,9 @@ def ca_differs(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.account_key_differs", on="masters", needs=("pki",))
 def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
-    """The service account keys of a control plane node (sa.key, sa.pub) are not those of the cluster: API servers reject each other's
-    tokens, so that some requests of pods fail. The right key is proven by the tokens that pods have.
+    """The service account keys of a control plane node (sa.key, sa.pub) are not those of the cluster: API servers
+    reject each other's tokens, so that some requests of pods fail. The right key is proven by the tokens that pods
+    have.
 
     Repair: `keys_restore`; with consent if the right one is not proven, or if several nodes have the same wrong one.
     """
@@ -85,7 +87,8 @@ def account_key_differs(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.shared_key_damaged", on="masters", needs=("pki",), explained_by=("kubelet.node_reset",))
 def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
-    """The key of a CA or a service account key is missing, empty or cut off. Critical if a component reads it: it does not start again.
+    """The key of a CA or a service account key is missing, empty or cut off. Critical if a component reads it: it does
+    not start again.
 
     Repair: `keys_restore`.
     """
@@ -101,8 +104,8 @@ def shared_key_damaged(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.signer_untrusted", on="masters", needs=("pki",), explained_by=("pki.ca_differs",))
 def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
-    """kube-controller-manager signs certificates with a CA (`--cluster-signing-cert-file`) that kube-apiserver does not trust. Each
-    kubelet is rejected once it has rotated its certificate.
+    """kube-controller-manager signs certificates with a CA (`--cluster-signing-cert-file`) that kube-apiserver does not
+    trust. Each kubelet is rejected once it has rotated its certificate.
 
     Repair: reported only.
     """
@@ -116,8 +119,8 @@ def signer_untrusted(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.ca_copy_differs", needs=("pki",))
 def ca_copy_differs(node: Node, cluster: Cluster) -> Verdict:
-    """A kubeconfig of a component, admin.conf or the ca.crt of a worker has another CA of the same name as that of the cluster: the
-    component does not trust the API server, or the kubelet rejects it.
+    """A kubeconfig of a component, admin.conf or the ca.crt of a worker has another CA of the same name as that of the
+    cluster: the component does not trust the API server, or the kubelet rejects it.
 
     Repair: `ca_update`.
     """
@@ -130,7 +133,8 @@ def ca_copy_differs(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.ca_copy_outdated", needs=("pki",))
 def ca_copy_outdated(node: Node, cluster: Cluster) -> Verdict:
-    """A CA was renewed with the same key, but a file or kubeconfig of this node still has the certificate that expires soon.
+    """A CA was renewed with the same key, but a file or kubeconfig of this node still has the certificate that expires
+    soon.
 
     Repair: `ca_update`, with consent.
     """
@@ -159,24 +163,29 @@ def tokens_rejected(node: Node, cluster: Cluster) -> Verdict:
 
 @check("pki.account_key_lost", needs=("pki",), explained_by=("pki.ca_differs@master",))
 def account_key_lost(node: Node, cluster: Cluster) -> Verdict:
-    """Pods of kube-system have tokens of a service account key that no control plane node has any more: sa.key was replaced. An API
-    server that has not been restarted since still uses the old key, and a restarted one rejects these tokens.
+    """Pods of kube-system have tokens of a service account key that no control plane node has any more: sa.key was
+    replaced. An API server that has not been restarted since still uses the old key, and a restarted one rejects these
+    tokens.
 
-    Repair: on a control plane node, `keys_restore` with a copy of the earlier key, or `keys_new`, each with its consent.
+    Repair: on a control plane node, `keys_restore` with a copy of the earlier key, or `keys_new`, each with its
+    consent.
     """
     tokens = unknown_tokens(node, cluster)
     if not tokens:
         return Ok()
     pods = list(dict.fromkeys(token.pod for token in tokens))
     summary = f"no control plane node has the service account key that signed the tokens of {briefly(pods)}"
-    advice = "restore sa.key and sa.pub from a backup; if they were replaced on purpose, restart the control plane, then these pods"
+    advice = (
+        "restore sa.key and sa.pub from a backup; if they were replaced on purpose, restart the control plane, "
+        "then these pods"
+    )
     return Found("warning", summary, (f"public key {tokens[0].key[:12]}", advice))
 
 
 @check("pki.other_cert_damaged", on="control_plane", needs=("pki",))
 def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
-    """A certificate or kubeconfig that a flag of the control plane names, and that kubeadm has not made, is empty or damaged, for
-    example that of `--tls-sni-cert-key`. The component does not start again.
+    """A certificate or kubeconfig that a flag of the control plane names, and that kubeadm has not made, is empty or
+    damaged, for example that of `--tls-sni-cert-key`. The component does not start again.
 
     Repair: reported only: it must come from a backup, or from its issuer.
     """
@@ -185,5 +194,8 @@ def other_cert_damaged(node: Node, cluster: Cluster) -> Verdict:
     certs = [c for c in others if c.state in ("empty", "nul", "unparsable") and c.path not in named]
     if not certs:
         return Ok()
-    summary = f"{briefly(list(dict.fromkeys(c.path for c in certs)))} cannot be used: restore it from a backup, or from its issuer"
+    summary = (
+        f"{briefly(list(dict.fromkeys(c.path for c in certs)))} cannot be used: restore it from a backup, "
+        "or from its issuer"
+    )
     return Found("critical", summary, tuple(f"{c.name}: {c.path} {FILE_PROBLEMS[c.state]}" for c in certs))

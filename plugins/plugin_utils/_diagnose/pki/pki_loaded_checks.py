@@ -16,7 +16,8 @@ __all__: list[str] = []
 
 @check("pki.keys_not_loaded", needs=("pki",))
 def keys_not_loaded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A repair has replaced a CA or a service account key, and a component that reads it only at its start still runs with the old one.
+    """A repair has replaced a CA or a service account key, and a component that reads it only at its start still runs
+    with the old one.
 
     Repair: `kubelet_reload`, `etcd_restart`, `component_restart` or `controller_restart`.
     """
@@ -30,7 +31,8 @@ def keys_not_loaded(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 @check("pki.loaded_before_renewal", on="masters", needs=("pki", "kubelet"))
 def loaded_before_renewal(node: Node, cluster: Cluster) -> Verdict:
-    """An additional static pod, for example kube-vip, uses a kubeconfig or certificate that was renewed after the pod started.
+    """An additional static pod, for example kube-vip, uses a kubeconfig or certificate that was renewed after the pod
+    started.
 
     Repair: reported only, with the times; the pod is not restarted.
     """

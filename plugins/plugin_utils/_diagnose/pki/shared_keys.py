@@ -1,4 +1,4 @@
-"""The files that all control plane nodes have in common: the CAs with their keys, and the service account keys. Pure."""
+"""The files that all control plane nodes share: the CAs with their keys, and the service account keys. Pure."""
 
 from __future__ import annotations
 
@@ -27,23 +27,33 @@ __all__ = [
 
 @dataclass(frozen=True)
 class SharedFile:
-    """One of them."""
+    """A CA certificate, CA key or service account key file on one node."""
 
-    name: str  # of a CA, or ACCOUNTS
-    role: str  # certificate | key | public
+    # the CA's name, or ACCOUNTS
+    name: str
+    # certificate | key | public
+    role: str
     path: str
-    state: str  # ok, or see FILE_PROBLEMS; of a key also mismatch and unknown
-    key: str  # public_sha256 of what is in it; empty: nothing, or several
+    # ok, or see FILE_PROBLEMS; of a key also mismatch and unknown
+    state: str
+    # public_sha256 of the content; empty if the file has no key, or several
+    key: str
 
     @property
     def problem(self) -> str:
-        """What is wrong with it, as a sentence."""
+        """Return a sentence that says what is wrong with the file."""
         words = FILE_PROBLEMS[self.state]
-        return f"{self.path} {words if self.role == 'certificate' else words.replace('readable certificate', 'readable key')}"
+        return (
+            f"{self.path} "
+            f"{words if self.role == 'certificate' else words.replace('readable certificate', 'readable key')}"
+        )
 
 
 def files_of(node: Node, name: str) -> tuple[SharedFile, ...]:
-    """Without a CA key that the node need not have: kubeadm works without it if certificates are signed elsewhere."""
+    """Return the node's files of the named CA, or of ACCOUNTS.
+
+    A CA key that the node need not have is left out: kubeadm works without it if certificates are signed elsewhere.
+    """
     if node.pki is None:
         return ()
     if name == ACCOUNTS:
@@ -61,7 +71,10 @@ def files_of(node: Node, name: str) -> tuple[SharedFile, ...]:
 
 
 def damaged(node: Node) -> tuple[SharedFile, ...]:
-    """Those that cannot be used. A pod may see a file under another path, so it is only missing from a directory that is known."""
+    """Return the node's shared files that are unusable.
+
+    A pod may see a key under another path, so a key only counts as missing in a directory known to hold certificates.
+    """
     certs = node.pki.certs if node.pki is not None else ()
     known = {c.path.rpartition("/")[0] for c in certs if c.state == "ok" or (c.name, c.state) == ("ca", "missing")}
     files = (
@@ -77,7 +90,10 @@ def damaged(node: Node) -> tuple[SharedFile, ...]:
 
 @once
 def retired(cluster: Cluster) -> frozenset[str]:
-    """The wrong service account keys (public_sha256), and the keys and CA certificates (sha256) that repairs have replaced."""
+    """Return the hashes of wrong service account keys, and of the keys and CA certificates that repairs replaced.
+
+    Keys are given by public_sha256, certificates by sha256.
+    """
     found = {key for m in cluster.masters if m.pki is not None for key in m.pki.retired}
     if is_rekeyed(cluster):
         found |= system_token_keys(cluster)
@@ -90,18 +106,18 @@ def retired(cluster: Cluster) -> frozenset[str]:
 
 
 def system_token_keys(cluster: Cluster) -> set[str]:
-    """The keys that have signed the tokens of pods in kube-system. Other pods may have tokens for another cluster."""
+    """Return the keys that signed the tokens of pods in kube-system. Other pods' tokens may be for another cluster."""
     tokens = (token for node in cluster.nodes if node.pki is not None for token in node.pki.tokens)
     return {token.key for token in tokens if token.pod.startswith("kube-system/")}
 
 
 def rejected_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:
-    """Tokens of its pods that such a key has signed. Those of other unknown keys may be for another cluster."""
+    """Return the node's pod tokens that a retired key signed. Tokens of unknown keys may be for another cluster."""
     return tuple(token for token in (node.pki.tokens if node.pki is not None else ()) if token.key in retired(cluster))
 
 
 def unknown_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:
-    """Tokens of its pods in kube-system whose key is in no file of a control plane node. None unless all these files were read."""
+    """Return the node's kube-system tokens whose key no master has; () unless all masters' keys were read."""
     known = _account_keys(cluster)
     tokens = node.pki.tokens if node.pki is not None and known else ()
     return tuple(token for token in tokens if token.pod.startswith("kube-system/") and token.key not in known)
@@ -109,17 +125,18 @@ def unknown_tokens(node: Node, cluster: Cluster) -> tuple[Token, ...]:
 
 @once
 def _account_keys(cluster: Cluster) -> frozenset[str]:
+    """Return all current and retired service account keys, or none unless all masters' keys were read."""
     keys = frozenset(k.public_sha256 for m in cluster.masters for k in account_files(m))
     is_complete = "" not in keys and all(account_files(m, "takes") for m in cluster.masters)
     return keys | retired(cluster) if keys and is_complete else frozenset()
 
 
 def has_not_loaded(*components: str) -> Callable[[Finding, Node, Cluster], bool]:
-    """Whether a finding pki.keys_not_loaded is about one of these components."""
+    """Return a predicate that tests whether a pki.keys_not_loaded finding is about one of these components."""
     return lambda finding, node, cluster: finding.about in components
 
 
 def with_loaded(node: Node, components: Collection[str]) -> Node:
-    """The effect of their restart."""
+    """Predict the node's facts after these components have restarted and loaded their keys."""
     left = tuple(name for name in (node.pki.not_loaded if node.pki else ()) if name not in components)
     return replace(node, pki=replace(node.pki, not_loaded=left)) if node.pki is not None else node

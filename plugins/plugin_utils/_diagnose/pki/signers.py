@@ -18,9 +18,10 @@ _SAME = timedelta(minutes=1)
 
 
 def signer_elsewhere(node: Node, ca: Cert, cluster: Cluster) -> tuple[Node, Cert] | None:
-    """The host that has the key of this CA, and its own copy, if the key is not meant to be on this one.
+    """Return another host that has this CA's key, and that host's copy of the CA; else None.
 
-    That is so for external etcd. A control plane node that has lost the key of another CA gets it back instead.
+    This only applies to external etcd, where the key is not meant to be on every node. A control plane node that has
+    lost the key of another CA gets the key back instead.
     """
     is_external = not node.is_master or (ca.name == "etcd-ca" and uses_others(node))
     if ca.key_state != "missing" or not ca.public_sha256 or not is_external:
@@ -31,14 +32,17 @@ def signer_elsewhere(node: Node, ca: Cert, cluster: Cluster) -> tuple[Node, Cert
 
 
 def with_remote_keys(node: Node, cluster: Cluster) -> PkiFacts:
-    """Its facts, in which a key that another host signs with counts as present."""
+    """Return the node's PKI facts, with a CA key counted as present if another host can sign with it."""
     facts = facts_of(node, PkiFacts)
     remote = {c.name for c in facts.certs if c.kind == "ca" and signer_elsewhere(node, c, cluster)}
     return replace(facts, certs=tuple(replace(c, key_state="ok") if c.name in remote else c for c in facts.certs))
 
 
 def life_of(cert: Cert, node: Node, cluster: Cluster) -> timedelta:
-    """A year, or as long as it was valid before. Of an unreadable one, as its equivalents elsewhere or its neighbours."""
+    """Return the lifetime for a certificate's successor: the old lifetime, but at least a year.
+
+    For an unreadable certificate, use its equivalent on another node, or another certificate of the same CA.
+    """
     others = ((host, host.pki.cert(cert.name)) for host in cluster.control_plane if host.pki is not None)
     neighbours = ((node, each) for each in managed(node) if authority_of(each) == authority_of(cert))
     lives = (_life(each, host) for host, each in ((node, cert), *others, *neighbours) if each is not None)
@@ -47,7 +51,10 @@ def life_of(cert: Cert, node: Node, cluster: Cluster) -> timedelta:
 
 
 def _life(cert: Cert, node: Node) -> timedelta | None:
-    """Older versions of kubeadm date each certificate back to the beginning of its CA: then it counts since it was written."""
+    """Return the certificate's lifetime, or None if it is unreadable.
+
+    Older kubeadm versions backdate certificates to the start of their CA; then count from the file's mtime.
+    """
     if cert.not_before is None or cert.not_after is None:
         return None
     ca = facts_of(node, PkiFacts).cert(authority_of(cert))

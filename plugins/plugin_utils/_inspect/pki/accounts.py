@@ -15,28 +15,37 @@ __all__ = ["AccountKey", "Token", "account_keys", "tokens"]
 
 @dataclass(frozen=True)
 class AccountKey:
-    """A key of service accounts' tokens, by its public half."""
+    """A service account key, identified by its public half."""
 
-    role: str  # signs | takes (kube-apiserver accepts what it signed)
+    # signs | takes (kube-apiserver accepts what it signed)
+    role: str
     path: str
-    public_sha256: str = ""  # empty: it could not be read, or several are in the file
-    state: str = "ok"  # of the file; unparsable: there is no whole key in it
-    mtime: int = 0  # epoch seconds
+    # empty if the file is unreadable or has several keys
+    public_sha256: str = ""
+    # state of the file; "unparsable" if it contains no complete key
+    state: str = "ok"
+    # epoch seconds
+    mtime: int = 0
 
 
 @dataclass(frozen=True)
 class Token:
     """The token of a service account in a pod's volume."""
 
-    path: str  # in the directory of that time, which the kubelet removes when it writes a new token
-    pod: str  # NAMESPACE/NAME, or its UID
-    key: str  # public_sha256 of the key that signed it
-    written: int  # epoch seconds; it was issued then or earlier
-    stored: bool = False  # it comes from a Secret, and is never renewed
+    # in a timestamped directory, which the kubelet removes when it writes a new token
+    path: str
+    # NAMESPACE/NAME, or its UID
+    pod: str
+    # public_sha256 of the key that signed it
+    key: str
+    # epoch seconds; it was issued then or earlier
+    written: int
+    # whether the token comes from a Secret, and so is never renewed
+    stored: bool = False
 
 
 def account_keys(section: Section) -> tuple[AccountKey, ...]:
-    """Those that flags name."""
+    """Return the service account keys that the components' flags name."""
     return tuple(_key(entry, section) for entry in section.all("account") if entry.count("|") >= 2)
 
 
@@ -54,7 +63,7 @@ def _key(entry: str, section: Section) -> AccountKey:
 
 
 def tokens(section: Section) -> tuple[Token, ...]:
-    """Those whose header names a key, as since Kubernetes 1.17."""
+    """Return the pods' tokens whose header names the signing key, as it does since Kubernetes 1.17."""
     return tuple(token for row in section.all("token") if (token := _token(row)))
 
 

@@ -1,4 +1,4 @@
-"""X.509 as the probe brings it, in files and in kubeconfigs, to Cert facts. Shared by the layers that hold certificates."""
+"""Parses the X.509 certificates in probed files and kubeconfigs into Cert facts, for all layers."""
 
 from __future__ import annotations
 
@@ -49,46 +49,64 @@ _USAGES = {"1.3.6.1.5.5.7.3.1": "serverAuth", "1.3.6.1.5.5.7.3.2": "clientAuth"}
 class Cert:
     """One certificate with its key: a pair of files, or the inside of a kubeconfig, or a CA."""
 
-    name: str  # kubeadm's name: apiserver, etcd-server, admin.conf, ca … or the path if kubeadm has none
+    # kubeadm's name: apiserver, etcd-server, admin.conf, ca … or the path if kubeadm has none
+    name: str
     path: str
-    kind: str  # pair | kubeconfig | ca | user_kubeconfig (a copy of admin.conf in a home directory)
-    state: str  # ok | missing | empty | nul | unreadable | dangling | unparsable | withheld, in_image (not inspected)
+    # pair | kubeconfig | ca | user_kubeconfig (a copy of admin.conf in a home directory)
+    kind: str
+    # ok | missing | empty | nul | unreadable | dangling | unparsable | withheld, in_image (not inspected)
+    state: str
     key_path: str = ""
-    key_state: str = "unknown"  # ok | missing | empty | unparsable | mismatch | unknown
-    subject: str = ""  # RFC 4514
+    # ok | missing | empty | unparsable | mismatch | unknown
+    key_state: str = "unknown"
+    # RFC 4514
+    subject: str = ""
     issuer: str = ""
     common_name: str = ""
     organizations: tuple[str, ...] = ()
     not_before: datetime | None = None
     not_after: datetime | None = None
-    sans: tuple[str, ...] = ()  # DNS:x, IP:y
-    usages: tuple[str, ...] = ()  # serverAuth, clientAuth
-    sha256: str = ""  # of the DER certificate, hex
-    public_sha256: str = ""  # of the public key (SubjectPublicKeyInfo DER), hex
-    signed_by: str = ""  # name of the CA of this node whose key verifies the signature, or empty
-    server: str = ""  # kubeconfig: server URL
+    # DNS:x, IP:y
+    sans: tuple[str, ...] = ()
+    # serverAuth, clientAuth
+    usages: tuple[str, ...] = ()
+    # hash of the DER certificate, hex
+    sha256: str = ""
+    # hash of the public key (SubjectPublicKeyInfo DER), hex
+    public_sha256: str = ""
+    # name of the CA of this node whose key verifies the signature, or empty
+    signed_by: str = ""
+    # kubeconfig: server URL
+    server: str = ""
     owner: str = ""
-    content_sha256: str = ""  # kubeconfig: of the embedded client certificate as written there, in base64
-    cluster_name: str = ""  # kubeconfig: the cluster of its current context
-    mtime: int = 0  # of the file, epoch seconds
-    from_authority: bool | None = None  # kubeconfig: whether this cluster's CA signed it; None: no CA to try
-    cert_path: str = ""  # kubeconfig: the file of the certificate, if it names one
-    keeper: str = (
-        ""  # user_kubeconfig: root or the one user who alone can change or replace the file; empty: several, or unknown
-    )
-    key_sha256: str = ""  # ca: public_sha256 of the key in key_path
-    pem: str = field(default="", repr=False)  # the certificate itself
-    authority: str = field(default="", repr=False)  # kubeconfig: the CAs that it embeds, in base64 as written there
+    # kubeconfig: of the embedded client certificate as written there, in base64
+    content_sha256: str = ""
+    # kubeconfig: the cluster of its current context
+    cluster_name: str = ""
+    # the file's modification time, epoch seconds
+    mtime: int = 0
+    # kubeconfig: whether this cluster's CA signed it; None: no CA to try
+    from_authority: bool | None = None
+    # kubeconfig: the file of the certificate, if it names one
+    cert_path: str = ""
+    # user_kubeconfig: root, or the only other user who can change the file; empty if several can, or unknown
+    keeper: str = ""
+    # ca: public_sha256 of the key in key_path
+    key_sha256: str = ""
+    # the certificate itself
+    pem: str = field(default="", repr=False)
+    # kubeconfig: the CAs that it embeds, in base64 as written there
+    authority: str = field(default="", repr=False)
 
     def expired(self, now: datetime) -> bool:
-        """Whether it is expired at that moment (False if nothing could be read)."""
+        """Return whether the certificate has expired by `now`; False if it could not be read."""
         return self.not_after is not None and self.not_after <= now
 
 
 def load_pems(text: str) -> tuple[x509.Certificate, ...]:
-    """Every certificate of a PEM text that can be parsed, in order.
+    """Return the parsable certificates of a PEM text, in order.
 
-    Raises RuntimeError if cryptography rejects an intact one, which must not be reported as damaged.
+    Raises RuntimeError if cryptography rejects an intact certificate, which must not be reported as damaged.
     """
     found: list[x509.Certificate] = []
     with warnings.catch_warnings():
@@ -99,14 +117,18 @@ def load_pems(text: str) -> tuple[x509.Certificate, ...]:
             except ValueError:
                 if _is_intact_with_serial_zero(block):
                     raise RuntimeError(
-                        "the Python package cryptography on the controller rejects the serial number 0 of kubeadm's CAs:"
+                        "the Python package cryptography on the controller rejects the serial "
+                        "number 0 of kubeadm's CAs:"
                         " pip install 'cryptography<51'"
                     ) from None
     return tuple(found)
 
 
 def _is_intact_with_serial_zero(block: str) -> bool:
-    """cryptography has announced that it will reject these."""
+    """Return whether a PEM block parses once its serial number 0 is changed.
+
+    The package cryptography has announced that it will reject that number.
+    """
     try:
         x509.load_pem_x509_certificate(_SERIAL_ZERO.sub(r"\1B", block).encode())
     except ValueError:
@@ -115,14 +137,14 @@ def _is_intact_with_serial_zero(block: str) -> bool:
 
 
 def fingerprints(text: str) -> tuple[str, ...]:
-    """sha256 of each certificate (DER); empty if there is none, or one that cannot be parsed."""
+    """Return the SHA-256 of each certificate (DER) in a PEM text, or () if any cannot be parsed."""
     found = load_pems(text)
     whole = len(found) == text.count("-----BEGIN CERTIFICATE-----")
     return tuple(hashlib.sha256(c.public_bytes(Encoding.DER)).hexdigest() for c in found) if whole else ()
 
 
 def public_sha256(certificate: x509.Certificate) -> str:
-    """Hash of its public key (DER), the same as the probe makes of a private key's public half."""
+    """Return the SHA-256 of the certificate's public key (DER), which equals the probe's hash for the key file."""
     try:
         der = certificate.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
     except (ValueError, UnsupportedAlgorithm):
@@ -131,7 +153,7 @@ def public_sha256(certificate: x509.Certificate) -> str:
 
 
 def signer(certificate: x509.Certificate, authorities: Iterable[tuple[str, x509.Certificate]]) -> str:
-    """Name of the authority whose key verifies its signature, or empty."""
+    """Return the name of the CA whose key verifies the certificate's signature, or ""."""
     for name, authority in authorities:
         try:
             certificate.verify_directly_issued_by(authority)
@@ -142,12 +164,12 @@ def signer(certificate: x509.Certificate, authorities: Iterable[tuple[str, x509.
 
 
 def is_signed_by(cert: Cert, authority: Cert) -> bool:
-    """Whether the key of that CA verifies its signature. They may come from different nodes."""
+    """Return whether the CA's key verifies the certificate's signature. The two may come from different nodes."""
     return any(signer(each, (("ca", ca) for ca in load_pems(authority.pem))) for each in load_pems(cert.pem))
 
 
 def names_issuers_serial(cert: Cert) -> bool:
-    """Whether it is tied to one certificate of its CA, and not only to the key and name."""
+    """Return whether the certificate names its CA's serial number, and so is tied to one certificate of that CA."""
     values = (extension.value for each in load_pems(cert.pem) for extension in each.extensions)
     return any(
         isinstance(v, x509.AuthorityKeyIdentifier) and v.authority_cert_serial_number is not None for v in values
@@ -156,12 +178,12 @@ def names_issuers_serial(cert: Cert) -> bool:
 
 @lru_cache(maxsize=16)
 def embedded_cas(authority: str) -> tuple[Cert, ...]:
-    """The certificates in the certificate-authority-data of a kubeconfig."""
+    """Return the certificates in the certificate-authority-data of a kubeconfig."""
     return tuple(described(Cert("ca", "", "ca", "ok"), each) for each in load_pems(decoded(authority)))
 
 
 def cert_of_pem(name: str, kind: str, file: FileFact, key_path: str = "", authorities: Authorities = ()) -> Cert:
-    """A Cert from a file of certificates; its own certificate is the first one in it."""
+    """Build a Cert from the first certificate in a PEM file."""
     found = load_pems(file.content) if file.usable else ()
     state = "ok" if found else ("unparsable" if file.usable else file.state)
     bare = Cert(name, file.path, kind, state, key_path, owner=file.owner, mtime=file.mtime)
@@ -169,7 +191,7 @@ def cert_of_pem(name: str, kind: str, file: FileFact, key_path: str = "", author
 
 
 def rest_of_bundle(cert: Cert, file: FileFact) -> tuple[Cert, ...]:
-    """The other certificates in the same file: CAs beside the one that signs, and what leads up to a chain's first."""
+    """Return the file's certificates other than `cert`: further CAs of a bundle, or the rest of a chain."""
     found = load_pems(file.content) if cert.sha256 else ()
     bare = Cert(cert.name, cert.path, "ca", "ok", owner=cert.owner, mtime=cert.mtime)
     by_digest = {each.sha256: each for each in (described(bare, pem) for pem in found)}
@@ -186,9 +208,9 @@ def cert_of_kubeconfig(
     user: User | None = None,
     must: bool = True,
 ) -> Cert:
-    """A Cert from a kubeconfig's current user, or that one; files: where a certificate is that is not embedded.
+    """Build a Cert from the client certificate of `user`, by default the kubeconfig's current user.
 
-    must: credentials are required, so a user without any is broken.
+    A certificate that is not embedded is looked up in `files`. With `must`, a user without credentials is broken.
     """
     bare = Cert(name, file.path, kind, file.state, file.path, owner=file.owner, mtime=file.mtime)
     if not file.usable:
@@ -219,12 +241,15 @@ def cert_of_kubeconfig(
 
 
 def with_key(cert: Cert, key: tuple[str, str] | None) -> Cert:
-    """The same with what is known of its private key: (state, sha256 of the public half), None: not inspected."""
+    """Return the Cert with its key_state set.
+
+    `key` is (state, SHA-256 of the public half), or None if the private key was not inspected.
+    """
     if key is None or key[0] == "no_openssl" or not cert.sha256:
         return cert
     state, digest = key
     if state == "together":
-        state = "ok"  # whole, and written in the same moment: the probe did not compare them
+        state = "ok"  # the key is complete and as old as the certificate, so the probe did not compare them
     elif state != "ok":
         state = "missing" if state == "dangling" else state
     elif cert.public_sha256 and digest != cert.public_sha256:
@@ -233,7 +258,7 @@ def with_key(cert: Cert, key: tuple[str, str] | None) -> Cert:
 
 
 def described(cert: Cert, certificate: x509.Certificate) -> Cert:
-    """The same Cert with everything a certificate contains."""
+    """Return `cert` with subject, validity, names and hashes filled in from the parsed certificate."""
     names = [str(a.value) for a in certificate.subject.get_attributes_for_oid(NameOID.COMMON_NAME)]
     organizations = certificate.subject.get_attributes_for_oid(NameOID.ORGANIZATION_NAME)
     return replace(

@@ -2,8 +2,8 @@
 # Part of section pki: the keys of service accounts, which of them signed the tokens of pods, and keys that a repair has
 # replaced under running processes.
 
-# kr_pki_accounts TEXT MANIFEST: the public half, in one word, of each key that tokens are signed with (signs) or taken
-# by kube-apiserver (takes); "several" if the file has more than one, nothing if it has none.
+# kr_pki_accounts TEXT MANIFEST: report each service account key that the flags in TEXT name, with its role: "signs"
+# tokens, or kube-apiserver "takes" (accepts) the tokens that it signed.
 kr_pki_accounts() {
   [ -n "$KR_OPENSSL" ] || return 0
   kr_next=''
@@ -23,7 +23,7 @@ kr_pki_accounts() {
   set +f
 }
 
-# kr_pki_account ROLE PATH MANIFEST: a static pod may see a file under another path than the node.
+# kr_pki_account ROLE PATH MANIFEST: report one key's public half. MANIFEST maps a static pod's path to the node's.
 kr_pki_account() {
   kr_f=$2
   [ -f "$2" ] || [ ! -f "$3" ] || kr_f=$(kr_mounted "$3" "$2")
@@ -31,7 +31,8 @@ kr_pki_account() {
   kr_val account "$1|${kr_f:-$2}|$KR_HALF"
 }
 
-# kr_pki_half FILE: into KR_HALF. Components share files; of a public key nothing has to be made.
+# kr_pki_half FILE: set KR_HALF to the public key in base64; "several" if FILE has more than one, empty if none. The
+# last result is reused, as components share files. A plain public key needs no openssl.
 kr_pki_half() {
   [ "$1" != "${KR_HALF_OF:-}" ] || return 0
   KR_HALF_OF=$1 KR_HALF=''
@@ -53,8 +54,8 @@ kr_pki_half() {
   esac
 }
 
-# kr_pki_replaced: what keys_put.sh has noted since the boot: keys that are not valid any more, and the
-# components that have been running since before their keys were replaced.
+# kr_pki_replaced: report what keys_put.sh has noted since the boot: retired keys, and the components that have been
+# running since before their keys were replaced.
 kr_pki_replaced() {
   { while read -r kr_what kr_value; do
     if [ "$kr_what" = retired ]; then kr_val retired "$kr_value"
@@ -62,8 +63,8 @@ kr_pki_replaced() {
   done </run/kuberevive/replaced-keys; } 2>/dev/null
 }
 
-# kr_pki_tokens KUBELET-DIRECTORY LOGS: the tokens of service accounts that pods have. The kubelet names their directory
-# by the time at which it wrote them.
+# kr_pki_tokens KUBELET-DIRECTORY LOGS: report the service account tokens in pods' volumes. The kubelet names a token's
+# directory after the time at which it wrote the token.
 kr_pki_tokens() {
   kr_pods=$1/pods
   set -- "$2"/*
@@ -77,8 +78,8 @@ kr_pki_tokens() {
   [ $# -eq 0 ] || kr_token_headers "$kr_logs" "$@"
 }
 
-# kr_token_headers PODS FILE…: only the header leaves the node, which names the key. PODS: the directories of their
-# logs, NAMESPACE_NAME_UID.
+# kr_token_headers PODS FILE…: print only each token's header, which names the signing key. PODS lists the pods' log
+# directories, NAMESPACE_NAME_UID.
 # guard:            kr_token_headers '' FILE
 # leaves the node:  eyJhbGciOiJSUzI1NiJ9.e30.c2ln\nthat header says RS256
 # stays:            eyJhbGciOiJSUzI1NiJ9.hunter2.hunter2

@@ -29,11 +29,15 @@ __all__ = ["Cert", "OpenKey", "PkiFacts", "Served", "parse"]
 class Served:
     """The certificate a process serves in a TLS handshake on this node."""
 
-    component: str  # kube-apiserver | etcd | etcd-peer | kube-controller-manager | kube-scheduler | kubelet
-    address: str  # ip:port
-    sha256: str = ""  # of the DER certificate; empty if there was no handshake
+    # kube-apiserver | etcd | etcd-peer | kube-controller-manager | kube-scheduler | kubelet
+    component: str
+    # ip:port
+    address: str
+    # hash of the DER certificate; empty if the handshake failed
+    sha256: str = ""
     not_after: datetime | None = None
-    file: str = ""  # name of the Cert that should be served, or empty (self-signed in memory)
+    # name of the Cert that should be served, or empty (self-signed in memory)
+    file: str = ""
 
 
 @dataclass(frozen=True)
@@ -41,10 +45,13 @@ class OpenKey:
     """A private key, or a kubeconfig with one, that every user of the node may read or write."""
 
     path: str
-    mode: str  # octal
-    owner: str  # user's number
-    group: str  # its number
-    # "<user> <group> <group> …" of each process that uses it and is not root's; "?": a component that uses it does not run
+    # octal
+    mode: str
+    # user ID
+    owner: str
+    # group ID
+    group: str
+    # "<uid> <gid> <gid> …" of each non-root process that uses the key; "?" for a component that is not running
     readers: tuple[str, ...] = ()
 
 
@@ -55,34 +62,43 @@ class PkiFacts:
     directory: str
     certs: tuple[Cert, ...] = ()
     served: tuple[Served, ...] = ()
-    kubeadm: str = ""  # version, or empty if it is not installed
-    renew_command: str = ""  # "kubeadm certs renew" | "kubeadm alpha certs renew" | ""
+    # version, or empty if it is not installed
+    kubeadm: str = ""
+    # "kubeadm certs renew" | "kubeadm alpha certs renew" | ""
+    renew_command: str = ""
     conf_dir: str = Layout.conf_dir
-    other_admin_conf: str = ""  # see Layout
-    timer: str = ""  # the installer's own, which renews certificates
-    apiserver: str = ""  # host:port of this node's own apiserver by its flags
-    openssl: bool = True  # whether keys and served certificates could be inspected
-    others: tuple[Cert, ...] = ()  # what else the components' flags name, by "<component> <flag>"; never renewed by us
-    accounts: tuple[AccountKey, ...] = ()  # service accounts' keys
+    # see Layout
+    other_admin_conf: str = ""
+    # the installer's systemd timer that renews certificates
+    timer: str = ""
+    # host:port of this node's own apiserver by its flags
+    apiserver: str = ""
+    # whether keys and served certificates could be inspected
+    openssl: bool = True
+    # other certificates that flags name, as "<component> <flag>"; no repair renews them
+    others: tuple[Cert, ...] = ()
+    # service accounts' keys
+    accounts: tuple[AccountKey, ...] = ()
     tokens: tuple[Token, ...] = ()
-    silent: tuple[str, ...] = ()  # names of the kubeconfigs whose server, at an IPv4 address, cannot be reached
-    signing_key: str = ""  # with which kube-controller-manager signs certificates; empty: it is not configured to
-    # Components that have been running since before a repair replaced their keys or CAs, and what it replaced: of a
-    # service account key public_sha256, of a CA sha256. Both are forgotten at the next boot.
+    # names of the kubeconfigs whose server, at an IPv4 address, cannot be reached
+    silent: tuple[str, ...] = ()
+    # path of the key with which kube-controller-manager signs certificates, if any
+    signing_key: str = ""
+    # Components that have been running since before a repair replaced their keys or CAs. Forgotten at the next boot.
     not_loaded: tuple[str, ...] = ()
+    # What repairs replaced since the boot: public_sha256 of a service account key, sha256 of a CA certificate.
     retired: tuple[str, ...] = ()
     open_keys: tuple[OpenKey, ...] = ()
-    bundled: tuple[
-        Cert, ...
-    ] = ()  # further certificates in the files above: other CAs of a bundle, the rest of a chain
+    # further certificates in the files above: other CAs of a bundle, the rest of a chain
+    bundled: tuple[Cert, ...] = ()
 
     def cert(self, name: str) -> Cert | None:
-        """The certificate of that name."""
+        """Return the certificate with that name, or None."""
         return next((c for c in self.certs if c.name == name), None)
 
 
 def parse(section: Section) -> PkiFacts:
-    """Typed facts from the section's records."""
+    """Build PkiFacts from the records of the probe's section."""
     listed = [entry.split("|") for entry in section.all("cert")]
     rows = [(e[0], e[1], e[2], e[3]) for e in listed if len(e) == 4]
     authorities = tuple(
@@ -129,14 +145,14 @@ def parse(section: Section) -> PkiFacts:
 
 
 def _as_admin_conf(cert: Cert) -> Cert:
-    """Root's kubeconfig has the place of admin.conf only if it is of this cluster, and nobody else can write it."""
+    """Relabel root's kubeconfig as admin.conf if this cluster's CA signed it and only root can write it."""
     return (
         replace(cert, name="admin.conf", kind="kubeconfig") if cert.from_authority and cert.keeper == "root" else cert
     )
 
 
 def _open_keys(section: Section, certs: list[Cert]) -> tuple[OpenKey, ...]:
-    """A kubeconfig without a certificate logs in by something that is not in it."""
+    """Return the keys that every user may read or write. A kubeconfig without a certificate holds no key."""
     bare = {c.path for c in certs if c.kind == "kubeconfig" and c.state == "ok" and not c.sha256}
     rows = [entry.rsplit("|", 4) for entry in section.all("open_key")]
     return tuple(
@@ -147,7 +163,7 @@ def _open_keys(section: Section, certs: list[Cert]) -> tuple[OpenKey, ...]:
 
 
 def _ca_of_its_key(cert: Cert, section: Section, key: str) -> Cert:
-    """In a bundle of several CAs the one that signs is the one the key fits."""
+    """Return the CA of a bundle that the private key matches, which is the one that signs; else the first CA."""
     digest = section.keys.get(key, ("", ""))[1]
     cert = replace(cert, key_sha256=digest)
     for authority in load_pems(section.file(cert.path).content):
@@ -157,6 +173,7 @@ def _ca_of_its_key(cert: Cert, section: Section, key: str) -> Cert:
 
 
 def _others(section: Section, authorities: Authorities) -> tuple[Cert, ...]:
+    """Return the certificates that flags name beyond kubeadm's standard set."""
     found: list[Cert] = []
     for entry in section.all("other"):
         component, __, rest = entry.partition("|")
@@ -171,11 +188,12 @@ def _others(section: Section, authorities: Authorities) -> tuple[Cert, ...]:
 
 
 def _is_link(section: Section, parts: list[str]) -> bool:
-    """A home's kubeconfig that is only a link to admin.conf is renewed with it."""
+    """Return whether a user's kubeconfig is a symlink to admin.conf, and so is renewed with it."""
     return parts[1] == "user_kubeconfig" and section.file(parts[2]).link.endswith("/admin.conf")
 
 
 def _conf(section: Section, parts: list[str], authorities: Authorities, others: tuple[Cert, ...]) -> Cert:
+    """Build the Cert of one kubeconfig, and note whether the cluster's CA signed it."""
     name, kind, path = parts
     file = section.file(path)
     home = kind == "user_kubeconfig"
@@ -191,7 +209,10 @@ def _conf(section: Section, parts: list[str], authorities: Authorities, others: 
 
 
 def _keeper(section: Section, path: str) -> str:
-    """Who alone can change or replace that file, by the owners and modes of it and of every directory above it."""
+    """Return the file's owner if nobody else but root can change or replace the file, else "".
+
+    The owners and modes of all parent directories count, too.
+    """
     rows = [row.split("|") for row in section.all("place") if row.startswith(f"{path}|")]
     able: set[str] = set()
     for row in rows:
@@ -214,7 +235,7 @@ def _keeper(section: Section, path: str) -> str:
 
 
 def _admin_user(file: FileFact, authorities: Authorities, others: tuple[Cert, ...]) -> User | None:
-    """Of a kubeconfig of many clusters, the user that this cluster's admin.conf is for."""
+    """Return the kubeconfig's user with the subject of admin.conf, preferring one that this cluster's CA signed."""
     admin = next((c for c in others if c.name == "admin.conf"), None)
     subject = admin.subject if admin else ""
     config = read_kubeconfig(file) if subject else None
@@ -225,7 +246,7 @@ def _admin_user(file: FileFact, authorities: Authorities, others: tuple[Cert, ..
 
 
 def _served(section: Section, certs: list[Cert]) -> tuple[Served, ...]:
-    """What handshakes showed, and what a component that is younger than its file has read from that."""
+    """Return the served certificates: from a handshake, or from the file if that is older than the process."""
     files = {cert.name: cert for cert in certs}
     found: list[Served] = []
     for entry in section.all("served"):
@@ -248,7 +269,7 @@ def _served(section: Section, certs: list[Cert]) -> tuple[Served, ...]:
 
 
 def _renew_command(kubeadm: str) -> str:
-    """kubeadm took renewal out of alpha in 1.20."""
+    """Return the renewal command of that kubeadm version, or "". The command left alpha in 1.20."""
     parts = kubeadm.split(".")
     if len(parts) < 2 or not parts[1].isdigit():
         return ""

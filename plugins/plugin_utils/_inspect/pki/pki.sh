@@ -1,13 +1,13 @@
 # shellcheck shell=sh
 # Section pki: the certificates that the components' own flags name, the kubeconfigs, and what is served.
 
-# kr_path TEXT FLAG DEFAULT: into KR_PICK. A default counts only if nothing tells the flags and the file is there.
+# kr_path TEXT FLAG DEFAULT: set KR_PICK to the flag's value, or to DEFAULT if TEXT is empty and that file exists.
 kr_path() {
   kr_pick "$1" "$2"
   if [ -z "$1" ] && [ -e "$3" ]; then KR_PICK=$3; fi
 }
 
-# kr_pki_pair NAME TEXT CERTFLAG KEYFLAG DEFAULT
+# kr_pki_pair NAME TEXT CERTFLAG KEYFLAG DEFAULT: report the certificate and key that two flags name.
 kr_pki_pair() {
   kr_path "$2" "$3" "$5.crt"
   kr_crt=$KR_PICK
@@ -16,22 +16,22 @@ kr_pki_pair() {
   kr_pki_cert "$1" pair "$kr_crt" "$KR_PICK"
 }
 
-# kr_pki_cert NAME KIND CERT KEY: the keys follow together (kr_pki_keys).
+# kr_pki_cert NAME KIND CERT KEY: report a certificate, and queue its key in KR_PAIRS for kr_pki_keys.
 kr_pki_cert() {
   kr_val cert "$1|$2|$3|$4"
   kr_pki_pem "$3"
   [ -z "$4" ] || KR_PAIRS="$KR_PAIRS$NL$2|$3|$4"
 }
 
-# kr_pki_pem PATH: the certificates in it, once.
+# kr_pki_pem PATH: report the certificates in a file, once per file.
 kr_pki_pem() {
   case $KR_KNOWN$NL in *"$NL$1$NL"*) return 0 ;; esac
   KR_KNOWN=$KR_KNOWN$NL$1
   kr_pem "$1"
 }
 
-# kr_pki_keys: a whole key that was written together with its certificate fits it; the others, and those that sign, are
-# inspected, which costs more. Of a pair "mode" only who may read it counts.
+# kr_pki_keys: report the keys in KR_PAIRS. A complete key that was written together with its certificate is assumed to
+# match; CA keys and all others are inspected, which costs more. Rows of kind "mode" only get a permission check.
 kr_pki_keys() {
   [ -n "$KR_PAIRS" ] || return 0
   {
@@ -61,8 +61,8 @@ kr_pki_keys() {
   done
 }
 
-# kr_pki_user NAME TEXT KEY: the processes of the component, if TEXT names the key, into KR_READERS; "?" if none
-# runs. Settings from their environment or a file are not in their command line.
+# kr_pki_user NAME TEXT KEY: if TEXT names KEY, add the component's processes to KR_READERS, or set kr_users to "?" if
+# none runs. Searching command lines misses settings from the environment or a file.
 kr_pki_user() {
   case $2 in *"$3"*) ;; *) return 0 ;; esac
   kr_find_own "$1" || kr_users=',?'
@@ -71,8 +71,8 @@ kr_pki_user() {
   done
 }
 
-# kr_pki_open KEY MODE|OWNER|GROUP: a key that every user of the node may read or write; and user and groups of each
-# process that uses it and is not root's. "?" if a component needs it but does not run.
+# kr_pki_open KEY MODE|OWNER|GROUP: report a key that every user of the node may read or write, with the user and groups
+# of each non-root process that uses it; "?" for a component that needs it but is not running.
 kr_pki_open() {
   kr_users='' kr_up='' kr_p=${1%/*}
   while [ -n "$kr_p" ]; do kr_up="$kr_up $kr_p" kr_p=${kr_p%/*}; done
@@ -99,7 +99,7 @@ kr_pki_open() {
       esac
     done 2>/dev/null <"${kr_p%cmdline}status"
     case $kr_comm:$kr_uid in
-      grep:* | *:) ;; # the one that asks, or it has ended
+      grep:* | *:) ;; # our own grep, or a process that has ended
       *:0) ;;
       *) kr_users="$kr_users,$kr_uid $kr_gids" ;;
     esac
@@ -107,7 +107,7 @@ kr_pki_open() {
   kr_val open_key "$1|$2|${kr_users#,}"
 }
 
-# kr_pki_ca NAME CERT KEY: if no flag names the key, it is called as by kubeadm, or as by cfssl.
+# kr_pki_ca NAME CERT KEY: report a CA. If KEY is empty, derive its path as kubeadm or cfssl would.
 kr_pki_ca() {
   [ -n "$2" ] || return 0
   kr_f=${2%.*}.key
@@ -115,7 +115,7 @@ kr_pki_ca() {
   kr_pki_cert "$1" ca "$2" "${3:-$kr_f}"
 }
 
-# kr_pki_conf NAME KIND PATH
+# kr_pki_conf NAME KIND PATH: report a kubeconfig.
 kr_pki_conf() {
   kr_val conf "$1|$2|$3"
   kr_pki_login "$3"
@@ -123,8 +123,8 @@ kr_pki_conf() {
   [ "$2" != kubeconfig ] || kr_pki_server "$1"
 }
 
-# kr_pki_server NAME: of the kubeconfig that was just read, if it has one cluster, whose server is at an IPv4 address to
-# which no connection can be made although the node's own API server runs.
+# kr_pki_server NAME: report the kubeconfig that was just read as "silent" if its only server is an unreachable IPv4
+# address, although the node's own API server listens.
 kr_pki_server() {
   case $kr_said in *'"server": '*'"server": '*) return 0 ;; esac
   kr_server && kr_listens "$kr_port" || return 0
@@ -134,7 +134,7 @@ kr_pki_server() {
   case $(kr_unreached "$kr_name" "$kr_port") in '' | *untried) ;; *) kr_val silent "$1" ;; esac
 }
 
-# kr_pki_login KUBECONFIG: with the certificate and key that it names. An embedded key comes with its
+# kr_pki_login KUBECONFIG: report the file with the certificate and key that it names. An embedded key comes with its
 # certificate, so it is not inspected.
 kr_pki_login() {
   KR_KNOWN=$KR_KNOWN$NL$1
@@ -144,8 +144,8 @@ kr_pki_login() {
   kr_pki_pem "$KR_CRT"
 }
 
-# kr_pki_loaded PROCESS FILE…: into KR_LOADED "yes" if it began after these files and their directories were changed
-# the last time: what it serves is what they hold.
+# kr_pki_loaded PROCESS FILE…: set KR_LOADED to "yes" if the process started after the last change to these files and
+# their directories, and so serves their content.
 kr_pki_loaded() {
   KR_LOADED=
   kr_since "$1" || return 0
@@ -157,8 +157,8 @@ kr_pki_loaded() {
   KR_LOADED=yes
 }
 
-# kr_pki_served COMPONENT ADDRESS NAME [CERT KEY]: one TLS handshake, if KR_LOADED does not spare it; the client
-# certificate keeps etcd's log quiet.
+# kr_pki_served COMPONENT ADDRESS NAME [CERT KEY]: report the served certificate, by a TLS handshake unless KR_LOADED is
+# set. The client certificate keeps etcd's log quiet.
 kr_pki_served() {
   case $2 in :* | *: | '') return 0 ;; esac
   if [ -n "$KR_LOADED" ] && kr_listens "${2##*:}"; then kr_val served "$1|$2|$3"; return; fi
@@ -169,7 +169,7 @@ kr_pki_served() {
   kr_out "$kr_label" kr_s_client -connect "$kr_at" "$@"
 }
 
-# kr_https_at URLS: into KR_AT host:port of the first https URL that is not loopback, else of the first.
+# kr_https_at URLS: set KR_AT to host:port of the first https URL that is not loopback, else of the first.
 kr_https_at() {
   KR_AT='' kr_far=''
   kr_ifs=$IFS
@@ -184,8 +184,8 @@ kr_https_at() {
   IFS=$kr_ifs
 }
 
-# kr_pki_etcd_here: etcd's files are this node's business. Beside an external etcd those of a former
-# member may be left over.
+# kr_pki_etcd_here: succeed unless the node uses only an external etcd, where etcd's files may be leftovers of a former
+# member.
 kr_pki_etcd_here() {
   [ -z "$ETCD_MANIFEST$ETCD_UNIT$ETCD_TEXT" ] && [ -n "$APISERVER_TEXT" ] || return 0
   kr_pick "$APISERVER_TEXT" etcd-servers
@@ -193,6 +193,7 @@ kr_pki_etcd_here() {
   return 1
 }
 
+# kr_pki_components: report the standard set of certificates, CAs and kubeconfigs.
 kr_pki_components() {
   kr_pki_pair apiserver "$APISERVER_TEXT" tls-cert-file tls-private-key-file "$KR_PKI/apiserver"
   kr_pki_pair apiserver-etcd-client "$APISERVER_TEXT" etcd-certfile etcd-keyfile "$KR_PKI/apiserver-etcd-client"
@@ -232,8 +233,8 @@ kr_pki_components() {
   done
 }
 
-# kr_pki_others COMPONENT TEXT MANIFEST: certificates and kubeconfigs that its flags name beside those; nothing of ours
-# renews them. A flag may come more than once; those of the standard set start no process.
+# kr_pki_others COMPONENT TEXT MANIFEST: report the further certificates and kubeconfigs that the flags name; no repair
+# renews them. A flag may be repeated. Files of the standard set are skipped without starting a process.
 kr_pki_others() {
   kr_next=''
   set -f
@@ -256,7 +257,7 @@ kr_pki_others() {
   set +f
 }
 
-# kr_pki_other COMPONENT|FLAG|KIND PATH MANIFEST: a static pod may see a file under another path than the node.
+# kr_pki_other COMPONENT|FLAG|KIND PATH MANIFEST: report one file. MANIFEST maps a static pod's path to the node's.
 kr_pki_other() {
   case $KR_KNOWN$NL in *"$NL$2$NL"*) return 0 ;; esac
   kr_f=$2
@@ -279,7 +280,7 @@ kr_pki_handshakes() {
     0.0.0.0) KR_PICK=127.0.0.1 ;;
   esac
   kr_val apiserver "$KR_PICK:$KR_ARG_PORT"
-  # What it shows on this node: behind the address that it advertises another master may show its own.
+  # Connect locally: another master may answer at the advertised address.
   case $KR_ARG_AT in *:*) KR_ARG_AT="[$KR_ARG_AT]" ;; esac
   kr_pki_loaded kube-apiserver "$KR_ARG_TLS"
   [ -z "$APISERVER_TEXT" ] || kr_pki_served kube-apiserver "$KR_ARG_AT:$KR_ARG_PORT" apiserver
@@ -292,8 +293,8 @@ kr_pki_handshakes() {
   kr_pki_served etcd-peer "$KR_AT" etcd-peer "$kr_etcd_crt" "$kr_etcd_key"
 }
 
-# kr_pki_place PATH: owner, group, type with mode, and their names, of it and of every directory above it, as it is
-# called and where links lead: who could put another file there.
+# kr_pki_place PATH: report owner, group and mode of PATH and all its parent directories, also with symlinks resolved.
+# They show who could replace the file.
 kr_pki_place() {
   kr_up='' kr_linked=''
   for kr_p in "$1" "$(readlink -f "$1")"; do
@@ -312,7 +313,7 @@ kr_pki_place() {
   IFS=$kr_ifs
 }
 
-# Copies of admin.conf in home directories. A dead NFS home costs its two seconds, and comes last.
+# kr_pki_users: report the kubeconfigs in home directories. A dead NFS home costs two seconds, so this runs late.
 kr_pki_users() {
   set -- /root/.kube/config
   while IFS=: read -r _ _ _ _ _ kr_home _; do
@@ -326,7 +327,8 @@ kr_pki_users() {
   done
 }
 
-# kr_pki_kubeadm: its version is the cluster's; starting it costs more than the rest of this section.
+# kr_pki_kubeadm: report kubeadm's version. Assume that of the kube-apiserver image where possible: starting kubeadm
+# costs more than the rest of this section.
 kr_pki_kubeadm() {
   kr_have kubeadm || return 0
   kr_v=

@@ -38,7 +38,8 @@ class _Row(NamedTuple):
     key: str
     ca: str
     ca_key: str
-    # Only set if the old certificate cannot be read; otherwise, sans are the names to add. Lists are separated by commas.
+    # These are only set if the old certificate is unreadable; otherwise, sans are the names to add.
+    # Lists are separated by commas.
     common_name: str = ""
     organizations: str = ""
     sans: str = ""
@@ -47,12 +48,12 @@ class _Row(NamedTuple):
     cluster: str = ""
 
     def line(self, within: int, days: int) -> str:
-        """within: it is renewed if it expires within that many days. days: how long its successor is valid."""
+        """Format the row for certs_renew.sh, with the renewal threshold and the new lifetime, both in days."""
         return "|".join((*self, str(within), str(days)))
 
 
 def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Refuse]]:
-    """For each certificate (by name), the arguments for its renewal, or why it cannot be renewed."""
+    """Return the rows of the renewable certificates and the refusals of the others, both by certificate name."""
     rows: dict[str, str] = {}
     refused: dict[str, Refuse] = {}
     for cert in managed(node):
@@ -65,7 +66,7 @@ def rows_of(node: Node, cluster: Cluster) -> tuple[dict[str, str], dict[str, Ref
 
 
 def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple[list[Cert], list[str]]:
-    """The certificates that are valid for the old address, and the rows that add the new one. Raises Refuse."""
+    """Return the certificates that name the old address, and the rows that add the new one. Raises Refuse."""
     if unusable := next((why for cert in managed(node) if cert.kind == "pair" and (why := broken(cert))), ""):
         raise Refuse(unusable, later=True)
     certs = [cert for cert in managed(node) if f"IP:{old}" in cert.sans]
@@ -78,7 +79,7 @@ def rows_with_address(node: Node, cluster: Cluster, old: str, new: str) -> tuple
 
 
 def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) -> _Row:
-    """more: names to add besides those that it lacks."""
+    """Build the row that renews a certificate, adding its missing SANs and `more`. Raises Refuse."""
     if "not_a_file" in (cert.state, cert.key_state):
         path = cert.path if cert.state == "not_a_file" else cert.key_path
         raise Refuse(", and ".join((f"{path} is not a file", *mounted_by(node, path))) + ": move that directory away")
@@ -102,7 +103,8 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
     values = template(cert, node, cluster)
     if values is None:
         raise Refuse(
-            f"{broken(cert)}, and its subject and names cannot be derived from another control plane node: restore it from a"
+            f"{broken(cert)}, and its subject and names cannot be derived from another control plane node: "
+            "restore it from a"
             " backup or create it with kubeadm init phase certs"
         )
     common, organizations, sans, *others = values
@@ -111,14 +113,17 @@ def _row(cert: Cert, node: Node, cluster: Cluster, facts: PkiFacts, *more: str) 
 
 
 def days_of(cert: Cert, node: Node, cluster: Cluster) -> int:
-    """For how long its successor is valid: no longer than its CA."""
+    """Return for how many days the certificate's successor is valid: no longer than its CA."""
     ca, life = facts_of(node, PkiFacts).cert(authority_of(cert)), life_of(cert, node, cluster)
     left = ca.not_after - cluster.now if ca is not None and ca.not_after is not None and ca.state == "ok" else life
     return max(1, min(life, left).days)
 
 
 def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, Any] | None:
-    """The arguments of request_sign.sh, if another host signs it. They say what it may contain: the node only brings a new key."""
+    """Return the arguments of request_sign.sh if another host signs the certificate, else None.
+
+    The arguments dictate subject and extensions: the node only contributes a new key.
+    """
     ca = facts_of(node, PkiFacts).cert(authority_of(cert))
     if ca is None or (found := signer_elsewhere(node, ca, cluster)) is None:
         return None
@@ -139,7 +144,7 @@ def request_of(cert: Cert, row: str, node: Node, cluster: Cluster) -> dict[str, 
 
 
 def own_name_problem(node: Node, cluster: Cluster) -> str:
-    """Why no certificate with the name of this node may be issued, or empty."""
+    """Return why no certificate with this node's name may be issued, or ""."""
     whys = (
         f"{node.name} uses the name {n}, but {why}"
         for n in reported_names(node)
@@ -149,13 +154,13 @@ def own_name_problem(node: Node, cluster: Cluster) -> str:
 
 
 def new_names(cert: Cert, node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Names that clients use and that it lacks; none while it is not certain that the CA is the right one."""
+    """Return the SANs to add to the certificate; none while its CA is not proven to be the cluster's."""
     names = missing_names(node, cluster).get(cert.name, ())
     return () if names and ca_unproven(node, cluster, authority_of(cert)) else names
 
 
 def _openssl_name(name: str) -> str:
-    """As openssl prints it, by which the step knows it again."""
+    """Spell an IPv6 SAN as openssl prints it, so that the script can compare the two."""
     kind, __, value = name.partition(":")
     if kind != "IP" or ":" not in value:
         return name

@@ -1,30 +1,31 @@
 # shellcheck shell=sh
-# For the renewal in a working cluster: what must be healthy before a master's certificates are changed, and what must
-# serve the new ones afterwards.
-# KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _AT: this node's kube-apiserver, if any. KR_ARG_PEERS:
-# https://ADDRESS:PORT of the other masters', behind a bar where else it is asked: what they advertise may be one
-# virtual IP for all. KR_ARG_VOTERS: client URLs of etcd's members, KR_ARG_VOTER_CA, _CERT, _KEY. KR_ARG_SHOWN: rows
-# ADDRESS:PORT|PATH. Needs api.sh.
+# Checks the health of a working cluster before and after a master's certificates are renewed. Needs api.sh.
+# KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _AT: this node's kube-apiserver, if any.
+# KR_ARG_PEERS: URL[|ADDRESS] of the other API servers. ADDRESS is where to connect, as all may advertise one virtual
+# IP.
+# KR_ARG_VOTERS: client URLs of etcd's members, queried with KR_ARG_VOTER_CA, _CERT, _KEY.
+# KR_ARG_SHOWN: rows ADDRESS:PORT|PATH, the certificate file that each address must serve.
 # Optional: address peers shown voter_ca voter_cert voter_key voters
 
-# kr_reads_at URL: a linearizable read, which only a voter with a quorum answers.
+# kr_reads_at URL: succeed if etcd answers a linearizable read, which only a voter with a quorum does.
 kr_reads_at() {
   kr_get "$KR_ARG_VOTER_CA" 5 --cert "$KR_ARG_VOTER_CERT" --key "$KR_ARG_VOTER_KEY" \
     -d '{"key":"AA==","limit":"1"}' "$1/v3/kv/range" |
     grep -qx '@code=200'
 }
 
-# kr_peer_ready SECONDS URL[|ADDRESS]: asked as if it were this node's own.
+# kr_peer_ready SECONDS URL[|ADDRESS]: succeed if a peer's API server is ready; uses this node's credentials.
 # shellcheck disable=SC2030,SC2031,SC2034 # for this question only, and for api.sh
 kr_peer_ready() { (KR_TRUST=''; kr_aim "$2"; kr_ready_at "$1" "$KR_URL"); }
 
 # shellcheck disable=SC2031 # this node's own
 kr_own_ready() { kr_ready_at 5 "$KR_URL"; }
 
-# kr_why_not: curl's message of the last answer, if any.
+# kr_why_not: print curl's error message from the last answer, if any.
 kr_why_not() { printf '%s\n' "${KR_SAID:-}" | sed -n 's/^curl: / (/;/^ (/{s/$/)/p;q;}'; }
 
-# kr_all_healthy SECONDS [URL-OF-ANOTHER-APISERVER…]: the first that is not, in KR_UNHEALTHY.
+# kr_all_healthy SECONDS [URL-OF-ANOTHER-APISERVER…]: wait for the API servers and etcd voters. Fail with the first
+# unhealthy one in KR_UNHEALTHY.
 # shellcheck disable=SC2031 # this node's own
 kr_all_healthy() {
   kr_secs_each=$1
@@ -43,15 +44,15 @@ kr_all_healthy() {
   KR_UNHEALTHY=
 }
 
-# kr_gate: before anything is touched.
+# kr_gate: refuse unless all API servers and etcd voters are healthy. Runs before any change.
 kr_gate() {
   # shellcheck disable=SC2086 # a list of URLs
   kr_all_healthy 60 $KR_ARG_PEERS ||
     kr_refuse unhealthy "$KR_UNHEALTHY, and nothing is changed while another component is unhealthy: repair it first"
 }
 
-# kr_taken: every process serves its new certificate within 100 s (kube-apiserver reads the file once a minute), and
-# everything is healthy; otherwise the reason is in KR_UNHEALTHY.
+# kr_taken: succeed if every process serves its new certificate within 100 s (kube-apiserver reads the file once a
+# minute) and all are healthy; else set KR_UNHEALTHY to the reason.
 kr_taken() {
   KR_UNHEALTHY=
   for kr_row in $KR_ARG_SHOWN; do

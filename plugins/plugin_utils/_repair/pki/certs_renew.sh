@@ -1,20 +1,20 @@
 # shellcheck shell=sh
-# Renews certificates of one master: by kubeadm if it can, by openssl from the CA if it cannot, and proves each.
+# Renews one node's certificates, with kubeadm if possible and else with openssl, and verifies each.
 # KR_ARG_WORKING: not empty if the cluster works and must keep working, see certs_health.sh.
-# KR_ARG_EARLIER: a run whose copies of the files come back instead of new ones, see run_undo.
+# KR_ARG_EARLIER: a run whose backups are restored instead of issuing new certificates, see run_undo.
 # KR_ARG_UNUSABLE: the name of a certificate that is missing, damaged or not accepted, so that no undo must restore it.
 # Rows: name|kind|path|key|CA|CA's key|CN|O,O|SANs|usages|server|cluster|soon|days (see certificate_rows.py).
-# SANs: those that it has to have beside its own.
+# SANs: the names to add to those that the certificate has.
 # If another host has the key of a CA, this runs twice. KR_ARG_REQUESTED: names for which it only makes a key and a
 # request. KR_ARG_SIGNED: their certificates, as NAME|DER in base64.
 # Writes only: the same identity again, in the place that the flag names.
 # Requires: now
 # Optional: command days earlier names offline requested rows signed skew unusable working
 
-# Not in files: a full disk must not make them look empty.
+# Results are kept in variables, not files: a full disk must not make them look empty.
 KR_BAD='' KR_FILES='' KR_WRONGS='' KR_FAILED=''
 
-# kr_rows COMMAND: calls it for every row, fields in KR_NAME … KR_CLUSTER.
+# kr_rows COMMAND: call COMMAND for every row, with the fields in KR_NAME … KR_DAYS.
 kr_rows() {
   kr_call=$1
   while IFS='|' read -r KR_NAME KR_KIND KR_PATH KR_KEY KR_CA KR_CAKEY \
@@ -28,7 +28,7 @@ kr_rows() {
   done <"$KR_WORK/rows"
 }
 
-# kr_bad SECONDS: whether it is no good for that long; why, in KR_WRONG.
+# kr_bad SECONDS: succeed if the row's certificate is unusable or expires that soon; the reason is in KR_WRONG.
 kr_bad() {
   kr_wrong "$KR_KIND" "$KR_PATH" "$KR_KEY" "$KR_CA" "$1"
   [ -n "$KR_WRONG" ]
@@ -41,7 +41,7 @@ kr_clock_agrees() {
       "the clock of this node is wrong by $kr_off s, so new certificates would be, too: set the clock first"
 }
 
-# kr_certs_look: note what it is now, and whether it needs anything.
+# kr_certs_look: record the row's files, SANs and expiry, and set KR_BAD if it needs renewal.
 kr_certs_look() {
   if kr_bad "$kr_seconds"; then KR_BAD=yes; fi
   KR_FILES="$KR_FILES $(kr_files)"
@@ -51,13 +51,13 @@ kr_certs_look() {
   if kr_lacks; then KR_BAD=yes; fi
 }
 
-# kr_lacks: whether a name is missing in KR_TEXT that the certificate has to have; which, in KR_LACKING.
+# kr_lacks: succeed if the certificate in KR_TEXT lacks required SANs, and list them in KR_LACKING.
 kr_lacks() {
   KR_LACKING=$(kr_sans_of "$KR_TEXT" | grep -vxF -f - "$KR_WORK/sans.$KR_NAME" | tr '\n' ' ')
   [ -n "$KR_LACKING" ]
 }
 
-# kr_files: every file of the row that may be written, and if it is a link, written through it.
+# kr_files: print each file of the row that may be written, and the targets of symlinks among them.
 kr_files() {
   {
     printf '%s\n%s\n' "$KR_PATH" "$KR_KEY"
@@ -68,7 +68,7 @@ kr_files() {
   done
 }
 
-# kr_new_key OLD_TEXT: of the same kind and size as the old one.
+# kr_new_key OLD_TEXT: print a new private key of the same type and size as the old one.
 kr_new_key() {
   case $1 in
     *id-ecPublicKey*)
@@ -79,7 +79,7 @@ kr_new_key() {
   esac 2>/dev/null
 }
 
-# kr_old_values TEXT MARK PAIRS: what stands below MARK, in the words of openssl's configuration.
+# kr_old_values TEXT HEADING: print the usages below HEADING, spelled as in openssl's configuration.
 kr_old_values() {
   printf '%s\n' "$1" | sed -n "/$2/{n;p;}" | tr ',' '\n' | sed 's/^ *//; s/ *$//' |
     sed -e 's/^Digital Signature$/digitalSignature/' -e 's/^Key Encipherment$/keyEncipherment/' \
@@ -88,6 +88,7 @@ kr_old_values() {
       -e 's/^TLS Web Client Authentication$/clientAuth/' | tr '\n' ',' | sed 's/,$//'
 }
 
+# kr_extensions OLD_TEXT: print the openssl configuration with the new certificate's extensions.
 kr_extensions() {
   kr_usage=$(kr_old_values "$1" 'X509v3 Key Usage')
   kr_extended=$(kr_old_values "$1" 'X509v3 Extended Key Usage')
@@ -95,13 +96,13 @@ kr_extensions() {
   printf '[req]\ndistinguished_name=dn\n[dn]\n[ext]\nbasicConstraints=critical,CA:FALSE\n'
   kr_akid "$KR_WORK/signer.crt"
   printf 'keyUsage=critical,%s\n' "${kr_usage:-digitalSignature,keyEncipherment}"
-  # One without any may be used for everything, and stays that way.
+  # A certificate without extended usages is valid for all of them, and stays that way.
   [ -n "$1" ] && [ -z "$kr_extended" ] || printf 'extendedKeyUsage=%s\n' "${kr_extended:-${KR_USAGES:-clientAuth}}"
   [ -z "$kr_names" ] || printf 'subjectAltName=%s\n' "$kr_names"
 }
 
-# kr_one_issuer: refuses if the old one is of a CA that is being replaced, and the new one would be of its successor:
-# clients that do not trust it yet would lose access to a working cluster.
+# kr_one_issuer: refuse if the CA is being rotated and the renewal would change the certificate's issuer: clients that
+# do not trust the new CA yet would lose access to a working cluster.
 kr_one_issuer() {
   [ "$(grep -c -e '-BEGIN CERTIFICATE-' "$KR_CA" 2>/dev/null)" -gt 1 ] || return 0
   kr_cert "$KR_KIND" "$KR_PATH" >"$KR_WORK/old.crt"
@@ -116,7 +117,7 @@ kr_signed_by() {
   esac
 }
 
-# kr_certs_request: new key and signing request of the row into $KR_WORK/new.key and new.csr.
+# kr_certs_request: write a new key and signing request for the row to $KR_WORK/new.key and new.csr.
 kr_certs_request() {
   rm -f "$KR_WORK/new.key" "$KR_WORK/new.csr" "$KR_WORK/new.crt"
   kr_old=$(kr_cert "$KR_KIND" "$KR_PATH" | kr_x509 -noout -text 2>/dev/null)
@@ -138,7 +139,7 @@ kr_certs_request() {
   fi
 }
 
-# kr_sign: new key and certificate of the row into $KR_WORK/new.key and new.crt.
+# kr_sign: write a new key and certificate for the row to $KR_WORK/new.key and new.crt.
 kr_sign() {
   kr_signed=$(printf '%s\n' "${KR_ARG_SIGNED:-}" | sed -n "s/^$KR_NAME|//p")
   if [ -n "$kr_signed" ]; then
@@ -153,7 +154,8 @@ kr_sign() {
   fi
 }
 
-# kr_ask_for: the key waits in the directory of this run, which only root can enter.
+# kr_ask_for: report a signing request if the row is in KR_ARG_REQUESTED. The new key waits in the directory of this
+# run, which only root can enter.
 kr_ask_for() {
   case $NL$KR_ARG_REQUESTED$NL in *"$NL$KR_NAME$NL"*) ;; *) return 0 ;; esac
   kr_certs_request && mv "$KR_WORK/new.key" "${KR_WORK%/*}/requested.$KR_NAME.key" ||
@@ -161,7 +163,8 @@ kr_ask_for() {
   kr_value "request.$KR_NAME" "$(openssl req -in "$KR_WORK/new.csr" -outform DER | base64 | tr -d '\n')"
 }
 
-# kr_mode PATH DEFAULT: the kubelet makes an empty file with mode 644 where one that a pod mounts is missing.
+# kr_mode PATH DEFAULT: print the file's mode, or DEFAULT if it is missing, or empty with mode 644: the kubelet makes
+# such a file where one that a pod mounts is missing.
 kr_mode() {
   kr_has=$(stat -L -c %a "$1" 2>/dev/null) || kr_has=$2
   [ -s "$1" ] || [ "$kr_has" != 644 ] || kr_has=$2
@@ -179,6 +182,7 @@ kr_fresh_kubeconfig() {
   kr_embedded "$KR_WORK/new.crt" "$KR_WORK/new.key" | sed 's/^/    /'
 }
 
+# kr_certs_place: install the new key and certificate in the row's files or kubeconfig.
 kr_certs_place() {
   kr_crt=
   if [ "$KR_KIND" = pair ]; then kr_crt=$KR_PATH
@@ -196,7 +200,7 @@ kr_certs_place() {
   kr_put "$KR_PATH" "$(kr_mode "$KR_PATH" 600)" "$(kr_owner "$KR_PATH")" <"$KR_WORK/conf"
 }
 
-# kr_certs_make: sign and place the row. What cannot be written ends only the subshell: there are old files to put back.
+# kr_certs_make: sign and install the row. A failed write ends only the subshell, so old files can be restored.
 kr_certs_make() {
   if ! kr_sign; then
     KR_FAILED="$KR_FAILED $KR_NAME: $(tail -n 1 "$KR_WORK/error" 2>/dev/null);"
@@ -205,15 +209,14 @@ kr_certs_make() {
   fi
 }
 
-# kr_rebuild: unreadable files come first: kubeadm stops at an empty kubeconfig.
+# kr_rebuild: recreate the row's file if it is unreadable. Runs before kubeadm, which stops at an empty kubeconfig.
 kr_rebuild() {
   [ -n "$KR_CN" ] && kr_bad "$kr_seconds" || return 0
   kr_certs_make
 }
 
-# kr_nowhere: into KR_WHERE an option for kubeadm. It asks the cluster for its configuration and waits for seconds, with
-# each certificate. If no API server listens (KR_ARG_OFFLINE), or after one failure, it gets an address that refuses at
-# once.
+# kr_nowhere: set KR_WHERE to a kubeadm option for a server that refuses at once. Otherwise kubeadm waits seconds per
+# certificate for the cluster's configuration. Used if no API server listens (KR_ARG_OFFLINE), or after one failure.
 kr_nowhere() {
   printf '%s\n' 'apiVersion: v1' 'kind: Config' 'current-context: none' 'users: [{name: none, user: {}}]' \
     'clusters: [{name: none, cluster: {server: "https://127.0.0.1:1"}}]' \
@@ -221,6 +224,7 @@ kr_nowhere() {
     KR_WHERE="--kubeconfig $KR_WORK/none.conf"
 }
 
+# kr_kubeadm: renew KR_ARG_NAMES with kubeadm. After a failure, leave the rest to openssl.
 kr_kubeadm() {
   [ -n "$KR_ARG_COMMAND" ] && kr_have kubeadm || return 0
   KR_WHERE=
@@ -236,7 +240,7 @@ kr_kubeadm() {
   done
 }
 
-# kr_earlier: files as they were before a run. What cannot be written ends only the subshell.
+# kr_earlier: restore the files from the backups of run KR_ARG_EARLIER. A failed write ends only the subshell.
 kr_earlier() {
   kr_found=
   for kr_b in $KR_FILES; do
@@ -249,22 +253,22 @@ kr_earlier() {
   [ -n "$kr_found" ] || KR_WRONGS="run $KR_ARG_EARLIER has no copies of them;"
 }
 
-# kr_certs_prove: every certificate fits its key, is valid and has all its names; else sign it once, and look again.
+# kr_certs_prove: verify the row's key, validity and SANs; if needed, sign once more. Add problems to KR_WRONGS.
 kr_certs_prove() {
   [ -z "${KR_ARG_EARLIER:-}" ] || kr_enough=86400
   if kr_bad "$kr_enough" || kr_lacks; then
     [ -n "${KR_ARG_EARLIER:-}" ] || kr_certs_make
     if kr_bad "$kr_enough"; then KR_WRONGS="$KR_WRONGS$KR_NAME $KR_WRONG;"; fi
   fi
-  # An earlier one may have had fewer.
+  # A restored certificate may have fewer names.
   if [ -z "${KR_ARG_EARLIER:-}" ] && kr_lacks; then KR_WRONGS="$KR_WRONGS$KR_NAME lacks the name $KR_LACKING;"; fi
 }
 
-# kr_restore PATH: as this run's copy has it. Without room for a second file, into the one that is no good anyway.
+# kr_restore PATH: restore a file from this run's backup. Without space for a second file, overwrite the bad one.
 kr_restore() {
   kr_copy=$(kr_kept "$1") || return 0 # there was none before
   if [ -L "$kr_copy" ]; then
-    if [ "$(readlink "$kr_copy")" = "$(readlink "$1")" ]; then # what was written is behind it
+    if [ "$(readlink "$kr_copy")" = "$(readlink "$1")" ]; then # the link's target was written
       kr_behind=$(readlink -f "$1")
       [ "$kr_behind" = "$1" ] || kr_restore "$kr_behind"
       return
@@ -278,13 +282,14 @@ kr_restore() {
   [ ! -L "$kr_copy" ] && [ ! -L "$1" ] && cat "$kr_copy" >"$1"
 }
 
-# kr_certs_back: all old files; those that could not be put back, in KR_LOST.
+# kr_certs_back: restore all old files, and list the failures in KR_LOST.
 kr_certs_back() {
   rm -f "${KR_WORK:?}"/* # the old files may need its room
   KR_LOST=
   for kr_b in $KR_FILES; do kr_restore "$kr_b" || KR_LOST="$KR_LOST $kr_b (kept as $kr_copy)"; done
 }
 
+# kr_say: report the row as changed if its expiry date has changed.
 kr_say() {
   read -r kr_was <"$KR_WORK/ends.$KR_NAME" || kr_was=
   kr_now=$(kr_cert "$KR_KIND" "$KR_PATH" | kr_ends)
@@ -314,7 +319,7 @@ kr_renew() {
     kr_kubeadm
     # shellcheck disable=SC2086 # a list of paths
     kr_flush $KR_FILES # kubeadm overwrites them in place
-    KR_FAILED= # what kubeadm repaired
+    KR_FAILED= # kubeadm may have repaired what failed before
   fi
   kr_rows kr_certs_prove
   rm -f "${KR_WORK%/*}"/requested.*.key # of a file that has several names, only one was needed

@@ -18,7 +18,10 @@ _SIGN = "x509.sh request_sign.sh"
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """In a working cluster, an etcd snapshot is saved first."""
+    """Renew the certificates, sending requests to another host if that has the CA key.
+
+    In a working cluster, save an etcd snapshot first.
+    """
     if step.args.get("peer"):
         yield snapshot(work, step.args)
     requests, signed = step.args.get("requests") or {}, []
@@ -34,5 +37,5 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def renew(work: Work, args: dict[str, Any], title: str) -> Part:
-    """The node compares its clock with the controller's before it signs."""
+    """Run certs_renew.sh, passing the controller's time so that the node can check its clock before it signs."""
     return work.outcome(work.pipe(SCRIPTS, {**args, "now": int(time.time())}), title)

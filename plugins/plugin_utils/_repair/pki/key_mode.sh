@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# KR_ARG_ROWS: mode as it was seen|new mode|path. A key whose mode has changed since is left alone.
+# Sets the modes of private keys. A key whose mode has changed since the inspection is left alone.
+# KR_ARG_ROWS: inspected mode|new mode|path.
 # Requires: rows
 kr_key_mode() {
   while IFS='|' read -r kr_was kr_new kr_path; do

@@ -32,12 +32,15 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _others(key: OpenKey) -> list[list[str]]:
-    """Groups of the processes that read it as neither root nor its owner."""
+    """Return the group IDs of each process that reads the key as neither root nor its owner."""
     return [groups for owner, *groups in map(str.split, key.readers) if owner != key.owner]
 
 
 def _own(facts: PkiFacts) -> frozenset[str]:
-    """Keys that nobody but the control plane has a use for. Those of clients are also given to monitoring, backups and users."""
+    """Return the paths of keys that only the control plane needs.
+
+    Client keys are also given to monitoring, backups and users.
+    """
     serving = {c.key_path for c in facts.certs if c.kind == "ca" or c.name in _SERVING}
     logins = {c.path for c in facts.certs if c.name in _LOGINS}
     shared = {c.key_path for c in facts.certs if c.kind != "ca" and c.name not in _SERVING | _LOGINS}
@@ -45,19 +48,28 @@ def _own(facts: PkiFacts) -> frozenset[str]:
 
 
 def _problem(key: OpenKey, own: frozenset[str]) -> str:
-    """Why a process might lose it, or empty."""
+    """Return why restricting the key's mode might lock out a process, or ""."""
     if key.path not in own:
-        return f"others than the control plane may use {key.path}: give them a key of their own, then run chmod 600 {key.path}"
+        return (
+            f"others than the control plane may use {key.path}: give them a key of their own, "
+            f"then run chmod 600 {key.path}"
+        )
     if "?" in key.readers:
-        return f"the component that uses {key.path} is not running, so it is unknown as which user it reads it: start it first"
+        return (
+            f"the component that uses {key.path} is not running, so it is unknown as which user it reads it: "
+            "start it first"
+        )
     if all(key.group in groups for groups in _others(key)) and (int(key.mode, 8) & 0o040 or not _others(key)):
         return ""
     users = ", ".join(sorted({reader.split()[0] for reader in key.readers} - {key.owner}))
-    return f"{key.path} is used by a process of user {users}, who could not read it any more: make that user its owner first"
+    return (
+        f"{key.path} is used by a process of user {users}, who could not read it any more: "
+        "make that user its owner first"
+    )
 
 
 def _closed(key: OpenKey) -> str:
-    """600, but what its owner has; and its group, where that is not only root's or where a process needs it."""
+    """Return the key's new mode: the owner's rights, and the group's unless that is root's and no process needs it."""
     kept = 0o750 if key.group != "0" or _others(key) else 0o700
     return f"{int(key.mode, 8) & kept & 0o666:o}"
 
@@ -81,12 +93,13 @@ register(
         undo=Undoing("if_named", "every user of the node could read private keys again"),
         doc="""Take private keys from users who do not need them.
 
-Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them: those of its CAs, of
-service accounts' tokens, of kube-apiserver and etcd as servers, and the kubeconfigs of kube-controller-manager and kube-scheduler. A
-group other than that of root keeps its right to read, as a control plane that does not run as root needs it.
+Sets the mode of private keys that only the control plane uses to 0600 if every user of the node can read them: those of
+its CAs, of service accounts' tokens, of kube-apiserver and etcd as servers, and the kubeconfigs of
+kube-controller-manager and kube-scheduler. A group other than that of root keeps its right to read, as a control plane
+that does not run as root needs it.
 
-Refused for a key that a running process could not read any more, or whose component is not running, and for the keys of clients and
-C(admin.conf), which monitoring, backups or users may have been given on purpose.
+Refused for a key that a running process could not read any more, or whose component is not running, and for the keys of
+clients and C(admin.conf), which monitoring, backups or users may have been given on purpose.
 """,
     )
 )

@@ -1,18 +1,18 @@
 # shellcheck shell=sh
 # Puts admin.conf's client certificate and key into its copies in home directories; everything else in them stays.
-# KR_ARG_COPIES: KEEPER|SHA256|PATH, a line each: who alone can write there, and the hash of the certificate (DER)
-# that was judged, or "empty". Another content, or another keeper, is not touched. A user's file is read and written
-# with that user's rights only.
+# KR_ARG_COPIES: lines of KEEPER|SHA256|PATH. KEEPER is the only user who can write the file, SHA256 the hash of the
+# inspected certificate (in base64), or "empty". A file whose certificate or keeper has changed is left alone. A user's
+# file is read and written with that user's rights only.
 # Requires: admin ca copies
 
-# kr_by_keeper SH: with the keeper's rights; the path is in $1.
+# kr_by_keeper SH: run the script SH as the file's keeper, with the path in $1.
 kr_by_keeper() {
   if [ "$kr_keeper" = root ]; then kr_limit 20 sh -c "$1" sh "$kr_copy"; return; fi
   kr_limit 20 su -s /bin/sh "$kr_keeper" -c "set -- '$kr_copy'
 $1"
 }
 
-# kr_only_root PATH: nobody else can change or replace it.
+# kr_only_root PATH: succeed if only root can change or replace the file.
 kr_only_root() {
   kr_p=$1
   while [ -n "$kr_p" ]; do
@@ -22,7 +22,7 @@ kr_only_root() {
     if ($1 || !(substr(m, 1, 1) % 2) && ($2 && g || o)) bad = 1 } END { exit bad }'
 }
 
-# kr_copy_same_ca BASE64: whether that certificate was signed by this cluster's CA, however old it is.
+# kr_copy_same_ca BASE64: succeed if this cluster's CA signed the certificate, even if that has expired.
 kr_copy_same_ca() {
   printf '%s' "$1" | base64 -d 2>/dev/null >"$KR_WORK/old.crt"
   case $(openssl verify -partial_chain -no_check_time -CAfile "$KR_ARG_CA" "$KR_WORK/old.crt" 2>&1) in
@@ -36,8 +36,8 @@ kr_copy_same_ca() {
 
 kr_copy_subject() { kr_x509 -noout -subject -nameopt RFC2253 2>/dev/null; }
 
-# kr_judged SHA256 COPY: the embedded certificate of that hash, in base64, if admin.conf's subject is in it and the
-# CA signed it. No process is started per user: there may be thousands.
+# kr_judged SHA256 COPY: print the embedded certificate with that hash, in base64, if it has admin.conf's subject and
+# the CA signed it. No process is started per user: there may be thousands.
 kr_judged() {
   rm -f "$KR_WORK"/of.*
   kr_i=0
@@ -50,10 +50,10 @@ kr_judged() {
     kr_copy_same_ca "$(cat "$kr_f")" && cat "$kr_f"
 }
 
-# kr_leave WHY: this copy stays as it is.
+# kr_leave WHY: note in KR_LEFT why the current copy is not changed.
 kr_leave() { KR_LEFT="$KR_LEFT${KR_LEFT:+; }$kr_named $1"; }
 
-# kr_keep_text: what was read, into the run's backups (kr_backup would follow what a user puts there meanwhile).
+# kr_keep_text: back up the content that was read. kr_backup would follow a link that a user puts there meanwhile.
 kr_keep_text() {
   kr_v=$(kr_backup_dir) && mkdir -p "$kr_v/files${kr_copy%/*}" && cp "$KR_WORK/conf" "$kr_v/files$kr_copy" ||
     kr_refuse no_room "no space for a backup of $kr_copy on this node: free some space first"
@@ -62,7 +62,7 @@ kr_keep_text() {
   printf '@backup %s\n' "$kr_v"
 }
 
-# kr_copy_write <content: for its keeper only. The new file is made beside the old one, which no link can be.
+# kr_copy_write <content: replace the copy, unless it is a symlink, with a new file that only its keeper can read.
 # shellcheck disable=SC2016 # expanded with the keeper's rights
 kr_copy_write() {
   kr_by_keeper 'umask 077; set -C; new=${1%/*}/.kuberevive.$$

@@ -98,13 +98,13 @@ def _plan_renew(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _with_admin_conf(node: Node) -> Node:
-    """So that a missing one is made like a damaged one."""
+    """Add a missing admin.conf to the node's facts, so that it is recreated like a damaged one."""
     facts, lost = facts_of(node, PkiFacts), lost_admin_conf(node)
     return replace(node, pki=replace(facts, certs=(*facts.certs, lost))) if lost is not None else node
 
 
 def signing_args(node: Node, cluster: Cluster, certs: list[Cert]) -> dict[str, Any]:
-    """How long the successors of these certificates are valid at least, and by how many seconds the node's clock may be wrong."""
+    """Return the step arguments for the new certificates' shortest validity and the allowed clock skew in seconds."""
     days = min((days_of(cert, node, cluster) for cert in certs), default=YEAR.days)
     return {"skew": int(max_skew(cluster)), "days": days, "not_after": (cluster.now + timedelta(days)).isoformat()}
 
@@ -114,9 +114,9 @@ def _bare(names: Iterable[str]) -> str:
 
 
 def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, Any]:
-    """Which endpoints the node queries before and after, and where a snapshot is saved first, if the cluster still works.
+    """Return the step arguments for the etcd snapshot and the health checks around a renewal. Raises Refuse.
 
-    Otherwise nothing is queried. An API server that could not be queried counts as a working one.
+    Both are skipped if the node's control plane is down already. An API server that could not be queried is not down.
     """
     facts, api, now = facts_of(node, PkiFacts), node.apiserver, cluster.now
     if any(broken(c) or c.expired(now) or future(c, now) or _locks_out(c, node) for c in managed(node)):
@@ -135,7 +135,8 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
     peers = {m.name: peer_url(m, cluster) for m in asked if m.apiserver is not None and m.apiserver.present}
     if lost := [name for name, url in peers.items() if not url]:
         raise Refuse(
-            f"several control plane nodes advertise the same address as {', '.join(lost)}, and no other address of it is known"
+            f"several control plane nodes advertise the same address as {', '.join(lost)}, "
+            "and no other address of it is known"
         )
     members = [m.etcd for m in cluster.etcd_hosts if m.reachable and m.etcd is not None and m.etcd.present]
     peer = reference(cluster)
@@ -156,12 +157,12 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
 
 
 def _locks_out(cert: Cert, node: Node) -> bool:
-    """Whether another CA signed a certificate without which the API server or etcd of this node is not healthy."""
+    """Return whether a foreign CA signed a certificate that this node's API server or etcd needs to be healthy."""
     return (bool(cert.sans) or cert.name == "apiserver-etcd-client") and is_foreign(cert, node)
 
 
 def _voter_args(node: Node) -> dict[str, str]:
-    """The certificates for queries to etcd members: those of its own member, else those of its API server."""
+    """Return the TLS files for querying etcd: those of the node's member, else those of its API server."""
     etcd, api = node.etcd, node.apiserver
     if etcd is not None and etcd.present:
         return {"voter_ca": etcd.ca_file, "voter_cert": etcd.cert_file, "voter_key": etcd.key_file}
@@ -171,7 +172,7 @@ def _voter_args(node: Node) -> dict[str, str]:
 
 
 def _unasked(node: Node) -> str:
-    """Why it is unknown whether the API server of this node works, or empty."""
+    """Return why it is unknown whether the node's API server works, or ""."""
     api = node.apiserver
     if api is None:
         state = node.sections.get("apiserver", "")
@@ -235,7 +236,10 @@ def _plan_refresh(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _users_copies(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """If root has stale copies, too, which need no consent, those of other users are only updated with consent."""
+    """Return whether to plan for the stale kubeconfigs of non-root users.
+
+    If root has stale copies too, which need no consent, the others are left out until consent is given.
+    """
     stale = stale_copies(node, cluster)
     theirs = [c for c in stale if c.keeper != "root"]
     return any(refreshable(c) for c in theirs) and (len(theirs) == len(stale) or _USERS in cluster.allow)
@@ -263,7 +267,7 @@ def _after_refresh(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _were_unusable(args: Mapping[str, Any]) -> bool:
-    """Certificates are only put back if all of them work for another day."""
+    """Return whether an old certificate was unusable or had less than a day left, which rules out an undo."""
     return bool(args.get("unusable") or args.get("ended"))
 
 
@@ -321,10 +325,11 @@ reachable API servers must be ready and all etcd voters must answer a linearizab
 certificates must be served within 100 seconds, and all components must be healthy again. Otherwise, the old files are
 restored, and no other control plane node is changed in this run.
 
-For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no key is copied.
+For etcd on machines of its own, the key of the CA may be on one host only. The others send it their requests; no key is
+copied.
 
-A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it was before if that is
-longer, but not beyond its CA. Names and addresses that clients use and that a serving certificate
+A certificate keeps its subject, names and usages, and gets a new key. It is valid for a year, or for as long as it was
+before if that is longer, but not beyond its CA. Names and addresses that clients use and that a serving certificate
 lacks are added. Refused if the CA has expired or is missing.
 
 A certificate that another CA signed is only replaced, and names are only added, if all other control plane nodes and
@@ -348,9 +353,9 @@ register(
 
 Replaces the client certificate and key in copies of admin.conf in home directories, which are never renewed otherwise.
 
-Only if the old certificate has the subject of admin.conf, was signed by the CA of this cluster and has not changed since
-it was inspected. Other users, clusters and contexts in the file are kept; its mode becomes 0600. An empty copy that
-belongs to root is replaced with admin.conf.
+Only if the old certificate has the subject of admin.conf, was signed by the CA of this cluster and has not changed
+since it was inspected. Other users, clusters and contexts in the file are kept; its mode becomes 0600. An empty copy
+that belongs to root is replaced with admin.conf.
 
 A copy that another user can write is only updated with the consent C(pki.user_kubeconfig), and with the rights of that
 user.

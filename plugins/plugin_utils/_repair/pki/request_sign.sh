@@ -1,11 +1,11 @@
 # shellcheck shell=sh
-# On a host that has the CA's key: sign a node's request, if it is for KR_ARG_SUBJECT, with KR_ARG_EXTENSIONS and none
-# of its own. By default, these are the ones of its kubelet's client certificate.
+# Signs a node's certificate request on a host that has the CA's key. The request must be for KR_ARG_SUBJECT, and gets
+# only KR_ARG_EXTENSIONS. Both default to those of the kubelet's client certificate.
 # Optional: csr days extensions node_name now signer_ca signer_key subject
 KR_WANTED=${KR_ARG_SUBJECT:-CN=system:node:$KR_ARG_NODE_NAME,O=system:nodes}
 kr_have openssl || kr_refuse no_openssl "openssl is not installed on the signing control plane node"
 KR_APART=$(($(date +%s) - KR_ARG_NOW))
-# The question was asked some seconds ago, so the signer may be that much later.
+# KR_ARG_NOW was taken some seconds ago, so the signer's clock may be further ahead than behind.
 if [ "$KR_APART" -lt -30 ] || [ "$KR_APART" -gt 120 ]; then
   kr_refuse clock "the clocks of $KR_ARG_NODE_NAME and the signing node differ by $KR_APART s: nothing is signed"
 fi

@@ -2,36 +2,37 @@
 # Certificate helpers, for the repairs of layer pki. A key is never an argument of a command,
 # only a file or a pipe.
 
-# kr_login KUBECONFIG client-certificate|client-key [CERTIFICATE]: that in PEM, wherever it is, of who uses
-# the file (see kubeconfig.sh).
+# kr_login KUBECONFIG client-certificate|client-key [CERTIFICATE]: print the user's certificate or key in PEM, whether
+# embedded or in a file (see kubeconfig.sh).
 kr_login() {
   kr_lies=$(kr_conf_word "$1" "$2" "${3:-}")
   if [ -n "$kr_lies" ]; then cat "$(kr_beside "$1" "$kr_lies")" 2>/dev/null
   else kr_conf_word "$1" "$2-data" "${3:-}" | base64 -d 2>/dev/null; fi
 }
 
-# kr_cert KIND PATH: the certificate in PEM.
+# kr_cert KIND PATH: print the certificate of a pair or kubeconfig in PEM.
 kr_cert() {
   [ -s "$2" ] || return 0
   if [ "$1" = pair ]; then cat "$2"; else kr_login "$2" client-certificate; fi
 }
 
-# kr_public KIND PATH KEY: the public half of the private key.
+# kr_public KIND PATH KEY: print the public half of the private key.
 kr_public() {
   if [ "$1" = pair ]; then openssl pkey -pubout -in "$3" 2>/dev/null
   else kr_login "$2" client-key | openssl pkey -pubout 2>/dev/null; fi
 }
 
+# kr_ends <PEM: print the certificate's expiry date.
 kr_ends() { kr_x509 -noout -enddate 2>/dev/null | sed 's/^notAfter=//'; }
 
-# kr_sans_of TEXT: the alternative names in what openssl x509 -text says, sorted, one a line.
+# kr_sans_of TEXT: print the SANs in the output of openssl x509 -text, sorted, one per line.
 kr_sans_of() {
   printf '%s\n' "$1" | sed -n '/X509v3 Subject Alternative Name/{n;p;}' | tr -d ' ' | tr ',' '\n' |
     sed 's/^IPAddress:/IP:/' | sort
 }
 
-# kr_wrong KIND PATH KEY CA SECONDS: why it is no good for that long, into KR_WRONG; empty when it
-# is. Its text: KR_TEXT.
+# kr_wrong KIND PATH KEY CA SECONDS: set KR_WRONG to why the certificate is not usable for SECONDS more (empty if it
+# is), and KR_TEXT to its text form.
 # shellcheck disable=SC2034 # KR_WRONG and KR_TEXT are for the caller
 kr_wrong() {
   kr_pem=$(kr_cert "$1" "$2")
@@ -57,8 +58,7 @@ kr_wrong() {
 
 kr_enddate() { printf '%s\n' "$1" | sed -n 's/^notAfter=//p'; }
 
-# kr_ca_of_key CA KEY: the certificate in that file which the key fits: while a CA is being replaced
-# there are two in it.
+# kr_ca_of_key CA KEY: print the certificate in the file CA that matches KEY. During a rotation the file has two.
 kr_ca_of_key() {
   kr_half=$(openssl pkey -in "$2" -pubout 2>/dev/null </dev/null)
   [ -n "$kr_half" ] || return 1
@@ -77,18 +77,18 @@ kr_ca_of_key() {
   return 1
 }
 
-# kr_akid CA: how a certificate names its issuer's key. CAs that kubeadm made before 1.19 do not name their
-# own, and openssl 3 fails then.
+# kr_akid CA: print the authorityKeyIdentifier extension if the CA has a key identifier. CAs that kubeadm made before
+# 1.19 have none, and openssl 3 would fail.
 kr_akid() {
   case $(kr_x509 -in "$1" -noout -text 2>/dev/null </dev/null) in
     *'Subject Key Identifier'*) echo authorityKeyIdentifier=keyid ;;
   esac
 }
 
-# kr_issue CSR CA CAKEY EXTENSIONS DAYS OUT: the certificate in PEM; EXTENSIONS: a file with a section ext. It
-# counts from five minutes ago, as Kubernetes' own do, for the clock of the node that gets it may be behind; openssl
-# x509 can do that only since 3.4, openssl ca always could. CA: one certificate only. What openssl said:
-# $KR_WORK/error. Needs kr_workplace.
+# kr_issue CSR CA CAKEY EXTENSIONS DAYS OUT: sign the request, and write the certificate to OUT in PEM. EXTENSIONS is a
+# file with a section ext; CA must hold one certificate only. Errors go to $KR_WORK/error. Needs kr_workplace.
+# Like Kubernetes, backdate by five minutes, as the receiving node's clock may be behind. Hence openssl ca: openssl x509
+# can backdate only since 3.4.
 kr_issue() {
   kr_from=$(($(date +%s) - 300))
   : >"$KR_WORK/index" && openssl rand -hex 16 >"$KR_WORK/serial" &&
@@ -100,13 +100,13 @@ kr_issue() {
     2>"$KR_WORK/error" </dev/null && [ -s "$6" ]
 }
 
-# kr_utc SECOND: as openssl ca and RFC 5280 want it.
+# kr_utc SECOND: print an epoch time in the format that openssl ca and RFC 5280 require.
 kr_utc() {
   if [ "$(date -u -d "@$1" +%Y)" -lt 2050 ]; then date -u -d "@$1" +%y%m%d%H%M%SZ
   else date -u -d "@$1" +%Y%m%d%H%M%SZ; fi
 }
 
-# kr_embedded CRT KEY: both as a kubeconfig holds them, a line each.
+# kr_embedded CRT KEY: print the client-certificate-data and client-key-data lines of a kubeconfig.
 kr_embedded() {
   for kr_half in certificate key; do
     printf 'client-%s-data: ' "$kr_half"
@@ -116,9 +116,8 @@ kr_embedded() {
   done
 }
 
-# kr_relogin KUBECONFIG [CERTIFICATE] <two lines KEY: VALUE: the file with these in the place of its user's
-# certificate and key (see kubeconfig.sh); all else in it stays as it is written. Fails if one of them does
-# not stand there in one piece.
+# kr_relogin KUBECONFIG [CERTIFICATE]: print the file with its user's certificate and key replaced by the two "KEY:
+# VALUE" lines on stdin (see kubeconfig.sh). The rest is unchanged. Fails if an old value spans several lines.
 kr_relogin() {
   {
     cat
@@ -147,9 +146,8 @@ kr_relogin() {
     END { exit !(found[3] && found[4]) }'
 }
 
-# kr_workplace: a directory of this step for what is being made, into KR_WORK; it goes when the step ends. (A master may
-# sign for two nodes at once, so it has the shell's pid in its name.) With it goes what a run that was cut off (power,
-# kill -9) left: there may be keys in it.
+# kr_workplace: create the scratch directory KR_WORK, which is removed when the step ends. Its name has the pid, as a
+# master may sign for two nodes at once. Also remove those of killed runs: they may contain keys.
 kr_workplace() {
   kr_v=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
   KR_WORK=$kr_v/work.$$

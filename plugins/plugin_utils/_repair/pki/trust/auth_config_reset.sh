@@ -3,7 +3,7 @@
 # API server has recreated it.
 KR_AT=/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication
 
-# kr_recreated: another one is there, with what aggregated API servers need.
+# kr_recreated: succeed if the ConfigMap exists with a new UID and has the client CA.
 kr_recreated() {
   kr_with 5 GET "$KR_AT?pretty=0"
   case $KR_CODE$KR_BODY in *"\"uid\":\"$kr_uid\""*) return 1 ;; 200*'"client-ca-file"'*) return 0 ;; *) return 1 ;; esac

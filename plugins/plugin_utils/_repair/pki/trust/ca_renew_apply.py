@@ -24,7 +24,10 @@ __all__ = ["apply", "renewed"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """It is signed here: before version 3.4, openssl cannot keep the start of its validity, which nodes with a slow clock need."""
+    """Renew the CA certificates on the controller, and write them to the node.
+
+    Before 3.4, openssl on a node cannot keep the start of validity, which nodes with a slow clock need.
+    """
     args = {key: value for key, value in step.args.items() if key != "cas"}
     cas, ends = step.args["cas"], datetime.fromisoformat(args["not_after"])
     keys = fetched(work, step.host, (ca["key"] for ca in cas))
@@ -34,7 +37,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
         raise StepRefused(
             "changed", "the key of a CA is not an RSA or ECDSA key that matches its certificate"
         ) from None
-    # First, because a later run that finds the file renewed does not come here again.
+    # The CA file is written last: a later run that finds it renewed does not repeat this step.
     if args.get("mark"):
         yield work.outcome(work.pipe("mark.sh", args), step.title)
     for ca in (ca for ca in cas if ca["name"] == "ca" and not args.get("mark")):
@@ -46,7 +49,10 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def renewed(pem: str, key: bytes, not_after: datetime) -> bytes:
-    """The same certificate in PEM, but for its serial number and its end. Raises ValueError or InvalidSignature for another key."""
+    """Return the CA certificate in PEM with a new serial number and expiry date.
+
+    Raises ValueError or InvalidSignature if the key does not match.
+    """
     (old,), private = load_pems(pem), load_pem_private_key(key, None)
     if not isinstance(private, rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey):
         raise ValueError("Kubernetes does not sign with such a key")
@@ -54,9 +60,9 @@ def renewed(pem: str, key: bytes, not_after: datetime) -> bytes:
         old.issuer, old.subject, private.public_key(), x509.random_serial_number(), old.not_valid_before_utc, not_after
     )
     for extension in old.extensions:
-        # It may have the serial number of the old certificate.
+        # The authority key identifier may contain the serial number of the old certificate.
         if not isinstance(extension.value, x509.AuthorityKeyIdentifier):
             builder = builder.add_extension(extension.value, extension.critical)
     new = builder.sign(private, hashes.SHA256())
-    old.verify_directly_issued_by(new)  # then so is all else that the old one has signed
+    old.verify_directly_issued_by(new)  # proves that everything the old CA signed stays valid
     return new.public_bytes(Encoding.PEM)

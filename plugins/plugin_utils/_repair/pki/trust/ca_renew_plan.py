@@ -32,7 +32,10 @@ _LIFE = timedelta(days=3650)  # as kubeadm makes it
 
 
 def _to_renew(node: Node, cluster: Cluster) -> list[Cert]:
-    """The CAs that no node has renewed yet, and of which this is the first node with the key, or the first one if none has it."""
+    """Return the expiring CAs that no master has renewed yet and that this node is to renew.
+
+    The first master with the CA's key is chosen, or the first master if none has the key.
+    """
     found = []
     for ca in (
         ca
@@ -107,13 +110,15 @@ register(
         undo=Undoing("never", "the new certificate is valid wherever the old one was"),
         doc="""Renew the certificate of a CA that has expired or soon will, with the same key and subject.
 
-Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the old one expires.
-The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all nodes.
-After the expiry it needs no API server: M(kuberevive.cluster.addon_follow) changes the ConfigMap, and replaces the system pods.
+Everything that the CA has signed stays valid, and the old and the new certificate can be used side by side until the
+old one expires. The ConfigMap C(cluster-info) gets the new one. M(kuberevive.cluster.ca_update) then gives it to all
+nodes. After the expiry it needs no API server: M(kuberevive.cluster.addon_follow) changes the ConfigMap, and replaces
+the system pods.
 
 Needs the consent C(pki.ca_renew_same_key). Refused for a CA that another CA has issued, or whose key is on no node.
 
-Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old one expires.
+Kubeconfigs outside the nodes need the new certificate, and pods that use the API must be restarted, before the old one
+expires.
 """,
     )
 )
@@ -139,7 +144,7 @@ def _plan_update(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _readers(node: Node, copy: Copy) -> list[str]:
-    """The components that have loaded it."""
+    """Return the components that load this copy of a CA."""
     if not copy.embedded:
         return list(READERS[copy.name])
     kubelet = node.kubelet.kubeconfig.path if node.kubelet is not None and node.kubelet.kubeconfig is not None else ""
@@ -148,7 +153,10 @@ def _readers(node: Node, copy: Copy) -> list[str]:
 
 
 def _with_copy(node: Node, path: str, ca: Cert) -> Node:
-    """The node with that certificate in a file. A kubeconfig only loses its old one: a predicted renewal has none to embed."""
+    """Predict the node's facts once `path` holds that CA certificate.
+
+    A kubeconfig only loses its old CA: a predicted renewal has no PEM to embed.
+    """
     facts, kubelet = facts_of(node, PkiFacts), node.kubelet
 
     def after(cert: Cert) -> Cert:
@@ -187,8 +195,9 @@ register(
         undo=Undoing("never", "the earlier certificate was not the current one of the cluster's CA"),
         doc="""Put the current certificate of a CA into the files and kubeconfigs of a node.
 
-Replaces the CA of another cluster, and, with the consent C(pki.ca_renew_same_key), a certificate that expires soon although the CA was
-renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a certificate from the cluster's CA.
+Replaces the CA of another cluster, and, with the consent C(pki.ca_renew_same_key), a certificate that expires soon
+although the CA was renewed. All else in a kubeconfig stays as it is. A worker is only changed if its kubelet has a
+certificate from the cluster's CA.
 
 Later phases restart the components that have loaded the old certificate.
 """,

@@ -13,7 +13,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """The certificate is the one that was inspected."""
+    """Write the CA certificate, as it was inspected, into the step's files and kubeconfigs."""
     files = [
         NewFile(c["path"], c["ca"]["pem"].encode(), c["readers"], embedded=c["embedded"]) for c in step.args["copies"]
     ]

@@ -16,7 +16,7 @@ __all__ = ["apply", "keeps_quorum"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Without a quorum, it cannot answer afterwards either."""
+    """Restart the etcd member and, if there was a quorum before, wait until it serves again."""
     args = dict(step.args)
     quorum = args.pop("quorum")
     is_awaited = keeps_quorum(work, quorum)
@@ -28,9 +28,9 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def keeps_quorum(work: Work, quorum: Mapping[str, Any]) -> bool:
-    """Before a member is stopped. Refuses unless enough others serve, or there is no quorum to lose; returns whether there is one.
+    """Refuse if stopping the member could lose the quorum; return whether etcd has a quorum now.
 
-    quorum: see quorum_args. A member that cannot be asked, for example with the wrong CA, may vote all the same.
+    For `quorum`, see quorum_args. A member that cannot be asked, for example with the wrong CA, may still vote.
     """
     serving = {_member(work, each) for each in quorum["others"]} - {""}
     has_quorum = bool(serving or _member(work, quorum["own"]))
@@ -42,6 +42,6 @@ def keeps_quorum(work: Work, quorum: Mapping[str, Any]) -> bool:
 
 
 def _member(work: Work, peer: Mapping[str, Any]) -> str:
-    """The ID of the member on that node, if it answers a linearizable read."""
+    """Return the ID of the peer's etcd member if it answers a linearizable read, else ""."""
     (answer,) = EtcdClient(work, dict(peer)).reads([str(peer["peer_endpoint"])])
     return gateway.answered_by(answer) if answer.ok else ""

@@ -1,4 +1,4 @@
-"""Searches the control plane nodes for copies of private keys that the cluster has lost. Only their public halves leave the nodes."""
+"""Searches the control plane nodes for copies of lost private keys. Only public halves leave the nodes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _PLACES = ("/etc", "/root", "/var/lib/kuberevive", "/var/backups", "/home", "/op
 
 
 def search_keys(work: Work, cluster: Cluster, judgement: Judgement) -> bool:
-    """Once for a run, before new keys are offered. Returns whether there is anything new to judge."""
+    """Search each master for lost keys, once per run, before new keys are offered. Return whether any key was found."""
     is_offered = any(TO_NEW in each.consent for each in judgement.refusals)
     if not is_offered and all(each.code != "pki.account_key_lost" for each in judgement.findings):
         return False

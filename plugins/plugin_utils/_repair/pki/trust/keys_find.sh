@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Says the public half and the path of each private key below KR_ARG_PLACES that is named like that of a CA or of the
-# service accounts. Only reads.
+# Reports the public half and the path of each private key below KR_ARG_PLACES that is named like a CA key or a service
+# account key. Only reads.
 # Requires: places
 for kr_place in $KR_ARG_PLACES; do
   kr_limit 8 find "$kr_place/" -xdev -maxdepth 8 -type f -size -64 \

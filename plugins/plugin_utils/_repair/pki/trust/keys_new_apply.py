@@ -1,4 +1,4 @@
-"""Makes the CAs and service account keys that are lost, and notes that the cluster moves to the keys of its control plane."""
+"""Generates lost CAs and service account keys, and marks the cluster as moving to its control plane's keys."""
 
 from __future__ import annotations
 
@@ -21,12 +21,15 @@ __all__ = ["apply", "generated"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """The mark comes first: without it, the next run would take the new keys for wrong ones."""
+    """Mark the move to new keys, then generate the lost keys and write them to all masters.
+
+    Without the mark, the next run would take the new keys for wrong ones.
+    """
     yield work.outcome(work.pipe("api.sh mark.sh keys_accept.sh", step.args), step.title)
     for each in step.args["made"].values():
         content = generated(each["subject"])
         for host, files in each["files"].items():
-            # The private key first: all else can be made of it again.
+            # Write the private key first: the other files can be recreated from it.
             ordered = sorted(files, key=lambda file: file["role"] != "key")
             new = [NewFile(f["path"], content[f["role"]], each["readers"], f["role"] == "certificate") for f in ordered]
             at = "" if host == step.host else host
@@ -34,7 +37,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def generated(subject: str) -> dict[str, bytes]:
-    """In PEM, by the roles of SharedFile. subject: of a CA as kubeadm makes it, in RFC 4514; empty: only a key."""
+    """Generate a key pair and, given a subject (RFC 4514), a CA as kubeadm does. Return PEM by SharedFile.role."""
     key, now = rsa.generate_private_key(65537, 2048), datetime.now(timezone.utc)
     content = {
         "key": key.private_bytes(Encoding.PEM, PrivateFormat.TraditionalOpenSSL, NoEncryption()),

@@ -1,4 +1,4 @@
-"""Repair keys_new: the cluster continues with the keys that its control plane has now, and with new ones for those that are lost."""
+"""Repair keys_new: moves the cluster to the keys that its control plane has now, and replaces lost ones."""
 
 from __future__ import annotations
 
@@ -20,11 +20,12 @@ from .keys_restore_plan import beyond_restore
 
 __all__: list[str] = []
 
+# The subjects that kubeadm gives to its CAs.
 _SUBJECTS = {
     "ca": "CN=kubernetes",
     "front-proxy-ca": "CN=front-proxy-ca",
     "etcd-ca": "CN=etcd-ca",
-}  # as kubeadm has them
+}
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
@@ -69,7 +70,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def _subject(node: Node, cluster: Cluster, name: str) -> str:
-    """That of the lost CA: by it, later repairs know the certificates and copies that they have to replace."""
+    """Return the lost CA's subject, by which later repairs recognize the certificates and copies to replace."""
     own = ca_of(node, name)
     issuers = (cert.issuer for cert in managed(node) if cert.state == "ok" and authority_of(cert) == name)
     trusted = (ca.subject for ca in trusted_cas(cluster).values() if name == "ca")
@@ -86,7 +87,7 @@ def _is_due(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _effect(node: Node, args: Mapping[str, Any]) -> Node:
-    """What follows from keys that do not exist yet is not predicted."""
+    """Predict only the mark: the effects of keys that do not exist yet are unknown."""
     return with_mark(node, NEW_KEYS)
 
 
@@ -106,14 +107,15 @@ register(
         undo=Undoing("never", "the nodes and pods have certificates and tokens from the new keys"),
         doc="""Move the cluster to new CAs and service account keys.
 
-For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the memory of the control
-machine, and given to all control plane nodes. What is left of the earlier files is backed up.
+For keys that were made anew on all control plane nodes, or that are lost everywhere. A lost one is generated in the
+memory of the control machine, and given to all control plane nodes. What is left of the earlier files is backed up.
 
-Later phases give all nodes of the inventory the CA, issue certificates for the components and the kubelets, and renew the tokens of pods.
-M(kuberevive.cluster.addon_follow) ends the move. Until then, a mark on the node lets each run continue it.
+Later phases give all nodes of the inventory the CA, issue certificates for the components and the kubelets, and renew
+the tokens of pods. M(kuberevive.cluster.addon_follow) ends the move. Until then, a mark on the node lets each run
+continue it.
 
-Needs the consent C(pki.new_keys). Refused with C(--limit), and if the keys of a control plane node could not be read. Kubeconfigs and
-tokens outside the nodes stop working.
+Needs the consent C(pki.new_keys). Refused with C(--limit), and if the keys of a control plane node could not be read.
+Kubeconfigs and tokens outside the nodes stop working.
 """,
     )
 )

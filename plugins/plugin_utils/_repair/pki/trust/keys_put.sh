@@ -8,13 +8,14 @@
 kr_ignore_changes # it decides by the present content of its files
 KR_REPLACED=/run/kuberevive/replaced-keys
 
-# kr_key_rows COMMAND: for each row, with its fields in KR_PATH … KR_RETIRED.
+# kr_key_rows COMMAND: call COMMAND for each row, with the fields in KR_PATH … KR_RETIRED.
 kr_key_rows() {
   printf '%s\n' "$KR_ARG_ROWS" | while IFS='|' read -r KR_PATH KR_MODE KR_OLD KR_NEW KR_USERS KR_RETIRED; do
     "$1" </dev/null
   done || exit $?
 }
 
+# kr_key_check: refuse if the row's file cannot be replaced, else back it up.
 kr_key_check() {
   [ -z "$KR_OLD" ] || grep -qF -e "$KR_OLD" -e "$KR_NEW" "$KR_PATH" ||
     kr_refuse changed "$KR_PATH has changed, or its CA is written over several lines: replace the CA manually"
@@ -30,7 +31,8 @@ kr_key_content() {
   }' "$KR_PATH"
 }
 
-# kr_key_note: before the file is replaced, so that the next run restarts them if this one is interrupted.
+# kr_key_note: print the components to restart and the retired key. Runs before the file is replaced, so that the next
+# run restarts them if this one is interrupted.
 kr_key_note() {
   kr_tick
   for kr_c in $(printf %s "$KR_USERS" | tr , ' '); do

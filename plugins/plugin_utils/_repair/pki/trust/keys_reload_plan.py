@@ -22,7 +22,7 @@ from ...registry import Case, Planned, Refuse, StepKind, Undoing, register
 
 __all__ = ["READERS", "quorum_args", "with_unloaded"]
 
-# The components that do not load a CA, or the service account keys, again in every version.
+# For each CA and the service account keys, the components that in some version need a restart to reload it.
 READERS = {
     "ca": ("kubelet", "kube-apiserver", "kube-controller-manager"),
     "front-proxy-ca": ("kube-apiserver",),
@@ -32,16 +32,17 @@ READERS = {
 
 
 def with_unloaded(node: Node, components: list[str]) -> Node:
-    """The effect of replacing what these components have read, if they run."""
+    """Predict the node's facts with these components, if they run, still using replaced keys."""
     facts = facts_of(node, PkiFacts)
     names = dict.fromkeys((*facts.not_loaded, *(name for name in components if name in running(node))))
     return replace(node, pki=replace(facts, not_loaded=tuple(names)))
 
 
 def quorum_args(node: Node, cluster: Cluster, may_pause: bool = False) -> dict[str, Any]:
-    """For a step that restarts the etcd member of this node: whom it asks first. Refuses if that would lose the quorum.
+    """Return the arguments for the quorum check before a restart of this node's etcd member.
 
-    may_pause: a cluster of one or two members, which cannot spare any, may lose it meanwhile.
+    Raises Refuse if the restart would lose the quorum. With `may_pause`, a cluster of one or two members, which cannot
+    spare any, may lose it meanwhile.
     """
     seen, count = etcd_membership.condition(node, cluster), etcd_membership.quorum(cluster)
     if seen.state != "good":
@@ -75,10 +76,11 @@ register(
         undo=Undoing("needless"),
         doc="""Restart an etcd member whose CA was replaced.
 
-etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which linearizable reads
-confirm immediately before. Waits until it serves again.
+etcd reads its CA only at its start. A member that serves is only stopped if the others have a quorum without it, which
+linearizable reads confirm immediately before. Waits until it serves again.
 
-One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or C(pki.new_keys).
+One or two members cannot spare any, so they are only restarted with the consent C(pki.ca_renew_same_key) or
+C(pki.new_keys).
 """,
     )
 )
@@ -149,8 +151,8 @@ register(
         undo=Undoing("needless"),
         doc="""Renew the tokens of pods that a wrong service account key has signed.
 
-Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running. Clients built on
-client-go read the new token within a minute; others may need a restart.
+Restarts the kubelet, which then requests new tokens, and waits until it has written them. Containers keep running.
+Clients built on client-go read the new token within a minute; others may need a restart.
 """,
     )
 )

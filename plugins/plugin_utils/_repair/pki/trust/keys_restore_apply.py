@@ -26,7 +26,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """All files are read and verified before the first is written."""
+    """Fetch and verify all source files, and only then write them to the node."""
     files = step.args["files"]
     hosts = dict.fromkeys(each["host"] for each in files if each["source"])
     read = {
@@ -44,7 +44,10 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _verified(file: Mapping[str, Any], content: bytes) -> bytes:
-    """What is to be written: only a key gets a private key. Refuses unless it has the public key that was judged to be right."""
+    """Return the content to write, without private keys unless the target is a key file.
+
+    Refuses unless the content has the public key that was judged to be right.
+    """
     is_private = b"PRIVATE KEY-" in content
     certs = load_pems(content.decode(errors="replace"))
     try:

@@ -28,7 +28,7 @@ __all__ = ["beyond_restore"]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Each CA for itself: one that cannot be restored does not keep the others from it."""
+    """Plan the restore of each CA and key separately, so that one refusal does not block the others."""
     files: list[dict[str, Any]] = []
     refusals: list[Refuse] = []
     for name in (*CAS, ACCOUNTS):
@@ -51,7 +51,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if replaced and TO_OLD not in cluster.allow:
         sources = briefly(list(dict.fromkeys(f"{f['source']} on {f['host']}" for f in files if f["source"])))
         raise Refuse(
-            f"{briefly(replaced)} may have been replaced on purpose. The keys that the cluster still relies on can be put back: they are"
+            f"{briefly(replaced)} may have been replaced on purpose. "
+            "The keys that the cluster still relies on can be put back: they are"
             f" in {sources}. To move all nodes to the new keys instead, allow {TO_NEW}",
             TO_OLD,
         )
@@ -59,7 +60,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
 
 
 def beyond_restore(node: Node, cluster: Cluster) -> list[str]:
-    """The CAs, and ACCOUNTS, that are damaged on this node, and of which no other node, no copy and no backup has what is lacking."""
+    """Return the names of the node's damaged CAs (or ACCOUNTS) that no peer, copy or backup can restore."""
     found = []
     for name in dict.fromkeys(file.name for file in damaged(node)):
         try:
@@ -70,7 +71,7 @@ def beyond_restore(node: Node, cluster: Cluster) -> list[str]:
 
 
 def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
-    """The files of that name that are to be replaced, each with its source. Raises Refuse."""
+    """Yield each file of that CA or key that must be replaced, with its source. Raises Refuse."""
     key = _proven(node, cluster, name)
     unusable, own = damaged(node), ca_of(node, name)
     is_wrong = bool(key) and has_other(node, name, key)
@@ -94,13 +95,19 @@ def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any
 
 
 def _started_without(node: Node, name: str, role: str) -> list[str]:
-    """The other components exit on a damaged file. etcd starts with a damaged CA, and then trusts nobody."""
+    """Return ["etcd"] if etcd may be running with this damaged file, else [].
+
+    Other components exit on a damaged file, but etcd starts with a damaged CA and then trusts nobody.
+    """
     is_cut_off = node.etcd is not None and not node.etcd.linearizable
     return ["etcd"] if (name, role) == ("etcd-ca", "certificate") and is_cut_off else []
 
 
 def _proven(node: Node, cluster: Cluster, name: str) -> str:
-    """The right key; empty if all agree. Refuses if it is not known, or if the other one may be there on purpose."""
+    """Return the cluster's proven public key of that name, or "" if there is no conflict.
+
+    Refuses if the right key is unknown, or if the other key may be there on purpose.
+    """
     proof = dispute(cluster, name)
     if proof is None:
         return _earlier_account_key(node, cluster) if name == ACCOUNTS else ""
@@ -134,14 +141,14 @@ def _proven(node: Node, cluster: Cluster, name: str) -> str:
 
 
 def _earlier_account_key(node: Node, cluster: Cluster) -> str:
-    """That from before it was replaced on all control plane nodes, if there is a copy of it."""
+    """Return the service account key that was replaced on all masters, if a copy of it exists; else ""."""
     key = "" if any(map(takes_several, cluster.masters)) else replaced_account_key(cluster)
     own = [file for file in files_of(node, ACCOUNTS) if file.role == "key"]
     return key if key and own and _kept(node, cluster, own[0], key) else ""
 
 
 def _has_joined(node: Node, right: Node) -> bool:
-    """Whether its kubelet has a certificate from that node's cluster, and its etcd member does not serve in another one."""
+    """Return whether `node` is in the cluster of `right`, judged by its kubelet's certificate and its etcd members."""
     client, ca = node.kubelet.client if node.kubelet is not None else None, ca_of(right, "ca")
     members = [
         {m.id for m in n.etcd.members} for n in (node, right) if n.etcd and n.etcd.linearizable and n.etcd.members
@@ -151,7 +158,10 @@ def _has_joined(node: Node, right: Node) -> bool:
 
 
 def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any]:
-    """host and source: the file to read; key: its public key; ca: of a certificate its facts. key: the proven one, or empty."""
+    """Choose from where to restore a file. `key` is the proven public key, or "". Raises Refuse.
+
+    The result has "host" and "source" (the file to read), "key" (its public key) and "ca" (a certificate's facts).
+    """
     found = [(m, each) for m in cluster.masters if m is not node for each in _alike(m, file) if key in ("", each.key)]
     if len({each.key for __, each in found}) > 1:
         raise Refuse(f"{file.path} differs between the other control plane nodes: copy the right one manually")
@@ -161,13 +171,14 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     # A peer's file with several keys is not in found, and the public half of this node's key cannot stand in for it.
     has_several = any(map(takes_several, cluster.masters))
     if not found and file.role == "public" and own and len(files_of(node, ACCOUNTS)) == 2 and not has_several:
-        found = [(node, own)]  # it is the public half of that
+        found = [(node, own)]  # derive the public half from the node's own private key
     if found:
         peer, source = found[0]
         ca = ca_of(peer, file.name) if file.role == "certificate" else None
         if ca is not None and not key and not _belongs(ca, node, own):
             raise Refuse(
-                f"{source.path} of {peer.name} does not match the key and the certificates of this node: restore it manually"
+                f"{source.path} of {peer.name} does not match the key and the certificates of this node: "
+                "restore it manually"
             )
         return {"host": peer.name, "source": source.path, "key": source.key, "ca": to_plain(ca)}
     embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
@@ -185,7 +196,10 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
 
 
 def _kept(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
-    """A copy that somebody has left on a node, else the backup. The certificate for such a key is the one that the kubelets trust."""
+    """Return a source for the file from a key copy found on a node, else from the backup, else None.
+
+    The certificate for a found key is the one that the kubelets trust.
+    """
     wanted = key or wanted_key(cluster, file.name)
     found, ca = copy_of(cluster, wanted), trusted_cas(cluster).get(wanted)
     if found is not None and file.role != "certificate":
@@ -196,7 +210,7 @@ def _kept(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str,
 
 
 def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
-    """From the backup, unless what is left on any node shows that the key was replaced since."""
+    """Return the backup as the file's source, or None if it lacks the file or the key has been replaced since."""
     entry = saved_file(node, cluster, file.path)
     left = {each.key for m in cluster.masters for each in files_of(m, file.name) if each.key and each.state == "ok"}
     if entry is None or not entry.key or (entry.key != key if key else left and entry.key not in left):
@@ -210,7 +224,10 @@ def _saved(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str
 
 
 def _belongs(ca: Cert, node: Node, key: SharedFile | None) -> bool:
-    """A damaged CA is in no dispute, so only the rest of the node can say that a peer has another one."""
+    """Return whether a CA matches the node's key or, without a key, its certificates.
+
+    A damaged CA is in no dispute, so only the node's other files can show that a peer has a different one.
+    """
     if key is not None:
         return key.key == ca.public_sha256
     certs = [c for c in managed(node) if c.state == "ok" and authority_of(c) == ca.name]
@@ -218,7 +235,7 @@ def _belongs(ca: Cert, node: Node, key: SharedFile | None) -> bool:
 
 
 def _alike(peer: Node, file: SharedFile) -> list[SharedFile]:
-    """The usable file with the same purpose. Of several, such as an old and a new public key, only its path can tell."""
+    """Return the peer's usable files with the same role. Among several, such as two public keys, the path decides."""
     files = [each for each in files_of(peer, file.name) if each.role == file.role]
     return [f for f in files if f.state == "ok" and f.key and (len(files) == 1 or f.path == file.path)]
 
@@ -243,7 +260,7 @@ def _effect(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _after(cert: Cert, file: Mapping[str, Any], ca: Cert | None) -> Cert:
-    """ca: what the file has become, if it is a certificate."""
+    """Predict a Cert after `file` is restored. `ca` is the file's new content, if that is a certificate."""
     if ca is not None and cert.path == file["path"]:
         return replace(ca, name=cert.name, path=cert.path, key_path=cert.key_path, key_state=_fits(cert, ca))
     if cert.key_path == file["path"]:
@@ -258,7 +275,7 @@ def _fits(old: Cert, new: Cert) -> str:
 
 
 def _is_unusable(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Otherwise the node has no key to sign with, which may be so on purpose."""
+    """Return whether a CA is unusable. Otherwise pki.ca_missing is only about a key, which may be absent on purpose."""
     return bool(unusable_cas(node))
 
 
@@ -286,17 +303,17 @@ register(
         ),
         doc="""Restore the CAs and service account keys of the cluster on a control plane node.
 
-Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and only written if it
-has the public key that was judged to be right. A node that has no CA key, and needs none, does not get one.
+Copies a missing, damaged or wrong certificate or key from another control plane node. It is encrypted on the way, and
+only written if it has the public key that was judged to be right. A node that has no CA key, and needs none, does not
+get one.
 
-Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then the control plane
-nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on all control plane nodes are only put
-back with the consent C(pki.old_keys).
+Without another node, sa.pub is derived from sa.key, and ca.crt is taken from a kubeconfig if it matches ca.key. Then
+the control plane nodes are searched for a copy of the key. The backup of the run comes last. Keys that were replaced on
+all control plane nodes are only put back with the consent C(pki.old_keys).
 
-If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have the same
-wrong key, if a control plane node was not inspected, or if the node may belong to another cluster,
-the consent C(pki.keys_from=HOST) must name a node with the right ones. Refused
-during a rotation.
+If the nodes have different keys, the right one must be proven by what it has signed. Otherwise, if several nodes have
+the same wrong key, if a control plane node was not inspected, or if the node may belong to another cluster, the consent
+C(pki.keys_from=HOST) must name a node with the right ones. Refused during a rotation.
 
 Later phases renew the certificates that a wrong CA has signed, and restart the components that have loaded a wrong key.
 """,

@@ -1,4 +1,4 @@
-"""Reads certificates and keys of a control plane node into the memory of this worker, and writes them on the step's node."""
+"""Fetches certificates and keys from a control plane node into memory, and writes them to another node."""
 
 from __future__ import annotations
 
@@ -17,18 +17,19 @@ __all__ = ["NewFile", "fetched", "put"]
 
 @dataclass(frozen=True)
 class NewFile:
-    """See keys_put.sh."""
+    """A certificate or key to write: one row of keys_put.sh."""
 
     path: str
     content: bytes = field(repr=False)
     readers: Sequence[str]
     is_public: bool = True
-    embedded: str = ""  # of a kubeconfig: the word that is replaced
+    # in a kubeconfig, the base64 CA data to replace
+    embedded: str = ""
     retired: str = ""
 
 
 def fetched(work: Work, host: str, paths: Iterable[str]) -> dict[str, bytes]:
-    """Path -> content. Refuses if they cannot be read."""
+    """Read files from a host or from the backup, and return their content by path. Refuses if that fails."""
     keyring, wanted = Keyring(), list(dict.fromkeys(paths))
     if host == BACKUP:
         return {path: archived(work, work.host, path) for path in wanted}
@@ -40,7 +41,10 @@ def fetched(work: Work, host: str, paths: Iterable[str]) -> dict[str, bytes]:
 
 
 def put(work: Work, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> Part:
-    """what: a few words before each path. always: also components that are older than the old file have to be restarted."""
+    """Write the files on a node with keys_put.sh, which notes the components that need a restart.
+
+    `what` precedes each path in the report. With `always`, components older than the old file are noted, too.
+    """
     rows = [
         "|".join(
             (f.path, "644" if f.is_public else "600", f.embedded, coded(f.content), ",".join(f.readers), f.retired)
