@@ -16,7 +16,7 @@ from ..pods.pod_needs import kubelet_says
 from .health_probes import misdirected
 
 _UNPROVEN = ("refused by policy: ", "could not be tried: ")  # as settle.sh reports it
-# Every client that verifies it rejects it, whichever CA it trusts.
+# TLS errors with which every client rejects the certificate, whichever CA it trusts.
 _OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
 
 
@@ -24,7 +24,8 @@ _OUTSIDE_VALIDITY = re.compile(r"expired|not yet valid|expiration")
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of kube-apiserver is missing, empty or not a Pod.
 
-    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with consent.
+    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with
+    consent.
     """
     facts = facts_of(node, ApiserverFacts)
     if facts.unit:
@@ -159,8 +160,8 @@ def down(node: Node, cluster: Cluster) -> Verdict:
     ),
 )
 def not_ready(node: Node, cluster: Cluster) -> Verdict:
-    """kube-apiserver listens on its port, but does not report that it is ready when it is queried on its own node. (If its
-    certificate cannot be verified there, the result is unknown.)
+    """kube-apiserver listens on its port, but does not report that it is ready when it is queried on its own node. (If
+    its certificate cannot be verified there, the result is unknown.)
 
     Repair: repair its cause.
     """
@@ -176,7 +177,8 @@ def not_ready(node: Node, cluster: Cluster) -> Verdict:
         where += f" (queried at {facts.at})"
     if facts.tls_error and not _OUTSIDE_VALIDITY.search(facts.tls_error):
         return CouldNotTell(
-            f"{where}: {facts.tls_error}; its certificate could not be verified against --client-ca-file, the chain in its "
+            f"{where}: {facts.tls_error}; its certificate could not be verified against --client-ca-file, "
+            "the chain in its "
             f"own file, the CA of admin.conf or the system's CAs"
         )
     if facts.tls_error:
@@ -262,7 +264,8 @@ def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
 def canary_failed(node: Node, cluster: Cluster) -> Verdict:
     """The canary failed at the end of a run: a ConfigMap must be written, read and deleted (if Secrets are encrypted, a
     Secret as well), and a controller must process a Deployment with no replicas. If an admission webhook, a policy or a
-    quota rejects the write, a Lease is tried; if that is rejected, too, the result is unknown, with the policy's message.
+    quota rejects the write, a Lease is tried; if that is rejected, too, the result is unknown, with the policy's
+    message.
 
     Repair: reported only.
     """
@@ -282,7 +285,8 @@ def canary_failed(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.etcd_server_gone", on="masters", needs=("apiserver",))
 def etcd_server_gone(node: Node, cluster: Cluster) -> Verdict:
-    """`--etcd-servers` of kube-apiserver still has a control plane node that will not come back according to the consent `host.gone=HOST`.
+    """`--etcd-servers` of kube-apiserver still has a control plane node that will not come back according to the
+    consent `host.gone=HOST`.
 
     Repair: `apiserver_etcd_servers`: removes it, on one node at a time.
     """

@@ -13,7 +13,7 @@ _PATIENCE = 120  # seconds in which kubelet takes up a manifest and gives up a c
 
 
 def unauthorized(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that send no credential although one is required."""
+    """Return the probes that send no credential although one is required."""
     if facts.open_paths is None:
         return ()
     return tuple(
@@ -24,12 +24,12 @@ def unauthorized(facts: ApiserverFacts) -> tuple[Probe, ...]:
 
 
 def misdirected(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that use a closed port or the wrong scheme."""
+    """Return the probes that use a closed port or the wrong scheme."""
     return tuple(p for p in aimed_elsewhere(facts) if not _beside(facts, p))
 
 
 def aimed_elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
-    """Probes that kube-apiserver itself does not answer, as far as is known."""
+    """Return the probes that kube-apiserver itself does not answer, as far as is known."""
     insecure = flag_value(facts.flags, "insecure-port")
     return tuple(
         p
@@ -38,24 +38,24 @@ def aimed_elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
         and (
             p.port != facts.port or _closed_there(facts, p) or (p.handler == "httpGet" and p.scheme.upper() != "HTTPS")
         )
-        and not (facts.listening and p.port == integer(insecure))  # 1.19 and older: it is there and answers
+        and not (facts.listening and p.port == integer(insecure))  # up to 1.19 the insecure port answers
         and not _outlived(facts)
     )
 
 
 def _closed_there(facts: ApiserverFacts, probe: Probe) -> bool:
-    """A loopback address is asked, and kube-apiserver only listens on another one (--bind-address)."""
+    """Return whether the probe uses loopback, but kube-apiserver is bound to another address (--bind-address)."""
     local = ("127.", "localhost", "::1")
     return probe.host.startswith(local) and bool(facts.listening and facts.at) and not facts.at.startswith(local)
 
 
 def _beside(facts: ApiserverFacts, probe: Probe) -> bool:
-    """Another container of the pod may be the one that is asked: kops has one that asks kube-apiserver with a credential."""
+    """Return whether the probe may target a sidecar, such as that of kops, which adds a credential."""
     return facts.beside is not None and probe.port != facts.port
 
 
 def _outlived(facts: ApiserverFacts) -> bool:
-    """It has run longer, under a kubelet that knows this manifest, than failing probes would allow."""
+    """Return whether kube-apiserver has run longer with this manifest and kubelet than failing probes would allow."""
     since = max(facts.started, facts.kubelet_started, facts.manifest.mtime if facts.manifest else 0)
     limit = sum(p.seconds for p in facts.probes if p.kills)
     return bool(facts.started and facts.kubelet_started and limit) and facts.now - since > limit + _PATIENCE

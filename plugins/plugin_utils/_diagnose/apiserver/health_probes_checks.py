@@ -1,4 +1,4 @@
-"""Checks of layer apiserver that are about kubelet's probes: a healthy API server that is killed because it rejects them."""
+"""Checks for a healthy API server that the kubelet kills because its probes fail."""
 
 from __future__ import annotations
 
@@ -60,21 +60,23 @@ def probe_unauthorized(node: Node, cluster: Cluster) -> Verdict:
         return CouldNotTell(facts.ask_error)
     if facts.listening and facts.anonymous:
         return CouldNotTell(
-            "the running kube-apiserver still accepts anonymous requests: the kubelet has not restarted it with this manifest yet"
+            "the running kube-apiserver still accepts anonymous requests: "
+            "the kubelet has not restarted it with this manifest yet"
         )
     why = "--anonymous-auth=false" if not facts.authn_path else f"--authentication-config={facts.authn_path}"
     response = (f"https://{facts.endpoint}/livez: HTTP 401 without a credential",) if facts.listening else ()
     return Found(
         "critical",
-        f"kube-apiserver rejects the kubelet's probes ({why}), so the kubelet keeps restarting it although it is healthy",
+        f"kube-apiserver rejects the kubelet's probes ({why}), "
+        "so the kubelet keeps restarting it although it is healthy",
         (*response, *_described(facts, probes), _ALSO),
     )
 
 
 @check("apiserver.probe_misdirected", on="masters", needs=("apiserver",), layer="apiserver")
 def probe_misdirected(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet's probes use a port or a scheme on which neither kube-apiserver nor another container of its pod answers,
-    for example the insecure port, which was removed in 1.20.
+    """The kubelet's probes use a port or a scheme on which neither kube-apiserver nor another container of its pod
+    answers, for example the insecure port, which was removed in 1.20.
 
     Repair: `apiserver_probes`.
     """

@@ -16,13 +16,13 @@ _WHAT = {
 
 
 def hooks(cluster: Cluster) -> tuple[Webhook, ...]:
-    """All whose server is a service of the cluster."""
+    """Return the admission webhooks that a Service of the cluster serves."""
     node = reporting_master(cluster)
     return node.rbac.webhooks if node is not None and node.rbac is not None else ()
 
 
 def why_unknown(cluster: Cluster, *more: str) -> str:
-    """Why hooks() says nothing, or these other lists of RbacFacts.unread are unknown; empty: all were read."""
+    """Return why the webhooks, or the lists in `more` (keys of RbacFacts.unread), could not be read; else ""."""
     node = reporting_master(cluster)
     if node is not None and node.rbac is not None and node.rbac.source == "api":
         name = next((name for name in ("webhooks", *more) if name in node.rbac.unread), "")
@@ -32,7 +32,7 @@ def why_unknown(cluster: Cluster, *more: str) -> str:
 
 
 def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Webhooks that reject everything, because their service has no ready pod, or their CA bundle has expired."""
+    """Return the webhooks that reject everything because they have no ready pod or an expired CA bundle."""
     return tuple(each for each in hooks(cluster) if each.closed and (each.ready is False or _is_over(each, cluster)))
 
 
@@ -41,7 +41,7 @@ def _is_over(each: Webhook, cluster: Cluster) -> bool:
 
 
 def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:
-    """Webhooks that a repair has set to Ignore, and whose servers are back."""
+    """Return the webhooks that a repair has set to Ignore and whose servers are back."""
     return tuple(
         each
         for each in hooks(cluster)

@@ -19,8 +19,14 @@ _NEEDED = frozenset(
 )
 _RETRY = 75  # seconds: kube-apiserver waits up to 30 for the webhook, and as long again before it repeats the request
 _IGNORE = {
-    "policy": """to ignore it: kubectl patch validatingadmissionpolicy {} -p '{{"spec":{{"failurePolicy":"Ignore"}}}}'""",
-    "webhook": "to ignore it, set failurePolicy: Ignore for {}: kubectl edit validatingwebhookconfigurations,mutatingwebhookconfigurations",
+    "policy": (
+        "to ignore it: kubectl patch validatingadmissionpolicy {} "
+        """-p '{{"spec":{{"failurePolicy":"Ignore"}}}}'"""
+    ),
+    "webhook": (
+        "to ignore it, set failurePolicy: Ignore for {}: "
+        "kubectl edit validatingwebhookconfigurations,mutatingwebhookconfigurations"
+    ),
 }
 
 
@@ -33,8 +39,9 @@ _IGNORE = {
     explained_by=("node.not_ready@any", "addon.not_ready@any"),
 )
 def _unavailable(node: Node, cluster: Cluster) -> Verdict:
-    """An admission webhook does not answer, and the API server rejects every object that it should check (failurePolicy: Fail).
-    Critical if these are pods or other objects that the cluster needs to recover, for example those of Kyverno or Gatekeeper.
+    """An admission webhook does not answer, and the API server rejects every object that it should check
+    (failurePolicy: Fail). Critical if these are pods or other objects that the cluster needs to recover, for example
+    those of Kyverno or Gatekeeper.
 
     Repair: `webhook_ignore`, with consent: sets the policy to Ignore until the webhook answers again.
     """
@@ -49,7 +56,8 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     services = tuple(dict.fromkeys(each.service for each in dead))
     return Found(
         "critical" if waiting or any(_NEEDED & set(each.resources) and not each.only for each in dead) else "warning",
-        f"no {some(blocked)} can be created or changed, because the admission webhook of {some(services)} does not answer"
+        f"no {some(blocked)} can be created or changed, "
+        f"because the admission webhook of {some(services)} does not answer"
         + (f", at least since {age(min(began), cluster.now)}" if began else ""),
         tuple(
             f"{each.configuration}: {each.name}, failurePolicy: Fail, "
@@ -66,7 +74,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _nothing(cluster: Cluster, *lists: str) -> Verdict:
-    """Nothing was found: that is ok only if the webhooks and these lists were read."""
+    """Return the verdict of a check without a finding: Ok only if the webhooks and these lists were read."""
     why = why_unknown(cluster, *lists)
     return CouldNotTell(why) if why else Ok()
 
@@ -77,10 +85,12 @@ def _blocked(node: Node) -> tuple[Blocked, ...]:
 
 @check("apiserver.admission_failing", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
 def _failing(node: Node, cluster: Cluster) -> Verdict:
-    """Pods of kube-system are not created, because an admission policy fails (its parameters are missing, or an expression is wrong), or
-    a webhook that is outside of the cluster or has ready pods. Critical if a workload has no pod at all.
+    """Pods of kube-system are not created, because an admission policy fails (its parameters are missing, or an
+    expression is wrong), or a webhook that is outside of the cluster or has ready pods. Critical if a workload has no
+    pod at all.
 
-    Repair: reported only, with the command that sets `failurePolicy: Ignore`: no later run could tell when to set it back.
+    Repair: reported only, with the command that sets `failurePolicy: Ignore`: no later run could tell when to set it
+    back.
     """
     known = {each.name for each in unanswered(cluster)} | {each.name for each in hooks(cluster) if not each.closed}
     found = [each for each in _blocked(node) if each.gate == "policy" or each.name not in known]
@@ -90,7 +100,8 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
     since = age(min((each.since for each in found if each.since), default=None), cluster.now)
     return Found(
         "warning" if all(each.pods for each in found) else "critical",
-        f"kube-system lacks pods of {some(tuple(each.workload for each in found))}, because the admission {some(gates)} failed {since}",
+        f"kube-system lacks pods of {some(tuple(each.workload for each in found))}, "
+        f"because the admission {some(gates)} failed {since}",
         tuple(dict.fromkeys(_IGNORE[each.gate].format(each.name) for each in found))[:SHOWN],
         settling=True,
     )
@@ -98,8 +109,8 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.conversion_failing", on="masters", needs=("apiserver",))
 def _conversion(node: Node, cluster: Cluster) -> Verdict:
-    """The conversion webhook of a CustomResourceDefinition does not answer: its objects cannot be listed, so the garbage collector waits,
-    and namespaces are not deleted.
+    """The conversion webhook of a CustomResourceDefinition does not answer: its objects cannot be listed, so the
+    garbage collector waits, and namespaces are not deleted.
 
     Repair: reported only: a conversion cannot be skipped without changing the objects.
     """
@@ -134,7 +145,8 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
 
 @check("apiserver.webhook_bypassed", layer="rbac", on="masters", needs=("rbac",), reported_by=reporting_master)
 def _bypassed(node: Node, cluster: Cluster) -> Verdict:
-    """A repair has set the policy of an admission webhook to Ignore, and it still does not answer: what it should reject is accepted.
+    """A repair has set the policy of an admission webhook to Ignore, and it still does not answer: what it should
+    reject is accepted.
 
     Repair: reported only: start its pods, and run again.
     """
@@ -144,6 +156,7 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
         return _nothing(cluster)
     return Found(
         "warning",
-        f"objects are accepted unchecked, because the admission webhooks {some(tuple(each.name for each in waiting))} are ignored",
+        "objects are accepted unchecked, because the admission webhooks "
+        f"{some(tuple(each.name for each in waiting))} are ignored",
         tuple(f"{each.name}: start the pods of {each.service}, and run again" for each in waiting[:SHOWN]),
     )

@@ -17,24 +17,24 @@ _STARTING = 60  # seconds; without etcd, kube-apiserver exits after about 20
 
 @once
 def serving(cluster: Cluster) -> tuple[Node, ...]:
-    """Control plane nodes with an API server that works."""
+    """Return the masters whose API server works."""
     return tuple(master for master in cluster.masters if master.reachable and is_serving(master, cluster))
 
 
 def is_serving(master: Node, cluster: Cluster) -> bool:
-    """Whether its API server is ready, or may be.
+    """Return whether the master's API server is ready, or may be.
 
-    One that rejects anonymous health requests does so also while etcd is down. It counts as working unless each member
-    that it uses is known to have failed.
+    A server that rejects anonymous health requests does so also while etcd is down. It counts as working unless every
+    etcd member that it uses is known to have failed.
     """
     api = master.apiserver
     return api is not None and api.serves and (api.readyz == 200 or not _has_no_etcd(master, cluster))
 
 
 def waits_for_etcd(master: Node, cluster: Cluster) -> bool:
-    """Whether its API server has just started and cannot come up. It listens meanwhile, but answers nobody.
+    """Return whether the master's API server has just started and cannot answer because its etcd is down.
 
-    An older one that is silent may only be overloaded, like its etcd.
+    An older server that is silent may only be overloaded, like its etcd.
     """
     api = master.apiserver
     if api is None or api.readyz or not api.started:

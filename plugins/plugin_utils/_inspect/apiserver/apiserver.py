@@ -37,54 +37,84 @@ class ApiserverFacts:
     """The kube-apiserver of one master."""
 
     present: bool
-    manifest: FileFact | None = None  # with content
-    manifest_held: str = ""  # where a run moved it (of a unit: by which drop-in it is kept from starting), or empty
+    # with content
+    manifest: FileFact | None = None
+    # where a run moved the manifest, or the drop-in that keeps the unit from starting; else empty
+    manifest_held: str = ""
     parses: bool = False
-    address: str = ""  # --advertise-address
-    at: str = ""  # where it is asked on this node itself; empty: at the address it advertises
-    tls_file: str = ""  # --tls-cert-file
+    # --advertise-address
+    address: str = ""
+    # local address for queries; empty to use the advertised address
+    at: str = ""
+    # --tls-cert-file
+    tls_file: str = ""
     port: int = 6443
     etcd_servers: tuple[str, ...] = ()
-    flags: tuple[str, ...] = ()  # of the manifest or unit, each as --name=value, no secret among them
+    # flags from the manifest or unit, as --name=value, without secrets
+    flags: tuple[str, ...] = ()
     listening: bool = False
     readyz: int = 0
-    readyz_failed: tuple[str, ...] = ()  # names of the checks that failed
-    tls_error: str = ""  # why verification of its certificate failed, or empty
+    # names of the checks that failed
+    readyz_failed: tuple[str, ...] = ()
+    # why verification of its certificate failed, or empty
+    tls_error: str = ""
     log_tail: tuple[str, ...] = ()
-    unit: str = ""  # systemd unit, if it is not a static pod
-    service: Unit | None = None  # what systemd says of that unit
-    expected: str = ""  # where the manifest should be, if there is none
-    parse_error: str = ""  # why the manifest is not a Pod
-    client_ca: str = f"{Layout.pki_dir}/ca.crt"  # --client-ca-file
-    anonymous: bool = True  # an anonymous request got a status other than 401
-    asked: bool = False  # its health could be asked: it listens and there is a tool for it
-    ask_error: str = ""  # why there was no answer: curl's message
-    now: int = 0  # epoch seconds on the node when the section ran
-    started: int = 0  # epoch seconds the running process started; 0: none runs
+    # systemd unit, if it is not a static pod
+    unit: str = ""
+    # what systemd says of that unit
+    service: Unit | None = None
+    # where the manifest should be, if there is none
+    expected: str = ""
+    # why the manifest is not a Pod
+    parse_error: str = ""
+    # --client-ca-file
+    client_ca: str = f"{Layout.pki_dir}/ca.crt"
+    # an anonymous request got a status other than 401
+    anonymous: bool = True
+    # whether the health request could be made: the server listens and the node has a suitable curl
+    asked: bool = False
+    # why there was no answer: curl's message
+    ask_error: str = ""
+    # epoch seconds on the node when the section ran
+    now: int = 0
+    # epoch seconds the running process started; 0: none runs
+    started: int = 0
     kubelet_started: int = 0
     log_path: str = ""
-    log_written: int = 0  # epoch seconds of the last line
-    restarts: int = 0  # as kubelet counts them in the log's name
-    encryption: EncryptionFacts | None = None  # None: it is configured to encrypt nothing
-    probes: tuple[Probe, ...] = ()  # of its manifest
-    beside: tuple[int, ...] | None = None  # ports that other containers of its pod name; None: there is no other
-    open_ports: tuple[int, ...] = ()  # of the ports that its manifest names, those where something listens
-    open_paths: tuple[str, ...] | None = None  # paths open to anonymous requests; None: all (subject to RBAC)
-    authn_path: str = ""  # --authentication-config, as the process sees it
-    authn_file: FileFact | None = None  # the same on the node, with content
-    authn_error: str = ""  # why it cannot be understood
-    conversions: tuple[Conversion, ...] = ()  # that failed, by the end of its log
-    probe_events: tuple[str, ...] = ()  # the kubelet's messages about failed probes, newest last
+    # epoch seconds of the last line
+    log_written: int = 0
+    # as kubelet counts them in the log's name
+    restarts: int = 0
+    # None if no encryption at rest is configured
+    encryption: EncryptionFacts | None = None
+    # the health probes in the manifest
+    probes: tuple[Probe, ...] = ()
+    # ports that other containers of the pod name; None if there are no other containers
+    beside: tuple[int, ...] | None = None
+    # the manifest's other ports that have a listener
+    open_ports: tuple[int, ...] = ()
+    # paths open to anonymous requests; None: all (subject to RBAC)
+    open_paths: tuple[str, ...] | None = None
+    # --authentication-config, as the process sees it
+    authn_path: str = ""
+    # that file on the node, with content
+    authn_file: FileFact | None = None
+    # why that file cannot be parsed
+    authn_error: str = ""
+    # failed conversions in the last lines of the log
+    conversions: tuple[Conversion, ...] = ()
+    # the kubelet's messages about failed probes, newest last
+    probe_events: tuple[str, ...] = ()
     ending: Ending = field(default_factory=Ending)
 
     @property
     def serves(self) -> bool:
-        """It is ready, or it answers and rejects anonymous health requests. Whether it works: see `is_serving`."""
+        """Return whether the server is ready or rejects health requests. To know if it works, use `is_serving`."""
         return self.readyz in (200, 401, 403)
 
     @property
     def service_networks(self) -> tuple[IPv4Network | IPv6Network, ...]:
-        """Those of --service-cluster-ip-range that are valid, the primary one first."""
+        """Return the valid networks of --service-cluster-ip-range, the primary one first."""
         found = []
         for text in flag_value(self.flags, "service-cluster-ip-range").split(","):
             with suppress(ValueError):
@@ -93,12 +123,12 @@ class ApiserverFacts:
 
     @property
     def endpoint(self) -> str:
-        """ADDRESS:PORT, as written in a URL."""
+        """Return ADDRESS:PORT as written in a URL."""
         return f"{f'[{self.address}]' if ':' in self.address else self.address}:{self.port}"
 
 
 def parse(section: Section) -> ApiserverFacts:
-    """Typed facts from the section's records. Raises ValueError if it was cut off before it said whether it listens."""
+    """Build ApiserverFacts from the probe's section. Raises ValueError if that was cut off before the port check."""
     if "listening" not in section.values:
         raise ValueError(f"the inspection took too long ({section.state})")
     path = section.value("manifest")
@@ -145,7 +175,7 @@ def parse(section: Section) -> ApiserverFacts:
 
 
 def _asking(section: Section, manifest: FileFact | None, flags: tuple[str, ...]) -> dict[str, Any]:
-    """Its probes, and which health requests it allows."""
+    """Return the ApiserverFacts fields about the kubelet's probes and the allowed anonymous requests."""
     path = section.value("authn_path")
     place = section.value("authn_file")
     file = section.file(place) if place else None
@@ -190,6 +220,7 @@ def _health(text: str) -> dict[str, Any]:
 
 
 def _unasked(section: Section) -> str:
+    """Return why a listening API server was not asked for its health, or ""."""
     if section.value("listening") != "yes":
         return ""
     return (
@@ -200,6 +231,7 @@ def _unasked(section: Section) -> str:
 
 
 def _flags(manifest: FileFact | None) -> tuple[tuple[str, ...], str]:
+    """Return the manifest's flags, and why the manifest cannot be parsed or ""."""
     if manifest is None:
         return (), ""
     if not manifest.usable:

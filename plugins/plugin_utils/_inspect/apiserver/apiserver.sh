@@ -34,8 +34,8 @@ kr_apiserver_ending() {
   kr_ending words kube-apiserver "$APISERVER_UNIT" "$APISERVER_TEXT" ${APISERVER_MANIFEST:+"$APISERVER_MANIFEST"}
 }
 
-# kr_probe_events: what kubelet says of this API server's probes; it may go on for hours
-# without a line in its own journal.
+# kr_probe_events: report the events about failed probes of API servers. The kubelet may log nothing about them in its
+# journal for hours.
 kr_probe_events() {
   kr_conf=$KR_ADMIN_CONF
   [ -s "$kr_conf" ] || return 0
@@ -54,7 +54,7 @@ kr_probe_lines() {
       }' | tail -n 6
 }
 
-# kr_open_ports MANIFEST: of the ports that it names beside its own, those where something listens.
+# kr_open_ports MANIFEST: report which of the manifest's ports, other than the secure port, have a listener.
 kr_open_ports() {
   kr_seen=" $KR_ARG_PORT "
   for kr_n in $(awk '{
@@ -70,7 +70,7 @@ kr_open_ports() {
   done
 }
 
-# kr_apiserver_config: manifest (also one that a run moved away), unit or process, and what is read from it.
+# kr_apiserver_config: report the manifest (also one that a run moved away) or unit, and the settings in the flags.
 kr_apiserver_config() {
   kr_api_flags=$APISERVER_TEXT
   kr_m=$APISERVER_MANIFEST

@@ -1,4 +1,4 @@
-"""The kubelet's probes of kube-apiserver, and which anonymous requests it allows: from manifest and configuration file."""
+"""Parses the kubelet's probes of kube-apiserver, and which anonymous requests the server allows."""
 
 from __future__ import annotations
 
@@ -24,30 +24,36 @@ _HANDLERS = ("httpGet", "tcpSocket", "exec", "grpc")
 class Probe:
     """One probe of the container."""
 
-    kind: str  # startup | liveness | readiness
-    handler: str  # httpGet | tcpSocket | exec | grpc
-    port: int = 0  # 0: exec, or a name that no port of the container has
-    scheme: str = ""  # of httpGet
+    # startup | liveness | readiness
+    kind: str
+    # httpGet | tcpSocket | exec | grpc
+    handler: str
+    # 0: exec, or a name that no port of the container has
+    port: int = 0
+    # only set for httpGet
+    scheme: str = ""
     path: str = ""
     host: str = ""
-    authorized: bool = False  # it sends an Authorization header
-    seconds: int = 0  # from the container's start until kubelet gives up
+    # whether the probe sends an Authorization header
+    authorized: bool = False
+    # from the container's start until kubelet gives up
+    seconds: int = 0
 
     @property
     def url(self) -> str:
-        """What it asks."""
+        """Return the probe's target for messages: a URL, or handler and port."""
         if self.handler == "httpGet":
             return f"{self.scheme.lower()}://{self.host or 'POD_IP'}:{self.port}{self.path}"
         return f"{self.handler} {self.port}" if self.port else self.handler
 
     @property
     def kills(self) -> bool:
-        """Whether kubelet kills the container when it fails (a readiness probe only takes it out of services)."""
+        """Return whether a failure kills the container. A readiness probe only takes the pod out of services."""
         return self.kind != "readiness"
 
 
 def parse_probes(manifest: str) -> tuple[Probe, ...]:
-    """The probes of kube-apiserver's container. Raises KeyError, TypeError, ValueError if it is not a Pod that has one."""
+    """Return the probes of the kube-apiserver container. Raises KeyError, TypeError or ValueError for a bad Pod."""
     container = component_of(pod_of(manifest), "kube-apiserver")
     named = {port.get("name"): port.get("containerPort") for port in container.get("ports") or []}
     found = []
@@ -59,7 +65,7 @@ def parse_probes(manifest: str) -> tuple[Probe, ...]:
 
 
 def ports_beside(manifest: str) -> tuple[int, ...] | None:
-    """Ports that other containers of the pod name, in whatever way; None: there is no other. Raises as parse_probes."""
+    """Return the ports that sidecar containers name, or None if the pod has no sidecar. Raises like parse_probes."""
     pod = pod_of(manifest)
     own = component_of(pod, "kube-apiserver")
     others = [c for c in pod["spec"]["containers"] if c is not own]
@@ -95,9 +101,9 @@ def _probe(kind: str, raw: dict[str, Any], named: dict[str, int]) -> Probe:
 
 
 def anonymous_paths(flag: str, configuration: str) -> tuple[str, ...] | None:
-    """Paths that allow anonymous requests; None: all. flag: --anonymous-auth; configuration: AuthenticationConfiguration.
+    """Return the paths that allow anonymous requests, or None if all do.
 
-    Raises ValueError if the configuration cannot be understood.
+    `flag` is --anonymous-auth. Raises ValueError if `configuration` is not a valid AuthenticationConfiguration.
     """
     anonymous: Any = None
     if configuration:

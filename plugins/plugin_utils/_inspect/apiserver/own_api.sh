@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # How this node's own kube-apiserver is asked, for the sections that do (see api.sh).
 
-# kr_own_api: by its flags, into KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _TLS, _CONF_DIR and KR_URL.
+# kr_own_api: set KR_ARG_ADDRESS, _PORT, _CA, _CERT, _KEY, _TLS, _CONF_DIR and KR_URL from kube-apiserver's flags.
 # shellcheck disable=SC2034 # for api.sh
 kr_own_api() {
   kr_pick "$APISERVER_TEXT" secure-port
@@ -24,7 +24,8 @@ kr_own_api() {
   kr_own_url
 }
 
-# kr_own_listens: it does, at KR_ARG_AT (empty: at none that is known, so the address that it advertises is asked).
+# kr_own_listens: succeed if the node's API server listens, and set KR_ARG_AT to its local address (empty if that is
+# unknown, so that the advertised address is used).
 kr_own_listens() {
   kr_listens_at "$KR_ARG_PORT" "$kr_bind" || return 1
   KR_ARG_AT=$KR_AT

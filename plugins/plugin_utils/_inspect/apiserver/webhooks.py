@@ -1,4 +1,4 @@
-"""Admission webhooks and policies, and conversion webhooks: what kube-apiserver asks about an object, and whether anybody answers."""
+"""Parses admission webhooks, their backends, and failures of webhooks, admission policies and conversions."""
 
 from __future__ import annotations
 
@@ -14,46 +14,59 @@ from ..text.logs import Line, moment
 
 __all__ = ["IGNORED", "Backend", "Blocked", "Conversion", "Webhook", "blocked", "conversions", "endpoints", "webhooks"]
 
-IGNORED = "kuberevive.io/failure-policy-was-fail"  # annotation of the configuration: names of the webhooks, with commas between
+# Annotation of a webhook configuration: the comma-separated webhooks that a repair has set to Ignore.
+IGNORED = "kuberevive.io/failure-policy-was-fail"
 
 
 @dataclass(frozen=True)
 class Webhook:
-    """One entry of a ValidatingWebhookConfiguration or MutatingWebhookConfiguration, whose server is a service of the cluster."""
+    """One validating or mutating admission webhook that a Service of the cluster serves."""
 
-    configuration: str  # <plural of the kind>/<name>
-    place: int  # in its list
+    # <plural of the kind>/<name>
+    configuration: str
+    # index in the configuration's list of webhooks
+    place: int
     name: str
-    closed: bool  # failurePolicy: Fail: without an answer, the object is rejected
-    service: str  # namespace/name
-    resources: tuple[str, ...]  # that it is asked about
-    ignored: bool  # a repair has set its policy to Ignore
-    ready: bool | None  # whether the service has a ready pod; None: not reported
-    ca_expires: datetime | None = (
-        None  # when the last CA expires by which its server is verified; None: it has none of its own
-    )
-    since: datetime | None = None  # its endpoints have not changed since then; None: not reported
-    only: str = (
-        ""  # it is not asked about all of them: objectSelector | matchConditions | namespaceSelector | operations
-    )
+    # failurePolicy: Fail: without an answer, the object is rejected
+    closed: bool
+    # namespace/name
+    service: str
+    # the resources that its rules match
+    resources: tuple[str, ...]
+    # a repair has set its policy to Ignore
+    ignored: bool
+    # whether the service has a ready pod; None: not reported
+    ready: bool | None
+    # when the last CA in its caBundle expires; None without a caBundle
+    ca_expires: datetime | None = None
+    # last change of the Service's endpoints, if reported
+    since: datetime | None = None
+    # what narrows its scope, if anything: objectSelector | matchConditions | namespaceSelector | operations
+    only: str = ""
 
 
 @dataclass(frozen=True)
 class Backend:
     """The endpoints of a service."""
 
-    ready: bool | None = None  # None: not reported
-    since: datetime | None = None  # their last change
+    # whether the Service has a ready pod; None if not reported
+    ready: bool | None = None
+    # last change of the endpoints
+    since: datetime | None = None
 
 
 @dataclass(frozen=True)
 class Blocked:
     """A ReplicaSet or DaemonSet of kube-system that lacks pods, because an admission webhook or policy failed."""
 
-    workload: str  # KIND/NAME
-    gate: str  # webhook | policy
-    name: str  # of that
-    pods: int  # that it has
+    # KIND/NAME
+    workload: str
+    # webhook | policy
+    gate: str
+    # name of the webhook or policy
+    name: str
+    # how many pods the workload has
+    pods: int
     since: datetime | None
 
 
@@ -61,13 +74,16 @@ class Blocked:
 class Conversion:
     """A kind of custom resources that kube-apiserver could not convert."""
 
-    kind: str  # GROUP/VERSION, Kind=KIND
-    server: str  # HOST:PORT of the webhook; empty: the error does not say
-    at: int  # epoch seconds on the node
+    # GROUP/VERSION, Kind=KIND
+    kind: str
+    # HOST:PORT of the webhook; empty: the error does not say
+    server: str
+    # epoch seconds on the node
+    at: int
 
 
 def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mapping[str, Backend]) -> list[Webhook]:
-    """Those of all configurations of that kind. backends: of endpoints()."""
+    """Return the Service-backed webhooks in these configuration objects. `backends` comes from endpoints()."""
     found = []
     for item in objects:
         meta = item["metadata"]
@@ -107,7 +123,7 @@ _BUILT_IN = frozenset(("", "*", "apps", "coordination.k8s.io", "discovery.k8s.io
 
 
 def _resources(rule: Mapping[str, Any]) -> Iterator[str]:
-    """What the rule is about; of other API groups with their name: "nodes.longhorn.io"."""
+    """Yield the resources that a rule matches, with the API group unless it is built in: "nodes.longhorn.io"."""
     groups = rule.get("apiGroups") or ("",)
     if _BUILT_IN & set(groups):
         yield from rule.get("resources") or ()
@@ -122,7 +138,7 @@ def _ca_expiry(bundle: str) -> datetime | None:
 
 
 def _opted_in(selector: Mapping[str, Any]) -> bool:
-    """Whether only objects or namespaces with a label of their own are meant, and not kube-system."""
+    """Return whether the selector requires an opt-in label, other than the name of the namespace kube-system."""
     name = "kubernetes.io/metadata.name"
     labels = {key: (value,) for key, value in (selector.get("matchLabels") or {}).items()}
     for each in selector.get("matchExpressions") or ():
@@ -134,9 +150,10 @@ def _opted_in(selector: Mapping[str, Any]) -> bool:
 def endpoints(
     services: Sequence[str], answers: Sequence[tuple[int, Sequence[Mapping[str, Any]]]]
 ) -> dict[str, Backend]:
-    """By service; answers: for each one the HTTP code and the rows of its Endpoints, then of the Service itself.
+    """Map each Service to the state of its endpoints.
 
-    Without those of which nothing is known: a time limit, an error of the API server, or a Service that needs no Endpoints (ExternalName).
+    `answers` has two (HTTP code, rows) per Service: for its Endpoints, then for the Service itself. A Service is left
+    out after a timeout or an API error, or if it needs no Endpoints (ExternalName).
     """
     found = {}
     for service, (code, rows), (of_service, __) in zip(services, answers[::2], answers[1::2], strict=False):
@@ -150,7 +167,7 @@ def endpoints(
     return found
 
 
-# Not what they deny on purpose. Only the names are kept: the rest of a message is written by the webhook.
+# These match failures, not deliberate denials. Only names are kept: the webhook writes the rest of a message.
 _GATES = {
     "webhook": re.compile(r'failed calling webhook "([\w.-]+)"'),
     "policy": re.compile(
@@ -161,7 +178,10 @@ _CONVERSION = re.compile(r'conversion webhook for ([\w./-]+, Kind=\w+) failed(?:
 
 
 def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[int, int]]) -> tuple[Blocked, ...]:
-    """events: with the reason FailedCreate. workloads: KIND/NAME -> how many pods it should have, and has."""
+    """Return the workloads that lack pods because an admission webhook or policy failed.
+
+    `events` have the reason FailedCreate. `workloads` maps KIND/NAME to its desired and current number of pods.
+    """
     found: dict[str, Blocked | None] = {}
     for event in sorted(events, key=lambda each: str(each.get("lastTimestamp"))):  # the last one counts
         about = event.get("involvedObject") or {}
@@ -178,7 +198,7 @@ def blocked(events: Iterable[Mapping[str, Any]], workloads: Mapping[str, tuple[i
 
 
 def conversions(log: Iterable[Line]) -> tuple[Conversion, ...]:
-    """The last failure of each kind in the log of a kube-apiserver."""
+    """Return the last conversion failure for each resource kind in kube-apiserver's log."""
     failed = ((said, line.at) for line in log if (said := _CONVERSION.search(line.text)))
     return tuple(
         {said[1]: Conversion(said[1], said[2] or "", int(at.timestamp())) for said, at in failed if at}.values()

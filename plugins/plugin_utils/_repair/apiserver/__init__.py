@@ -1,1 +1,1 @@
-"""Repair: apiserver."""
+"""Restarts kube-apiserver, corrects its probes and etcd servers, and ignores dead webhooks until they answer again."""

@@ -1,4 +1,4 @@
-"""Removes etcd members that will not come back from the flags of kube-apiserver, in the manifest and in kubeadm's configuration."""
+"""Removes etcd members that will not come back from kube-apiserver's manifest and from kubeadm-config."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """First the manifest of this node; once its API server is ready again, the ConfigMap kubeadm-config."""
+    """Change the node's manifest and, once its API server is ready again, the ConfigMap kubeadm-config."""
 
     def edit(old: str) -> str:
         new = without_servers(old, step.args["gone"])

@@ -1,4 +1,4 @@
-"""What the repairs share that replace the manifest of kube-apiserver (`apiserver_manifest.sh`)."""
+"""Helpers for the repairs that replace the manifest of kube-apiserver with `apiserver_manifest.sh`."""
 
 from __future__ import annotations
 
@@ -15,13 +15,14 @@ __all__ = ["encoded", "replacing_args", "rewritable", "sha256"]
 
 
 def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
-    """The manifest. Refuses unless it may be replaced now. what: the part that is to be changed, for the operator."""
+    """Return kube-apiserver's manifest, or refuse if it may not be replaced now. `what` names the part to change."""
     api = node.apiserver
     if api is None or api.manifest is None or not api.manifest.usable:
         raise Refuse("the manifest of kube-apiserver could not be read")
     if api.manifest.size > len(api.manifest.content.encode()) or "blanked" in api.manifest.content:
         raise Refuse(
-            f"{api.manifest.path} contains environment variables or secrets, which never leave the node, so it cannot be rewritten:"
+            f"{api.manifest.path} contains environment variables or secrets, which never leave the node, "
+            "so it cannot be rewritten:"
             f" change {what} manually"
         )
     if api.manifest_held:
@@ -33,7 +34,7 @@ def rewritable(node: Node, cluster: Cluster, what: str) -> FileFact:
 
 
 def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) -> dict[str, Any]:
-    """The arguments of the script, without any file beside the manifest."""
+    """Return the arguments of apiserver_manifest.sh that replace the manifest with `text` and write no other file."""
     return {
         **asking_args(node),
         **urging_args(node, cluster),
@@ -48,10 +49,10 @@ def replacing_args(node: Node, cluster: Cluster, manifest: FileFact, text: str) 
 
 
 def sha256(text: str) -> str:
-    """As sha256sum prints it."""
+    """Return the text's SHA-256 in hex, as sha256sum prints it."""
     return hashlib.sha256(text.encode()).hexdigest()
 
 
 def encoded(text: str) -> str:
-    """In base64."""
+    """Return the text in base64."""
     return base64.b64encode(text.encode()).decode()

@@ -12,7 +12,7 @@ kr_sha() {
   echo "${kr_hash%% *}"
 }
 
-# kr_write PATH BASE64 MODE OWNER: a file beside the manifest.
+# kr_write PATH BASE64 MODE OWNER: back up and write a file that goes with the manifest, unless PATH is empty.
 kr_write() {
   [ -n "$1" ] || return 0
   mkdir -p "${1%/*}" || kr_fail "${1%/*} could not be created"
@@ -21,7 +21,7 @@ kr_write() {
   kr_did "wrote $1"
 }
 
-# kr_swap <content: the manifest.
+# kr_swap <content: replace the manifest.
 kr_swap() { kr_put_manifest "$KR_ARG_FILE" "$KR_ARG_MODE" "$KR_ARG_OWNER" || exit 4; }
 
 kr_ready() {
@@ -30,7 +30,7 @@ kr_ready() {
 
 kr_manifest_back() {
   kr_old=$(kr_kept "$KR_ARG_FILE") || kr_fail "$1; there is no copy of the old manifest"
-  # The old kube-apiserver may not start with the new one.
+  # The old kube-apiserver may not start with the new authentication configuration.
   if [ -n "$KR_ARG_AUTHN_SHA256" ] && kr_authn=$(kr_kept "$KR_ARG_AUTHN_FILE"); then
     kr_put "$KR_ARG_AUTHN_FILE" "$kr_mode" "$kr_owner" <"$kr_authn"
   fi
@@ -53,7 +53,7 @@ else
   kr_have curl || kr_refuse no_curl "there is no curl on this node to verify the new kube-apiserver with: install it"
   kr_before=$(kr_started kube-apiserver) || kr_before=0
   kr_backup "$KR_ARG_FILE"
-  # One that is there may be read by a kube-apiserver that does not run as root.
+  # Keep an existing file's mode and owner: kube-apiserver may not run as root.
   kr_mode=$(stat -L -c %a "$KR_ARG_AUTHN_FILE" 2>/dev/null)
   kr_owner=$(stat -L -c %u:%g "$KR_ARG_AUTHN_FILE" 2>/dev/null)
   kr_mode=${kr_mode:-600} kr_owner=${kr_owner:-root:root}

@@ -39,7 +39,7 @@ _KEYS = "apiserver.encryption_keys_lost"  # a consent
 
 
 def asking_args(node: Node) -> dict[str, Any]:
-    """How this node's own kube-apiserver is queried (see api.sh): its name and address, the CA, the client certificate."""
+    """Return the arguments with which api.sh queries the node's API server: address, CA and client certificate."""
     api = node.apiserver
     places = {"conf_dir": node.layout.conf_dir, "admin_conf": node.layout.admin_conf}
     if api is None or not api.present:
@@ -59,12 +59,12 @@ def asking_args(node: Node) -> dict[str, Any]:
 
 
 def own_url(api: ApiserverFacts) -> str:
-    """https://ADDRESS:PORT of that kube-apiserver."""
+    """Return https://ADDRESS:PORT of that kube-apiserver."""
     return f"https://{api.endpoint}"
 
 
 def common_server(node: Node, cluster: Cluster) -> str:
-    """What takes the place of the server in admin.conf, if that only works on this node: the first API server. Else empty."""
+    """Return the first API server URL that other nodes can use, if the node's admin.conf names loopback; else ""."""
     admin = node.pki.cert("admin.conf") if node.pki is not None else None
     if admin is None or not loopback(admin.server):
         return ""
@@ -73,7 +73,7 @@ def common_server(node: Node, cluster: Cluster) -> str:
 
 
 def same_host(one: str, other: str) -> bool:
-    """Whether two URLs have the same host; an IPv6 address can be written in several ways."""
+    """Return whether two URLs have the same host; an IPv6 address can be written in several ways."""
     try:
         first, second = (urlsplit(url).hostname or "" for url in (one, other))
         return first == second or ip_address(first) == ip_address(second)
@@ -82,14 +82,14 @@ def same_host(one: str, other: str) -> bool:
 
 
 def loopback(url: str) -> bool:
-    """Whether the host of this URL is a loopback address."""
+    """Return whether the host of this URL is a loopback address."""
     return url.partition("//")[2].startswith(("127.", "localhost:", "[::1]:"))
 
 
 def peer_url(peer: Node, cluster: Cluster) -> str:
-    """The URL of its kube-apiserver. If other masters may answer there, too: URL|ADDRESS, with an address that only it has.
+    """Return the URL that reaches the API server of this peer and of no other master.
 
-    Empty if no such address is known.
+    If masters share the advertised address, return URL|ADDRESS with an address of the peer alone, or "" without one.
     """
     api = peer.apiserver
     if api is None:
@@ -107,14 +107,14 @@ def peer_url(peer: Node, cluster: Cluster) -> str:
 
 
 def _shares(master: Node, address: str) -> bool:
-    """Whether this master may answer at that address: it advertises it, too, or currently holds the virtual IP."""
+    """Return whether the master may answer at that address: it advertises the address, or holds the virtual IP."""
     seen = master.kubelet.addresses if master.kubelet is not None else ()
     advertised = master.apiserver.address if master.apiserver is not None else ""
     return address == advertised or any(address == one for __, one in seen)
 
 
 def _reaches(host: str) -> bool:
-    """Whether it is an IP address, which curl needs to connect elsewhere, and not a loopback address."""
+    """Return whether the host is a non-loopback IP address. To redirect a connection, curl needs an IP address."""
     try:
         return not ip_address(host).is_loopback
     except ValueError:
@@ -122,13 +122,13 @@ def _reaches(host: str) -> bool:
 
 
 def keep_keys(node: Node, cluster: Cluster) -> None:
-    """Refuses what restarts a kube-apiserver that may have the only copy of an encryption key."""
+    """Refuse, unless consent is given, to restart a kube-apiserver that may hold the last copy of an encryption key."""
     if _KEYS not in cluster.allow and (why := last_keys(node, cluster)):
         raise Refuse(why, _KEYS)
 
 
 def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> dict[str, Any]:
-    """Arguments of component_restart.sh. Refuses if the restart is impossible."""
+    """Return the arguments of component_restart.sh. Refuses if the restart is impossible."""
     runtime, kubelet, api = node.runtime, node.kubelet, node.apiserver
     units = [unit_of(node, name) or "-" for name in components]
     if runtime is None or kubelet is None or api is None:
@@ -150,7 +150,10 @@ def restart_args(node: Node, cluster: Cluster, components: tuple[str, ...]) -> d
 
 
 def urging_args(node: Node, cluster: Cluster) -> dict[str, str]:
-    """For kr_urge_kubelet: the kubelet may be restarted if it runs and can start again. It then starts etcd, too."""
+    """Return the argument that tells kr_urge_kubelet whether it may restart the kubelet.
+
+    The kubelet must be running and able to start again, and it must be safe for it to start etcd.
+    """
     is_running = node.kubelet is not None and node.kubelet.running and not node.kubelet.standalone
     may_reset = is_running and not unheld(node, cluster) and not lacks(node, cluster, "kubelet")
     return {"may_reset": "yes" if may_reset else ""}
@@ -183,7 +186,8 @@ def _stale(node: Node, served: Served) -> bool:
 def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     if node.apiserver is not None and node.apiserver.manifest_held:
         raise Refuse(
-            "an earlier run moved the manifest of kube-apiserver away; once it is restored, kube-apiserver starts with the"
+            "an earlier run moved the manifest of kube-apiserver away; once it is restored, "
+            "kube-apiserver starts with the"
             " certificate on disk"
         )
     if node.pki is not None and "etcd" in node.pki.not_loaded and not _works(node, cluster, "etcd"):
@@ -193,12 +197,12 @@ def _plan_restart(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _waited(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Until then, kube-apiserver may still reload the new file by itself."""
+    """Return whether kube-apiserver has had time to reload the new certificate by itself."""
     return not finding.settling
 
 
 def _restarted(node: Node, args: Mapping[str, Any]) -> Node:
-    """The certificate served is the one on disk."""
+    """Predict the node's facts after the restart: kube-apiserver uses the certificate and keys on disk."""
     if node.pki is None:
         return node
     served = tuple(
@@ -211,7 +215,7 @@ def _restarted(node: Node, args: Mapping[str, Any]) -> Node:
 
 
 def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Only if the cause is repaired; otherwise the container would exit again and the back-off would start over."""
+    """Plan a kubelet restart to reset CrashLoopBackOff. Refuses while the cause remains: the crash would recur."""
     causes = sorted({f.cause for f in findings if f.cause})
     if causes:
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
@@ -228,7 +232,7 @@ def _plan_reset(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
 
 
 def _reset(node: Node, args: Mapping[str, Any]) -> Node:
-    """No container is in back-off: all that exited did so before this kubelet started."""
+    """Predict the node's facts after the kubelet's restart: no container is in back-off."""
     api, controllers = node.apiserver, node.controllers
     if api is not None:
         api = replace(api, kubelet_started=api.now)

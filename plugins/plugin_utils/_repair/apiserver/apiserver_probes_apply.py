@@ -15,7 +15,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """First the manifest of this node; once its API server is ready again, the ConfigMap kubeadm-config."""
+    """Change the node's manifest and, once its API server is ready again, the ConfigMap kubeadm-config."""
     args = dict(step.args)
     kubeadm = dict(args.pop("kubeadm", {}))
     yield work.outcome(work.pipe("api.sh apiserver_manifest.sh", args), step.title)

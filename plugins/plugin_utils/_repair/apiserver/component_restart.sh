@@ -3,12 +3,12 @@
 # what is a unit is restarted by systemd.
 # KR_ARG_COMPONENTS, KR_ARG_UNITS (- for a static pod) and KR_ARG_STARTED: lists of the same length; KR_ARG_RUNTIME
 # containerd | docker | crio; KR_ARG_SOCKET; KR_ARG_ADDRESS, KR_ARG_PORT, KR_ARG_CA: of this node's kube-apiserver,
-# KR_ARG_CERT, KR_ARG_KEY: as in kr_health; KR_ARG_UNSERVED: one that does not serve is stopped, so that it reloads
-# what is on disk, and not waited for.
+# KR_ARG_CERT, KR_ARG_KEY: as in kr_health. With KR_ARG_UNSERVED, a component that is not listening is only stopped, so
+# that it reloads its files, and not waited for.
 # Requires: components runtime
 # Optional: address port started units unserved
 
-# kr_running NAME: ids of its running containers in kube-system, but of no pod that the API made.
+# kr_running NAME: print the IDs of the component's running containers in kube-system, except pods that the API made.
 kr_running() {
   kr_rt_running "$1" | while read -r kr_i; do
     kr_home_of "$kr_i"
@@ -18,14 +18,14 @@ kr_running() {
 
 kr_rs_gone() { ! kr_running "$1" | grep -qxF "$2"; }
 
-# kr_rs_end NAME ID: an API server whose etcd is gone never exits on TERM, hence KILL after 30 s.
+# kr_rs_end NAME ID: stop a container. An API server without etcd never exits on TERM, hence KILL after 30 s.
 kr_rs_end() {
   kr_rt_stop "$2"
   kr_wait 10 "$1 to be gone" kr_rs_gone "$1" "$2" ||
     kr_fail "the container of $1 ($2) does not exit, not even after KILL"
 }
 
-# kr_said NAME UNIT: its last lines.
+# kr_said NAME UNIT: print the component's last log lines.
 kr_said() {
   if [ "$2" != - ]; then kr_unit_log "$2" 10; return; fi
   kr_pod_log "$1"
@@ -33,7 +33,7 @@ kr_said() {
   [ -z "$kr_l" ] || tail -n 10 "$kr_l" | kr_redact
 }
 
-# kr_accepted NAME UNIT: it has run for 8 s, and has logged no rejection since.
+# kr_accepted NAME UNIT: succeed if the component has run for 8 s and its last log lines show no rejection.
 kr_accepted() {
   kr_since=$(kr_started "$1") || return 1
   [ $(($(date +%s) - kr_since)) -ge 8 ] || return 1
@@ -43,7 +43,7 @@ kr_accepted() {
 # In a large cluster, kube-apiserver is not ready before it has filled its caches.
 kr_api_loaded() { kr_loaded "$(kr_own_process kube-apiserver)"; }
 
-# kr_serves NAME UNIT: waits for what shows that the new container does its work.
+# kr_serves NAME UNIT: wait until the restarted component works, or fail.
 kr_serves() {
   case $1 in
     kube-apiserver)
@@ -60,7 +60,7 @@ kr_serves() {
 kr_main_pid() { kr_limit 10 systemctl show --no-pager -p MainPID "$1.service" 2>/dev/null | cut -d= -f2; }
 kr_other_pid() { [ "$(kr_main_pid "$1")" != "$2" ]; }
 
-# kr_unit_begin UNIT: end it and start it; systemd alone would wait 90 s for one that does not end on TERM.
+# kr_unit_begin UNIT: restart a unit, with KILL after 30 s; systemd alone would wait 90 s.
 kr_unit_begin() {
   kr_state=$(kr_limit 10 systemctl show --no-pager -p LoadState "$1.service")
   case $kr_state in
@@ -77,7 +77,7 @@ kr_unit_begin() {
     kr_fail "$1.service does not stop, not even after KILL"
 }
 
-# kr_stop NAME UNIT: end what runs; how, in KR_HOW.
+# kr_stop NAME UNIT: stop the component's container or restart its unit, and describe that in KR_HOW.
 kr_stop() {
   if [ "$2" != - ]; then
     kr_unit_begin "$2"
@@ -92,8 +92,8 @@ kr_stop() {
   KR_HOW="stopped $1 (container $(printf '%.12s' "$kr_id")); the kubelet starts a new one"
 }
 
-# kr_begin NAME STARTED UNIT: started as seen when the step was planned; a newer process has been restarted already.
-# What is to come up then is added to KR_BEGUN.
+# kr_begin NAME STARTED UNIT: begin a component's restart, and add it to KR_BEGUN to be waited for. STARTED is the start
+# time seen by the plan; a newer process has been restarted already.
 kr_begin() {
   kr_before=$(kr_started "$1") || kr_before=0
   if [ -n "${KR_ARG_UNSERVED:-}" ] && ! kr_listens "$KR_ARG_PORT"; then
@@ -113,8 +113,8 @@ kr_begin() {
   KR_BEGUN="$KR_BEGUN $1|$kr_before|$3"
 }
 
-# kr_await NAME|BEFORE|UNIT: a newer one, that serves. One that was restarted several times is in back-off for up to
-# five minutes, which kubelet keeps in its memory alone.
+# kr_await NAME|BEFORE|UNIT: wait until a process newer than BEFORE works. After several restarts a container is in
+# back-off for up to five minutes, which a restart of the kubelet clears.
 kr_await() {
   kr_name=${1%%|*} kr_from=${1%|*} kr_unit=${1##*|}
   [ "$kr_unit" != - ] || kr_urge_kubelet 25 "reset the back-off of" "$kr_name" kr_newer "$kr_name" "${kr_from#*|}"

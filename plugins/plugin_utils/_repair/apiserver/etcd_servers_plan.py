@@ -17,7 +17,7 @@ __all__ = ["without_servers"]
 
 
 def without_servers(text: str, urls: Iterable[str]) -> str:
-    """The text without these URLs in its comma-separated lists, and the same otherwise. The last one of a list stays."""
+    """Remove these URLs from the comma-separated lists in the text. A list's only entry is never removed."""
     for url in map(re.escape, urls):
         text = re.sub(rf"""(?<=[=,\s"']){url},|,{url}(?=[\s"']|$)""", "", text)
     return text
@@ -51,8 +51,8 @@ register(
         undo=Undoing("never", "the etcd member that it removed from the list no longer exists"),
         doc="""Remove a control plane node that will not come back from C(--etcd-servers) of kube-apiserver.
 
-Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time. If the new one is not
-ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
+Only for nodes that the consent C(host.gone=HOST) names. The kubelet restarts kube-apiserver, on one node at a time. If
+the new one is not ready within 180 seconds, the old manifest is restored, and the other nodes are not changed.
 
 The same list in the C(extraArgs) of C(kubeadm-config) is changed, too, so that the next upgrade keeps the repair.
 """,

@@ -1,4 +1,4 @@
-"""Repair of probes that kube-apiserver rejects or that use the wrong port: creates the new manifest, depending on the version."""
+"""Repair apiserver_probes: rewrites probes that are rejected or use the wrong port, as the version allows."""
 
 from __future__ import annotations
 
@@ -32,14 +32,17 @@ _INSECURE = ("insecure-port", "insecure-bind-address")
 class _Change:
     """The changes that will be written."""
 
-    text: str  # the manifest
+    # the manifest
+    text: str
     says: list[str] = field(default_factory=list)
-    remove: tuple[str, ...] = ()  # flags, also from kubeadm's configuration
+    # flags, also from kubeadm's configuration
+    remove: tuple[str, ...] = ()
     add: dict[str, str] = field(default_factory=dict)
     mount: str = ""
     authn_file: str = ""
     authn: str = ""
-    patched: tuple[str, ...] = ()  # probes that kubeadm's configuration cannot contain
+    # probes that kubeadm's configuration cannot contain
+    patched: tuple[str, ...] = ()
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:

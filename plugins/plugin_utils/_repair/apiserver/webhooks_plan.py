@@ -35,9 +35,9 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def _patches(node: Node, changed: Sequence[Webhook], policy: str, cluster: Cluster) -> dict[str, Any]:
-    """For each configuration two changes: the policies, and the note by which they are found again.
+    """Return the arguments of api_patch.sh that set the webhooks' failurePolicy and track them in an annotation.
 
-    The note is there before a policy is Ignore, and goes after it is Fail, so that a run cut short leaves nothing unknown.
+    The annotation is added before Ignore and removed after Fail, so an interrupted run loses track of no webhook.
     """
     paths: list[str] = []
     bodies: list[str] = []
@@ -70,8 +70,8 @@ register(
         undo=Undoing("if_named", "a webhook that does not answer would reject requests again"),
         doc="""Ignore admission webhooks that do not answer.
 
-Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration gets an annotation
-with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
+Sets C(failurePolicy) to C(Ignore) for webhooks whose service has no ready pod. Nothing is deleted. The configuration
+gets an annotation with their names, by which M(kuberevive.cluster.webhook_restore) finds them again.
 
 Needs the consent C(apiserver.webhook_ignore), because objects are accepted meanwhile that the webhook would reject.
 """,
