@@ -1,1 +1,1 @@
-"""Diagnose: rbac."""
+"""Finds default roles, bindings and kubeadm objects that are missing or reduced, and broken aggregated APIs."""

@@ -35,49 +35,55 @@ SHOWN = 8  # names in a sentence, lines of evidence
 _CONFIG = "ConfigMap kube-system/kubeadm-config"
 START_EMPTY = "etcd.start_empty"  # a consent
 _BY_KUBEADM = "kubeadm.kubernetes.io/"  # annotations of the manifests that it writes
-_SET_UP = timedelta(hours=1)  # at most between its first and its last step
+_SET_UP = timedelta(hours=1)  # the longest that kubeadm init is assumed to take
 _INFO = "kube-public/cluster-info"
-_READS_INFO = "kube-public/kubeadm:bootstrap-signer-clusterinfo"  # the role of those who may read it, and its binding
+_READS_INFO = "kube-public/kubeadm:bootstrap-signer-clusterinfo"  # the role that may read cluster-info, and its binding
 JOIN_ACCESS = "rbac.join_access"  # the consent to open again what may have been closed on purpose
 
 
 def some(names: tuple[str, ...]) -> str:
-    """The first of them, and how many more there are."""
+    """Join the first SHOWN names, and say how many more there are."""
     more = len(names) - SHOWN
     return ", ".join(names[:SHOWN]) + (f" and {more} more" if more > 0 else "")
 
 
 @dataclass(frozen=True)
 class RbacView:
-    """What differs. Objects by "<Kind> [<namespace>/]<name>"; of reduced ones the rights that are missing."""
+    """How the cluster's roles and bindings differ from the defaults. Keys are "<Kind> [<namespace>/]<name>"."""
 
-    defaults: Defaults  # those of which there is evidence
+    # the defaults that this cluster is proven to have had
+    defaults: Defaults
     facts: RbacFacts
-    missing: tuple[str, ...]  # of those a starting kube-apiserver makes
-    reduced: dict[str, tuple[str, ...]]  # the same; what is protected is not among them
-    protected: dict[str, tuple[str, ...]]  # a starting kube-apiserver leaves them; with what they lack, maybe nothing
-    kubeadm: tuple[
-        str, ...
-    ]  # missing of kubeadm's that can be made again, ConfigMaps as "ConfigMap <namespace>/<name>"
-    closed: tuple[str, ...]  # the same, of those that let anonymous requests or new nodes in: left as they are
-    opened: tuple[
-        str, ...
-    ]  # missing too, of those a starting kube-apiserver makes: it lets anonymous requests in by them
-    unsure: tuple[str, ...]  # missing, or with a part missing, and it is not certain that this cluster has them
+    # missing bootstrap objects, which a starting kube-apiserver recreates
+    missing: tuple[str, ...]
+    # bootstrap objects with autoupdate on, and the rights that they lack
+    reduced: dict[str, tuple[str, ...]]
+    # bootstrap objects with autoupdate off, and the rights that they lack, if any
+    protected: dict[str, tuple[str, ...]]
+    # missing kubeadm objects that can be recreated; ConfigMaps as "ConfigMap <namespace>/<name>"
+    kubeadm: tuple[str, ...]
+    # missing kubeadm objects that admit anonymous requests or new nodes; not recreated without consent
+    closed: tuple[str, ...]
+    # missing bootstrap bindings that admit anonymous requests; any start of kube-apiserver recreates them
+    opened: tuple[str, ...]
+    # missing or reduced bootstrap objects that this cluster may never have had
+    unsure: tuple[str, ...]
     why_unsure: str
-    undecided: dict[str, str]  # the same of kubeadm's, each with the reason
-    kubeadm_config: bool  # whether the ConfigMap kubeadm-config exists, or kubeadm was never used
+    # missing kubeadm objects that this cluster may not need, each with the reason
+    undecided: dict[str, str]
+    # whether the ConfigMap kubeadm-config exists, or kubeadm was never used
+    kubeadm_config: bool
 
     @property
     def by(self) -> str:
-        """By what it was judged, in words."""
+        """Return a line of evidence that says which defaults the cluster was compared with."""
         if self.defaults.exact:
             return f"compared with a new cluster of {self.defaults.basis}"
         return f"compared with what new clusters of {self.defaults.basis} have in common; {self.why_unsure}"
 
 
 def reporting_master(cluster: Cluster) -> Node | None:
-    """The master whose answer counts: one that read all of it through its API, else one that knows the names."""
+    """Return the master whose RBAC facts count: one that read the API, else one that read names from etcd."""
     for source in ("api", "etcd"):
         for node in witnesses(cluster):
             if node.rbac is not None and node.rbac.source == source:
@@ -87,7 +93,7 @@ def reporting_master(cluster: Cluster) -> Node | None:
 
 @once
 def view(cluster: Cluster) -> RbacView | str:
-    """The comparison, or why there is none."""
+    """Compare the cluster's roles and bindings with the defaults, or return why that is impossible."""
     node = reporting_master(cluster)
     if node is None or node.rbac is None:
         whys = sorted({m.rbac.why for m in cluster.masters if m.reachable and m.rbac is not None and m.rbac.why})
@@ -128,7 +134,7 @@ def view(cluster: Cluster) -> RbacView | str:
 
 
 def _unsure(probable: Defaults, defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
-    """What similar versions have and this cluster lacks, beyond the part of which there is evidence."""
+    """Return the objects that are missing or reduced by the probable defaults, beyond what the proven ones show."""
     found = []
     for key, meaning in probable.bootstrap.items():
         if key not in facts.objects:
@@ -139,7 +145,7 @@ def _unsure(probable: Defaults, defaults: Defaults, facts: RbacFacts) -> tuple[s
 
 
 def _closed(defaults: Defaults, gone: tuple[str, ...]) -> tuple[str, ...]:
-    """The kubeadm objects that administrators delete to harden a cluster: a binding, its role, and what that exposes."""
+    """Return the missing kubeadm objects that hardening may have deleted: a binding, its role, and cluster-info."""
     found = {key for key in gone if key in defaults.kubeadm and opens(defaults.kubeadm[key])}
     if f"RoleBinding {_READS_INFO}" in found:
         found |= {f"Role {_READS_INFO}", f"ConfigMap {_INFO}"}
@@ -147,13 +153,13 @@ def _closed(defaults: Defaults, gone: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def apiserver_version(node: Node, cluster: Cluster) -> str:
-    """kube-apiserver's own; while it is silent that of its kubelet, which is no newer, else that of its image or of kubeadm."""
+    """Return kube-apiserver's version, else that of its kubelet (never newer), else of its image or kubeadm."""
     versions = (node.rbac and node.rbac.version, kubelet_version(node, cluster), node.pki and node.pki.kubeadm)
     return next((version for version in versions if version), "")
 
 
 def _lacks(wanted: Meaning, there: RbacObject) -> tuple[str, ...]:
-    """In words; empty if nothing is missing, or only its name is known."""
+    """Describe the wanted rights that an object lacks; () if it lacks none or only its name is known."""
     if not there.meaning or (there.untouched and there.autoupdate):  # kube-apiserver knows its defaults best
         return ()
     meaning: dict[str, Any] = json.loads(there.meaning)
@@ -179,7 +185,7 @@ def _kubeadm(defaults: Defaults, facts: RbacFacts) -> tuple[str, ...]:
 
 
 def _knows_kubeadm(defaults: Defaults, facts: RbacFacts) -> bool:
-    """Whether kubeadm was ever used in this cluster: any of its objects is left, or any of its ConfigMaps."""
+    """Return whether any object or ConfigMap of kubeadm is left in the cluster."""
     return any(key in facts.objects for key in defaults.kubeadm) or any(
         name in facts.config_maps for name in defaults.config_maps
     )
@@ -191,15 +197,16 @@ def _is_set_up_by_kubeadm(cluster: Cluster) -> bool:
 
 
 def begins_anew(cluster: Cluster) -> bool:
-    """Whether all that kubeadm creates is due, although no trace of it is left: the operator has given up the data of etcd."""
+    """Return whether the operator gave up a kubeadm cluster's etcd data, so that all kubeadm objects are due."""
     return START_EMPTY in cluster.allow and _is_set_up_by_kubeadm(cluster)
 
 
 @once
 def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
-    """When the objects of this cluster were created, and its CA, if etcd was started without its data: kubeadm has set up the control
-    plane, and nothing of what it creates is there, in a cluster that is much younger than its CA, or that shows
-    otherwise that it has had more. None: that is not so, or not known.
+    """Return the creation times of the oldest object and of the CA if etcd started without its data, else None.
+
+    The sign: kubeadm set up the control plane, but none of its objects exists, and the cluster is much younger than its
+    CA or shows otherwise that it had more.
     """
     seen = view(cluster)
     if START_EMPTY in cluster.allow:  # the operator has given up what was there before
@@ -219,22 +226,25 @@ def started_empty(cluster: Cluster) -> tuple[datetime, datetime] | None:
 
 
 def _had_objects(master: Node) -> bool:
-    """Whether kubeadm has got as far as creating its objects: only after that does it let kubelet.conf name a file."""
+    """Return whether a master shows that etcd once had kubeadm's objects, or has an unmounted etcd volume.
+
+    Only after creating its objects does kubeadm make kubelet.conf name a certificate file.
+    """
     is_finished = master.kubelet is not None and master.kubelet.kubeconfig_cert == master.kubelet.current_pem
     return is_finished or unmounted(master) is not None
 
 
 def forbids_probes(cluster: Cluster) -> bool:
-    """Whether the role for anonymous health checks, or its binding, is missing: the kubelet then kills kube-apiserver."""
+    """Return whether the role or binding for anonymous health checks is missing, so probes kill kube-apiserver."""
     seen = view(cluster)
     gone = () if isinstance(seen, str) else (*seen.missing, *seen.opened)
     return any(key.endswith(" system:public-info-viewer") for key in gone)
 
 
 def restart_at(cluster: Cluster) -> Node | None:
-    """Whose kube-apiserver is best restarted: one that does not serve anyway, else one on a node without a leader.
+    """Choose the master whose kube-apiserver to restart: an unready one, else one without a leading controller.
 
-    One that is down cannot be restarted, so it is passed over if two others run.
+    A server that is down cannot be restarted, so it is passed over if two others run.
     """
     there = [m for m in cluster.masters if m.reachable and m.apiserver is not None and m.apiserver.present]
     running = [m for m in there if m.apiserver is not None and m.apiserver.listening]

@@ -19,7 +19,10 @@ _VITAL = (
     "ClusterRoleBinding kubeadm:apiserver-kubelet-client",
     "ClusterRoleBinding kubeadm:node-proxier",
 )
-_BY_EVIDENCE = "expected: what every known version of kubeadm creates, and the bindings that a certificate or kube-proxy depends on"
+_BY_EVIDENCE = (
+    "expected: what every known version of kubeadm creates, "
+    "and the bindings that a certificate or kube-proxy depends on"
+)
 
 
 def _first(cluster: Cluster) -> Node | None:
@@ -27,17 +30,17 @@ def _first(cluster: Cluster) -> Node | None:
 
 
 def _to_restart(cluster: Cluster) -> Node | None:
-    """The master whose kube-apiserver would be restarted for it."""
+    """Return the master whose kube-apiserver a repair would restart."""
     return restart_at(cluster) or _first(cluster)
 
 
 def _asked(cluster: Cluster) -> Node | None:
-    """The master whose kube-apiserver was asked."""
+    """Return the master whose kube-apiserver was asked."""
     return reporting_master(cluster) or _first(cluster)
 
 
 def _seen(cluster: Cluster) -> RbacView | Verdict:
-    """The comparison, or why there is none."""
+    """Return the comparison with the defaults, or the verdict if there is none or RBAC is disabled."""
     seen = view(cluster)
     if isinstance(seen, str):
         return CouldNotTell(seen)
@@ -46,8 +49,8 @@ def _seen(cluster: Cluster) -> RbacView | Verdict:
 
 @check("rbac.bootstrap_object_missing", on="masters", needs=("rbac",), reported_by=_to_restart)
 def bootstrap_object_missing(node: Node, cluster: Cluster) -> Verdict:
-    """Default roles or bindings that kube-apiserver creates at its start are missing: controllers stop working, although all
-    pods are Running.
+    """Default roles or bindings that kube-apiserver creates at its start are missing: controllers stop working,
+    although all pods are Running.
 
     Repair: `rbac_bootstrap`: restarts one kube-apiserver, which recreates them.
     """
@@ -68,7 +71,7 @@ def bootstrap_object_missing(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _start_due(cluster: Cluster) -> bool:
-    """Whether an API server is down, which restores the defaults as soon as it is back."""
+    """Return whether an API server is down; it restores the defaults as soon as it is back."""
     return any(m.apiserver is not None and m.apiserver.present and not m.apiserver.listening for m in cluster.masters)
 
 
@@ -79,7 +82,7 @@ def _uncertain(seen: RbacView) -> Verdict:
 
 
 def _opened(seen: RbacView) -> tuple[str, ...]:
-    """Side effects of a restart, reported in advance."""
+    """Return a warning about the anonymous access that a restart of kube-apiserver would restore, if any."""
     if not seen.opened:
         return ()
     return (f"also missing, and recreated by any restart of kube-apiserver: {some(seen.opened)} (anonymous requests)",)
@@ -104,7 +107,8 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
         return _uncertain(seen)
     return Found(
         "critical",
-        f"rules or subjects are missing in {counted(seen.reduced, 'default role or binding', 'default roles or bindings')}",
+        "rules or subjects are missing in "
+        f"{counted(seen.reduced, 'default role or binding', 'default roles or bindings')}",
         (*(f"{key} lacks: {some(lacks)}" for key, lacks in list(seen.reduced.items())[:SHOWN]), seen.by),
         settling=_start_due(cluster),
     )
@@ -112,8 +116,8 @@ def bootstrap_rules_missing(node: Node, cluster: Cluster) -> Verdict:
 
 @check("rbac.autoupdate_off", on="masters", needs=("rbac",), reported_by=_to_restart)
 def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A default role or binding has the annotation `autoupdate: "false"`, so kube-apiserver does not restore it. Critical if it
-    is incomplete.
+    """A default role or binding has the annotation `autoupdate: "false"`, so kube-apiserver does not restore it.
+    Critical if it is incomplete.
 
     Repair: `rbac_autoupdate`, with consent.
     """
@@ -129,7 +133,8 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     if lacking:
         yield Found(
             "critical",
-            f"{counted(lacking, 'default role or binding is', 'default roles or bindings are')} incomplete, and not restored by "
+            f"{counted(lacking, 'default role or binding is', 'default roles or bindings are')} incomplete, "
+            "and not restored by "
             "kube-apiserver (autoupdate is off)",
             (
                 *(f"{key} lacks: {some(lacks)}" for key, lacks in list(lacking.items())[:SHOWN]),
@@ -140,7 +145,8 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     elif whole:
         yield Found(
             "info",
-            f"newer versions of kube-apiserver do not update these default roles or bindings (autoupdate is off): {some(whole)}",
+            "newer versions of kube-apiserver do not update these default roles or bindings (autoupdate is off): "
+            f"{some(whole)}",
             ('annotation rbac.authorization.kubernetes.io/autoupdate: "false"; nothing is missing in them',),
         )
     else:
@@ -149,8 +155,9 @@ def autoupdate_off(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 @check("rbac.kubeadm_object_missing", on="masters", needs=("rbac",), reported_by=_asked)
 def kubeadm_object_missing(node: Node, cluster: Cluster) -> Verdict:
-    """Roles, bindings or ConfigMaps that kubeadm created are missing: for joining nodes, certificate renewal, administrators,
-    `cluster-info`, the kubelet configuration. Objects that administrators delete to harden a cluster are not reported.
+    """Roles, bindings or ConfigMaps that kubeadm created are missing: for joining nodes, certificate renewal,
+    administrators, `cluster-info`, the kubelet configuration. Objects that administrators delete to harden a cluster
+    are not reported.
 
     Repair: `rbac_objects`: recreates them; those that let in anonymous requests or new nodes only with consent
     `rbac.join_access`.
@@ -201,8 +208,8 @@ def kubeadm_config_missing(node: Node, cluster: Cluster) -> Verdict:
 def extension_auth_config(node: Node, cluster: Cluster) -> Verdict:
     """The ConfigMap `extension-apiserver-authentication` lacks a CA, or contains an invalid or old CA.
 
-    Repair: `auth_config_reset`: deletes it, so that kube-apiserver recreates it. (kube-apiserver adds a missing CA without
-    that.)
+    Repair: `auth_config_reset`: deletes it, so that kube-apiserver recreates it. (kube-apiserver adds a missing CA
+    without that.)
     """
     facts = node.rbac
     where = "ConfigMap kube-system/extension-apiserver-authentication"

@@ -1,7 +1,7 @@
 """Which default objects this cluster has had or needs: only these can be missing. Pure.
 
-Defaults change in patch releases, and an upgraded cluster need not have what a new one has. So the recording of a similar version
-is no evidence.
+Defaults change in patch releases, and an upgraded cluster need not have what a new one has. So the recording of a
+similar version is no evidence.
 """
 
 from __future__ import annotations
@@ -33,9 +33,8 @@ _KUBELET_CLIENT = "ClusterRoleBinding kubeadm:apiserver-kubelet-client"
 _NODE_PROXIER = "ClusterRoleBinding kubeadm:node-proxier"
 _PROXY = "kube-system/kube-proxy"
 _KUBELET_CONFIG = "kubelet-config"
-_RENAMED_UNTIL = (
-    24  # up to here, the name of that ConfigMap changes with each upgrade, or with a feature gate of kubeadm
-)
+# Up to this minor version, the name of that ConfigMap changes with each upgrade, or with a feature gate of kubeadm.
+_RENAMED_UNTIL = 24
 
 
 def _is_administrator(cert: Cert) -> bool:
@@ -43,11 +42,14 @@ def _is_administrator(cert: Cert) -> bool:
 
 
 def _is_bare_client(cert: Cert) -> bool:
-    """Earlier releases of kubeadm gave it its rights by a group, and a renewal keeps that."""
+    """Return whether this is the API server's kubelet client without a group, which needs its own binding.
+
+    Earlier kubeadm releases gave that certificate its rights by a group, and a renewal keeps the group.
+    """
     return cert.common_name == "kube-apiserver-kubelet-client" and not cert.organizations
 
 
-# Bindings that came with a new subject in a certificate: which certificate tells, and whether one has no rights without it.
+# Bindings that came with a new certificate subject: the certificate's name, and a test whether it needs the binding.
 _FOR_CERTIFICATES: dict[str, tuple[str, Callable[[Cert], bool]]] = {
     ADMINS: ("admin.conf", _is_administrator),
     _KUBELET_CLIENT: ("apiserver-kubelet-client", _is_bare_client),
@@ -55,7 +57,7 @@ _FOR_CERTIFICATES: dict[str, tuple[str, Callable[[Cert], bool]]] = {
 
 
 def doubt(minor: int, facts: RbacFacts, cluster: Cluster) -> str:
-    """Why the version does not tell what kube-apiserver creates; empty: it does."""
+    """Return why the version does not determine kube-apiserver's default objects, or ""."""
     if not facts.version:  # the package of the kubelet or of kubeadm may be ahead of it
         return "kube-apiserver has not told its version"
     if is_too_new(minor):
@@ -67,10 +69,10 @@ def doubt(minor: int, facts: RbacFacts, cluster: Cluster) -> str:
 
 
 def expected(minor: int, facts: RbacFacts, cluster: Cluster) -> Defaults:
-    """The objects, and the rights in them, of which there is evidence."""
+    """Return the default objects and rights that this cluster is proven to have had or to need."""
     in_doubt = doubt(minor, facts, cluster)
     certain = certain_of(minor, "" if in_doubt else facts.version)
-    # Of a role and its binding, one proves the other. Which rights they had, it does not.
+    # A role proves that its binding existed, and the other way round, but not which rights they had.
     pairs = () if in_doubt else pairs_of(minor)
     halves: dict[str, Meaning] = {
         key: {} for pair in pairs if not facts.objects.keys().isdisjoint(pair) for key in pair
@@ -90,7 +92,7 @@ def expected(minor: int, facts: RbacFacts, cluster: Cluster) -> Defaults:
 
 
 def undecided(minor: int, facts: RbacFacts, cluster: Cluster) -> dict[str, str]:
-    """Absent objects of kubeadm of which it is unknown whether the cluster needs them, each with the reason."""
+    """Return the absent kubeadm objects that the cluster may or may not need, each with the reason."""
     found = dict.fromkeys(_renamed(minor, facts), "the configuration of the kubelets is there under another name")
     for key, (name, __) in _FOR_CERTIFICATES.items():
         is_absent = key in defaults_of(minor).kubeadm and key not in facts.objects
@@ -105,7 +107,7 @@ def _certificates(cluster: Cluster, *names: str) -> list[Cert]:
 
 
 def _is_needed(key: str, facts: RbacFacts, cluster: Cluster) -> bool:
-    """Whether somebody gets rights from that binding alone."""
+    """Return whether a certificate or kube-proxy gets its rights from that binding alone."""
     if key == _NODE_PROXIER:
         is_used = _PROXY in facts.config_maps
     else:
@@ -115,14 +117,14 @@ def _is_needed(key: str, facts: RbacFacts, cluster: Cluster) -> bool:
 
 
 def _has_substitute(key: str, facts: RbacFacts) -> bool:
-    """Whether an operator has given its subject a role under another name."""
+    """Return whether some ClusterRoleBinding has all the subjects of that kubeadm binding."""
     subjects = atoms({"subjects": of_kubeadm(key)["subjects"]})
     others = (o.meaning for name, o in facts.objects.items() if name.startswith("ClusterRoleBinding ") and o.meaning)
     return any(subjects <= atoms(json.loads(meaning)) for meaning in others)
 
 
 def _renamed(minor: int, facts: RbacFacts) -> tuple[str, ...]:
-    """The ConfigMap of the kubelets, its role and its binding, if there is no trace of them, and one of another name is there."""
+    """Return the kubelet ConfigMap, role and binding if all are absent and the ConfigMap exists under another name."""
     if facts.version and minor > _RENAMED_UNTIL:
         return ()
     defaults = defaults_of(minor)

@@ -1,4 +1,4 @@
-"""Facts of layer rbac: roles and bindings as one master's apiserver shows them, or only their names as its etcd does."""
+"""Facts of layer rbac: roles and bindings from one master's API server, or only their names from its etcd."""
 
 from __future__ import annotations
 
@@ -40,11 +40,14 @@ _WHY = {
 
 @dataclass(frozen=True)
 class RbacObject:
-    """A role or binding that a fresh cluster has too. meaning: JSON of rules, or of roleRef and subjects; empty: not reported."""
+    """A default role or binding as it exists in the cluster."""
 
+    # JSON of the rules, or of roleRef and subjects; empty if only the name is known
     meaning: str = ""
-    autoupdate: bool = True  # false: a starting kube-apiserver leaves it as it is
-    untouched: bool = False  # its rules or subjects are as a kube-apiserver wrote them; false also if that is unknown
+    # whether a starting kube-apiserver repairs the object
+    autoupdate: bool = True
+    # whether the rules or subjects are known to be as a kube-apiserver wrote them
+    untouched: bool = False
 
 
 @dataclass(frozen=True)
@@ -52,8 +55,10 @@ class AuthConfig:
     """ConfigMap kube-system/extension-apiserver-authentication: whom aggregated API servers trust."""
 
     keys: tuple[str, ...] = ()
-    broken: tuple[str, ...] = ()  # keys whose value is no certificate, or no JSON list
-    client_cas: tuple[str, ...] = ()  # sha256 of each certificate
+    # keys whose value is no certificate, or no JSON list
+    broken: tuple[str, ...] = ()
+    # sha256 of each certificate
+    client_cas: tuple[str, ...] = ()
     front_proxy_cas: tuple[str, ...] = ()
 
 
@@ -63,40 +68,50 @@ class AggregatedApi:
 
     name: str
     service: str
-    available: str  # True, or "False (Reason)"
+    # True, or "False (Reason)"
+    available: str
 
 
 @dataclass(frozen=True)
 class RbacFacts:
     """The cluster's roles, as this master reports them."""
 
-    source: str = ""  # api: with contents | etcd: names only | empty: nothing could be read
-    why: str = ""  # why it is not read through the API
-    refused: tuple[str, ...] = ()  # "<kubeconfig>: @code=403" of those that may not
-    version: str = ""  # of kube-apiserver, without v; empty: not reported
-    modes: tuple[str, ...] = ()  # --authorization-mode; empty: a file says it
-    objects: dict[str, RbacObject] = field(
-        default_factory=dict
-    )  # "<Kind> [<namespace>/]<name>" of those a defaults has
-    config_maps: tuple[str, ...] = ()  # namespace/name in kube-system and kube-public
-    auth_config: AuthConfig | None = None  # None: it is not there, or was not reported (source is not api)
+    # api: with contents | etcd: names only | empty: nothing could be read
+    source: str = ""
+    # why it is not read through the API
+    why: str = ""
+    # "<kubeconfig>: @code=403" for each kubeconfig that was rejected
+    refused: tuple[str, ...] = ()
+    # kube-apiserver's version without "v", if reported
+    version: str = ""
+    # --authorization-mode; empty if a configuration file sets the authorizers
+    modes: tuple[str, ...] = ()
+    # default objects and their possible substitutes, by "<Kind> [<namespace>/]<name>"
+    objects: dict[str, RbacObject] = field(default_factory=dict)
+    # namespace/name in kube-system and kube-public
+    config_maps: tuple[str, ...] = ()
+    # None if the ConfigMap is absent or was not read
+    auth_config: AuthConfig | None = None
     aggregated: tuple[AggregatedApi, ...] = ()
     webhooks: tuple[Webhook, ...] = ()
     blocked: tuple[Blocked, ...] = ()
-    terminating: tuple[str, ...] = ()  # namespaces that are being deleted
-    oldest: datetime | None = None  # when the first of the objects was created; None: only names are known
-    skipped: bool = False  # another control plane node was to read them
+    # namespaces that are being deleted
+    terminating: tuple[str, ...] = ()
+    # when the first of the objects was created; None: only names are known
+    oldest: datetime | None = None
+    # another control plane node was to read them
+    skipped: bool = False
     # Why a list is unread although the roles were read: auth_config, aggregated, webhooks, services (theirs), blocked.
     unread: dict[str, str] = field(default_factory=dict)
 
     @property
     def enforced(self) -> bool:
-        """Whether RBAC is among the authorizers; a configuration file says so nearly always."""
+        """Return whether RBAC is among the authorizers. Without the flag, assume that it is, as nearly always."""
         return not self.modes or "RBAC" in self.modes
 
 
 def parse(section: Section) -> RbacFacts:
-    """Typed facts from the section's records. Raises ValueError if an answer is not what this API gives."""
+    """Build RbacFacts from the probe's section. Raises ValueError for a failed or malformed API answer."""
     modes = tuple(word for word in section.value("modes").split(",") if word)
     state = section.value("api")
     if state == "asked":
@@ -117,7 +132,7 @@ def _lists(section: Section, name: str, count: int) -> list[Listed]:
 
 
 def _by_api(section: Section) -> dict[str, Any]:
-    """The order of the lists is that of kr_rbac_objects."""
+    """Return the RbacFacts fields from the API's lists, which come in the order of kr_rbac_objects."""
     lists = _lists(section, "objects", 15)
     roles, maps, configurations = lists[:6], lists[8:10], lists[11:13]
     auth, version, apis, spaces, events = (lists[place] for place in (6, 7, 10, 13, 14))
@@ -180,7 +195,7 @@ def _workloads(lists: list[Listed]) -> dict[str, tuple[int, int]]:
 
 
 def _entries(listed: Listed) -> Iterator[dict[str, Any]]:
-    """One at a time: there may be thousands. A line is a row or an item, or a whole list of them."""
+    """Yield a list's rows or items one by one, as there may be thousands. A line holds one entry or many."""
     for line in listed.lines:
         entry = json.loads(line)
         key = next((key for key in ("rows", "items", "kvs") if key in entry), "")
@@ -188,7 +203,7 @@ def _entries(listed: Listed) -> Iterator[dict[str, Any]]:
 
 
 def _objects(listed: Listed) -> Iterator[dict[str, Any]]:
-    """Those in the rows of a table, the items of a list, or the one that was asked for."""
+    """Yield the API objects in an answer, whether it is a table, a list or a single object."""
     return (entry["object"] if "cells" in entry else entry for entry in _entries(listed))
 
 

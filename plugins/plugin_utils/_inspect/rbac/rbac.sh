@@ -10,7 +10,7 @@ kr_section_rbac() {
   kr_rbac_keys
 }
 
-# kr_rbac_api: the first admin kubeconfig that may read them is taken; what it says of itself is kept of the others.
+# kr_rbac_api: read the lists with the first admin kubeconfig that is allowed to, and report the rejected ones.
 kr_rbac_api() {
   kr_own_api
   kr_own_listens || { kr_val api not_listening; return 1; }
@@ -38,8 +38,8 @@ kr_rbac_api() {
   return 1
 }
 
-# kr_rbac_objects KUBECONFIG: of the ConfigMaps and of the APIs that other servers serve only names and states, of the
-# others the objects.
+# kr_rbac_objects KUBECONFIG: report the lists of this section: only names and states for ConfigMaps, APIServices and
+# namespaces, whole objects for the rest.
 kr_rbac_objects() {
   kr_group=/apis/rbac.authorization.k8s.io/v1 kr_space=/api/v1/namespaces kr_all=includeObject=Object
   kr_list "$1" 9 "$kr_group/clusterroles?$kr_all" "$kr_group/clusterrolebindings?$kr_all" \
@@ -54,8 +54,8 @@ kr_rbac_objects() {
     awk "$KR_RBAC_TOLD" | kr_blob objects
 }
 
-# All lines pass. On stderr what the node itself goes on with: how the first list ended, the services that admission
-# webhooks name (at most sixty), and "@failed" if a pod could not be created.
+# An awk filter that passes all lines on, and prints on stderr what this script needs next: the status of the first
+# list, the Services of admission webhooks (at most sixty), and "@failed" if a pod could not be created.
 # shellcheck disable=SC2016 # fields of awk
 KR_RBAC_TOLD='
   function tell(text) { print text >"/dev/stderr" }
@@ -73,7 +73,7 @@ KR_RBAC_TOLD='
   }
   list == 14 && /"FailedCreate"/ && !failed++ { tell("@failed") }'
 
-# kr_rbac_webhooks: of these services whether a pod stands behind them, and whether they exist.
+# kr_rbac_webhooks: report for each webhook's Service whether it has a ready pod, and whether it exists.
 kr_rbac_webhooks() {
   set --
   kr_rest=$KR_SAID
@@ -87,13 +87,13 @@ kr_rbac_webhooks() {
   (KR_LIST_SECONDS=15 && kr_out endpoints kr_list "$kr_c" 9 "$@")
 }
 
-# kr_rbac_workloads: whether those that failed to create a pod within the last hour still lack it.
+# kr_rbac_workloads: report pod counts in kube-system, to see if workloads with a FailedCreate event still lack pods.
 kr_rbac_workloads() (
   kr_apps=/apis/apps/v1/namespaces/kube-system KR_LIST_SECONDS=15
   kr_out workloads kr_list "$kr_c" 9 "$kr_apps/replicasets?includeObject=None" "$kr_apps/daemonsets?includeObject=None"
 )
 
-# kr_rbac_keys: what etcd's own member here has below these prefixes, with a quorum or without; only keys leave it.
+# kr_rbac_keys: report the etcd keys, never values, of roles, bindings and ConfigMaps. Works without a quorum.
 kr_rbac_keys() {
   kr_etcd_reach || return 0
   kr_pick "$APISERVER_TEXT" etcd-prefix /registry
@@ -102,7 +102,7 @@ kr_rbac_keys() {
     rolebindings/kube-system rolebindings/kube-public configmaps/kube-system configmaps/kube-public | kr_blob keys
 }
 
-# kr_key_page SECONDS ROWS LAST-KEY KIND…: for kr_pages, of the first kind alone.
+# kr_key_page SECONDS ROWS LAST-KEY KIND…: print one page of etcd keys of the first KIND; a callback for kr_pages.
 kr_key_page() {
   if [ -n "$3" ]; then kr_from=$({ printf %s "$3" | base64 -d; printf '\0'; } | base64 | tr -d '\n')
   else kr_from=$(printf %s "$kr_prefix/$4/" | base64 | tr -d '\n'); fi

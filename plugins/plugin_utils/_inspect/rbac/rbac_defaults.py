@@ -1,4 +1,4 @@
-"""What a cluster of a version starts with: captured from fresh ones (`lab default-objects`), one file for each minor version."""
+"""The default objects of each minor version, recorded from new clusters with `lab default-objects`."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ _DATA = Path(__file__).parent / "bootstrap"
 # Up to this version the name of kubelet's ConfigMap, and of what goes with it, ends in the version.
 _SUFFIXED = 23
 _KUBELET = "kubelet-config"
-# A change is backported to the three minor versions that are maintained, so their last patch releases can have what the first
+# A change is backported to the three maintained minor versions, so their last patch releases can have what the first
 # release of the next one lacks.
 _MAINTAINED = 3
-OLDEST = 18  # the oldest version of which it is known what it makes
-# Roles, and bindings of the same name, that came with a version that is newer than OLDEST and not newer than the oldest data.
+OLDEST = 18  # the oldest minor version whose defaults are known
+# Roles, and bindings of the same name, that were introduced between OLDEST and the oldest recording.
 _SINCE = {
     "system:controller:endpointslicemirroring-controller": 19,
     "system:controller:root-ca-cert-publisher": 20,
@@ -51,15 +51,20 @@ Atom = tuple[str, ...]
 class Defaults:
     """Objects by "<Kind> [<namespace>/]<name>", each with its rules, or its roleRef and subjects."""
 
-    basis: str  # the version, or the two versions, whose data this is
-    exact: bool  # of the very version that was asked for
-    bootstrap: Mapping[str, Meaning]  # a starting kube-apiserver recreates them
-    kubeadm: Mapping[str, Meaning]  # nothing recreates these
-    config_maps: tuple[str, ...]  # namespace/name, made by kubeadm
+    # the version, or the two versions, whose data this is
+    basis: str
+    # whether the recording is of exactly the requested version
+    exact: bool
+    # a starting kube-apiserver recreates them
+    bootstrap: Mapping[str, Meaning]
+    # nothing recreates these
+    kubeadm: Mapping[str, Meaning]
+    # namespace/name, made by kubeadm
+    config_maps: tuple[str, ...]
 
 
 def minor_of(version: str) -> int | None:
-    """36 of 1.36.3, v1.36 and the like; None if it is not a version."""
+    """Return the minor version (36 for 1.36.3 or v1.36), or None if the text is not a version."""
     parts = version.removeprefix("v").split(".")
     return int(parts[1]) if len(parts) > 1 and parts[0] == "1" and parts[1].isdigit() else None
 
@@ -86,12 +91,12 @@ def _names() -> frozenset[str]:
 
 
 def known(key: str) -> bool:
-    """Whether a fresh cluster of some version has an object of that name."""
+    """Return whether a new cluster of some version has an object of that name."""
     return key in _names() or "kubeadm:" in key or key == "ClusterRole system:coredns"
 
 
 def of_kubeadm(key: str) -> Meaning:
-    """That object as the newest kubeadm that knows it creates it."""
+    """Return the content of a kubeadm role or binding, from the newest recording that has it."""
     return next(data.kubeadm[key] for __, data in sorted(_captured().items(), reverse=True) if key in data.kubeadm)
 
 
@@ -102,17 +107,17 @@ def _holders() -> frozenset[str]:
 
 
 def names_holder(meaning: Meaning) -> bool:
-    """Whether a binding names somebody to whom kubeadm gives rights: it can stand in for kubeadm's."""
+    """Return whether a binding has a subject to which kubeadm gives rights, and so may replace kubeadm's binding."""
     return any(subject.get("name") in _holders() for subject in meaning.get("subjects") or ())
 
 
 def is_too_new(minor: int) -> bool:
-    """Whether that version is newer than all data."""
+    """Return whether that minor version is newer than all recordings."""
     return minor > max(_captured())
 
 
 def _nearest(minor: int) -> list[int]:
-    """The recording of that minor version, or those on either side of it."""
+    """Return that minor version if it was recorded, else the nearest recorded ones on either side."""
     data = _captured()
     below = max((m for m in data if m <= minor), default=min(data))
     return sorted({below, min((m for m in data if m >= minor), default=max(data))})
@@ -120,16 +125,16 @@ def _nearest(minor: int) -> list[int]:
 
 @cache
 def defaults_of(minor: int) -> Defaults:
-    """What a new cluster of version 1.<minor> probably has: by the nearest recordings. That alone proves nothing missing."""
+    """Return the probable defaults of 1.<minor>, by the nearest recordings. They do not prove an object missing."""
     return replace(_in_all(_nearest(minor), minor), exact=minor in _captured())
 
 
 @cache
 def certain_of(minor: int, version: str = "") -> Defaults:
-    """What a cluster of that minor version has had, whichever patch release it began with and however it was upgraded.
+    """Return the defaults that a cluster of 1.<minor> certainly had, whatever its first release and upgrade path.
 
-    version: that of a kube-apiserver with its default feature gates; without it, only what all recordings have is certain. Of
-    kubeadm's objects that is always so: they depend on which kubeadm has run, not on the version that runs now.
+    `version` is that of a kube-apiserver with default feature gates; without it, only what all recordings share is
+    certain. That always holds for kubeadm's objects: they depend on which kubeadm ran, not on the current version.
     """
     every = _in_all(sorted(_captured()), minor)
     own = _in_all(_witnesses(minor, version), minor) if version else every
@@ -138,7 +143,7 @@ def certain_of(minor: int, version: str = "") -> Defaults:
 
 
 def _witnesses(minor: int, version: str) -> list[int]:
-    """The recordings that must all have something to prove that this release has it."""
+    """Return the recorded minor versions that must all have an object to prove that this release has it."""
     data = _captured()
     released = re.fullmatch(r"1\.\d+\.(\d+)(\+.*)?", version)
     own = (minor, int(released[1]) if released else -1)  # a release candidate comes before all patch releases
@@ -156,7 +161,7 @@ def _witnesses(minor: int, version: str) -> list[int]:
 
 
 def _in_all(minors: list[int], minor: int) -> Defaults:
-    """What all of these recordings have, as a cluster of 1.<minor> would have it."""
+    """Return the defaults that these recordings share, as a cluster of 1.<minor> would have them."""
     data = [_captured()[m] for m in minors]
     common = reduce(_common, data)
     *others, last = (each.basis for each in data)
@@ -170,7 +175,7 @@ def _in_all(minors: list[int], minor: int) -> Defaults:
 
 @cache
 def pairs_of(minor: int) -> tuple[tuple[str, str], ...]:
-    """Roles of kube-apiserver near that version with their bindings, if no recording has one of the two without the other."""
+    """Return the default (ClusterRole, binding) pairs near that version that only ever occur together."""
     data = _captured()
     bindings = {key: m for near in _nearest(minor) for key, m in data[near].bootstrap.items() if "roleRef" in m}
     pairs = (
@@ -186,8 +191,10 @@ def _since(key: str) -> int:
 
 
 def opens(meaning: Meaning) -> bool:
-    """A binding that lets anonymous requests in, or has a joining node's certificate signed without anybody's approval: an
-    administrator who hardens a cluster deletes it, as kubeadm's documentation says."""
+    """Return whether a binding admits anonymous requests, or approves the certificates of joining nodes.
+
+    Administrators delete such bindings to harden a cluster, as kubeadm's documentation says.
+    """
     named = {subject["name"] for subject in meaning.get("subjects") or ()}
     return bool(named & set(_OPEN_TO)) or meaning.get("roleRef", {}).get("name") == _APPROVES_NEW_NODES
 
@@ -202,7 +209,7 @@ def _common(one: Defaults, other: Defaults) -> Defaults:
 
 
 def _shared(one: Mapping[str, Meaning], other: Mapping[str, Meaning]) -> dict[str, Meaning]:
-    """Objects of both, with the rights that both give."""
+    """Return the objects that are in both mappings, with the rights that both give."""
     return {key: _both(one[key], other[key]) for key in one if key in other}
 
 
@@ -230,7 +237,7 @@ def _suffixed(defaults: Defaults, minor: int) -> Defaults:
 
 
 def atoms(meaning: Meaning) -> frozenset[Atom]:
-    """The single rights of a role, or a binding's role and subjects: what can be missing one by one."""
+    """Split a role into single rights, or a binding into role and subjects: the parts that can be missing."""
     found: set[Atom] = set()
     for rule in meaning.get("rules") or ():
         verbs = rule.get("verbs") or ()
@@ -254,7 +261,7 @@ def atoms(meaning: Meaning) -> frozenset[Atom]:
 
 
 def covered(wanted: Iterable[Atom], given: frozenset[Atom]) -> tuple[Atom, ...]:
-    """The wanted rights that are not given, a star standing for every word in its place. Sorted."""
+    """Return the wanted rights that `given` does NOT cover, sorted. A star in `given` is a wildcard."""
     stars = [atom for atom in given if "*" in atom or (atom[0] == "url" and atom[1].endswith("*"))]
     return tuple(sorted(a for a in wanted if a not in given and not any(_includes(star, a) for star in stars)))
 

@@ -1,1 +1,1 @@
-"""Repair: rbac."""
+"""Restores default roles by restarting kube-apiserver, recreates kubeadm's objects, and rebuilds kubeadm-config."""

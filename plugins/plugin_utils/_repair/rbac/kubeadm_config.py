@@ -37,22 +37,28 @@ class KubeadmConfigError(ValueError):
 
 @dataclass(frozen=True)
 class Seen:
-    """The data of one master."""
+    """The manifests and settings of one master, from which the configuration is reconstructed."""
 
-    api_version: str  # that its kubeadm writes: kubeadm.k8s.io/v1beta4
-    manifests: Mapping[str, str]  # by component; etcd only where it is local
+    # the version that the node's kubeadm writes, such as kubeadm.k8s.io/v1beta4
+    api_version: str
+    # by component; etcd only where it is local
+    manifests: Mapping[str, str]
     node: str
-    server: str  # https://host:port of the administrator's kubeconfig
-    domain: str  # of services: cluster.local
-    names: tuple[str, ...]  # alternative names in the API server's certificate, without DNS: and IP:
-    has_own_dns: bool = False  # not kubeadm's CoreDNS, which an upgrade would add
+    # https://host:port of the administrator's kubeconfig
+    server: str
+    # the DNS domain of Services, such as cluster.local
+    domain: str
+    # alternative names in the API server's certificate, without DNS: and IP:
+    names: tuple[str, ...]
+    # not kubeadm's CoreDNS, which an upgrade would add
+    has_own_dns: bool = False
 
     def pod(self, component: str) -> dict[str, Any]:
-        """The component's manifest."""
+        """Return the component's parsed manifest. Raises KubeadmConfigError if kubeadm cannot have made it."""
         return _pod(self.manifests, component)
 
     def flag(self, component: str, name: str, default: str = "") -> str:
-        """The value of a flag."""
+        """Return the value of a component's flag."""
         given = (f"--{name}={value}" for value in _flags(self.pod(component)).get(name) or (default,))
         return flag_values(given)[name]
 
@@ -88,7 +94,7 @@ def _image(pod: Mapping[str, Any], component: str) -> re.Match[str]:
 
 
 def describe(seen: Seen) -> dict[str, Any]:
-    """The minimal configuration of this cluster. Other differences are found by comparing the generated manifests, see compare."""
+    """Build the minimal ClusterConfiguration of this cluster; compare() adds the remaining settings."""
     image = _image(seen.pod("kube-apiserver"), "kube-apiserver")
     tls = seen.flag("kube-apiserver", "tls-cert-file")
     if not tls or not seen.server:
@@ -121,7 +127,7 @@ def describe(seen: Seen) -> dict[str, Any]:
 
 
 def _first_of(subnets: str) -> str:
-    """10.96.0.1 of 10.96.0.0/12: kubeadm always adds it to the certificate."""
+    """Return the first service address (10.96.0.1 for 10.96.0.0/12), which kubeadm always adds to the certificate."""
     address = subnets.partition(",")[0].partition("/")[0]
     head, dot, last = address.rpartition(".")
     return f"{head}.{int(last) + 1}" if dot and last.isdigit() else ""
@@ -136,7 +142,7 @@ def _etcd(seen: Seen) -> dict[str, Any]:
 
 
 def text_of(config: Mapping[str, Any], seen: Seen) -> str:
-    """The input of kubeadm: the configuration of the cluster, and that of this node, which is not stored."""
+    """Return kubeadm's input as YAML: the ClusterConfiguration, and an InitConfiguration that is not stored."""
     node = {
         "apiVersion": seen.api_version,
         "kind": "InitConfiguration",
@@ -152,9 +158,9 @@ def text_of(config: Mapping[str, Any], seen: Seen) -> str:
 def compare(
     config: Mapping[str, Any], seen: Seen, generated: Mapping[str, str]
 ) -> tuple[dict[str, Any], tuple[str, ...], tuple[str, ...]]:
-    """The completed configuration, descriptions of what was missing, and of what a configuration cannot contain.
+    """Compare the running manifests with those that kubeadm generated from `config`, by component.
 
-    generated: the manifests that kubeadm generates from config, by component.
+    Return the completed configuration, the settings that were added, and those that a configuration cannot express.
     """
     completed: dict[str, Any] = copy.deepcopy(dict(config))
     lacked: list[str] = []
@@ -183,7 +189,7 @@ _SECTIONS = {
 
 
 def _more_flags(section: dict[str, Any], component: str, want: Flags, have: Flags, api_version: str) -> list[str]:
-    """Adds the flags that differ to extraArgs: a mapping up to v1beta3, a list since v1beta4."""
+    """Add the flags that differ to extraArgs (a mapping up to v1beta3, a list since), and return their names."""
     more = {name: values for name, values in want.items() if name not in _OWN and have.get(name) != values}
     if not more:
         return []
@@ -223,6 +229,7 @@ def _mounts(pod: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
 def _more_mounts(
     section: dict[str, Any], component: str, want: Mapping[str, Any], have: Mapping[str, Any]
 ) -> tuple[list[str], list[str]]:
+    """Add missing mounts to extraVolumes. Return the added mounts, and those that cannot be configured."""
     there = {path: {**m, "name": ""} for path, m in _mounts(have).items()}
     more = [m for path, m in _mounts(want).items() if there.get(path) != {**m, "name": ""}]
     keep = [m for m in more if m["hostPath"] and component != "etcd" and m["mountPath"] not in there]
@@ -237,7 +244,7 @@ def _more_mounts(
 def _other_image(
     section: dict[str, Any], component: str, want: Mapping[str, Any], have: Mapping[str, Any]
 ) -> list[str]:
-    """Only the image of etcd can be configured separately from the version."""
+    """Add etcd's image to the section if it differs, and describe the change. No other image can be set separately."""
     if want["spec"]["containers"][0]["image"] == have["spec"]["containers"][0]["image"] or component != "etcd":
         return []
     image = _image(want, component)
@@ -246,7 +253,7 @@ def _other_image(
 
 
 def _rest(component: str, want: Mapping[str, Any], have: Mapping[str, Any]) -> list[str]:
-    """Other fields, such as probes and resources: they can only be kept with patches (kubeadm --patches)."""
+    """List the other differing fields, such as probes and resources, which only kubeadm --patches can keep."""
     one, other = want["spec"]["containers"][0], have["spec"]["containers"][0]
     keys = [key for key in sorted({*one, *other} - _SETS) if one.get(key) != other.get(key)]
     if component != "etcd" and one["image"] != other["image"]:

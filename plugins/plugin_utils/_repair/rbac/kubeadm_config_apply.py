@@ -16,7 +16,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """Read the manifests, generate them with kubeadm, add missing settings, generate again, and save the configuration."""
+    """Read the manifests, complete a configuration until kubeadm generates the same from it, and save it."""
     args = dict(step.args)
     names, unlike = tuple(args.pop("names")), list(args.pop("unlike"))
     shown = work.pipe("api.sh kubeadm_config_seen.sh", args)
@@ -47,6 +47,7 @@ def apply(work: Work, step: Step) -> Iterator[Part]:
 
 
 def _proven(work: Work, seen: Seen, args: dict[str, Any], title: str) -> tuple[dict[str, Any], tuple[str, ...]]:
+    """Return a configuration from which kubeadm generates the running manifests, and the settings it cannot hold."""
     config = describe(seen)
     lacked: tuple[str, ...] = ()
     for __ in range(2):

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# What kubeadm keeps of how it made the cluster: the whole ConfigMap in base64. Needs api.sh and admin.sh.
+# Reports the whole ConfigMap kubeadm-config in base64. Needs api.sh and admin.sh.
 kr_admin
 kr_with 8 GET "/api/v1/namespaces/kube-system/configmaps/kubeadm-config?pretty=0"
 case $KR_CODE in

@@ -1,7 +1,6 @@
 # shellcheck shell=sh
-# Changes it, if nobody else did meanwhile, and keeps what it was. KR_ARG_BODY: a merge patch in
-# base64; KR_ARG_WAS: the old one; KR_ARG_WHY: the end of the
-# sentence that says so.
+# Backs up and patches the ConfigMap kubeadm-config, unless somebody changed it meanwhile.
+# KR_ARG_BODY: a merge patch; KR_ARG_WAS: the old ConfigMap; both in base64. KR_ARG_WHY: the end of the report's line.
 # Optional: body was why
 kr_admin
 KR_BACKUP=$(kr_backup_dir) ||

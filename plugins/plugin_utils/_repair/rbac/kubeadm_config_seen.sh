@@ -1,6 +1,5 @@
 # shellcheck shell=sh
-# What this master shows of how kubeadm made the cluster. KR_ARG_CONF_DIR, KR_ARG_MANIFESTS,
-# KR_ARG_KUBELET_CONFIG. Needs api.sh.
+# Reports this master's manifests and the settings from which kubeadm-config is reconstructed. Needs api.sh.
 # Optional: conf_dir kubelet_config manifests server
 kr_have kubeadm || kr_refuse no_kubeadm "there is no kubeadm on this node to generate manifests for the comparison"
 kr_version=$(kr_limit 20 kubeadm config print init-defaults 2>/dev/null | sed -n 's/^apiVersion: *//p' | head -n 1)

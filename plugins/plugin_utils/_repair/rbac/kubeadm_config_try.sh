@@ -1,7 +1,6 @@
 # shellcheck shell=sh
-# What this node's kubeadm generates from a configuration: KR_ARG_CONFIG, in base64; KR_ARG_ETCD: yes, if
-# it is local. An old kubeadm can only write into the manifests directory, so it gets an empty one of its
-# own, which nobody else sees.
+# Reports the manifests that kubeadm generates from KR_ARG_CONFIG (base64); etcd's too if KR_ARG_ETCD is yes. An old
+# kubeadm can only write into the manifests directory, so an empty one is mounted there in a private namespace.
 # Optional: config etcd
 kr_have unshare ||
   kr_refuse no_unshare "there is no unshare on this node, so the kubelet would see the manifests that kubeadm generates"

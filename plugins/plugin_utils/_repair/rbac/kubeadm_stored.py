@@ -1,4 +1,4 @@
-"""Changes what kubeadm keeps of how it made the cluster: the ConfigMap kubeadm-config."""
+"""Edits the ConfigMap kubeadm-config."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ __all__ = ["edit_stored"]
 def edit_stored(
     work: Work, args: dict[str, Any], title: str, key: str, edit: Callable[[str], str], at: str = ""
 ) -> Part:
-    """edit: from the old text below that key to the new one; empty: it stays. args: those of admin_args, and why (see the script)."""
+    """Rewrite one entry of the ConfigMap kubeadm-config.
+
+    `edit` maps the old text to the new one, or to "" for no change. `args` are those of admin_args, plus "why" (see
+    kubeadm_config_put.sh).
+    """
     answer = work.pipe("api.sh x509.sh admin.sh kubeadm_config_get.sh", args, at=at)
     text = answer.values.pop("config", "")
     if not text:

@@ -1,7 +1,6 @@
 # shellcheck shell=sh
-# Before kube-apiserver is restarted for the missing objects KR_ARG_ABSENT: refuses unless it says 404 for one of them.
-# KR_ARG_BY_ETCD: their keys are not in etcd. That must do if it lets nobody ask, as without the roles of
-# administrators. Needs admin.sh.
+# Refuses to restart kube-apiserver unless it answers 404 for one of the objects KR_ARG_ABSENT. Needs admin.sh.
+# KR_ARG_BY_ETCD: their keys are absent from etcd. That suffices if the API admits nobody, as without the admin roles.
 # Requires: absent by_etcd
 
 kr_one_absent() {

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Sets the annotation that protects an object from a starting kube-apiserver to "true". KR_ARG_PATHS: where each is.
+# Sets the autoupdate annotation of the objects KR_ARG_PATHS to "true", so that a starting kube-apiserver repairs them.
 # Needs object_lib.sh. A restart and rbac_updated.sh follow.
 # Requires: paths
 kr_admin

@@ -7,7 +7,7 @@
 
 kr_line() { printf '%s\n' "$1" | sed -n "${2}p"; }
 
-# kr_make PATH BODY: it may be there meanwhile.
+# kr_make PATH BODY: create an object, unless it exists by now.
 kr_make() {
   kr_named=$(printf '%s' "$2" | sed -n 's/.*"metadata": *{"name": *"\([^"]*\)".*/\1/p')
   kr_absent "$1/$kr_named" || { kr_note "${1##*/} $kr_named already exists"; return; }
@@ -21,12 +21,12 @@ kr_make() {
   esac
 }
 
-# kr_map NAME KEY TEXT: a ConfigMap with this in it, TEXT as written in JSON.
+# kr_map NAME KEY TEXT: print the JSON of a ConfigMap with one entry. TEXT must be JSON-escaped.
 kr_map() {
   printf '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"%s"},"data":{"%s":"%s"}}' "$1" "$2" "$3"
 }
 
-# kr_cluster_info: what a joining node reads first: where the cluster is and its CA; nothing secret.
+# kr_cluster_info: recreate cluster-info, from which joining nodes get the server and its CA. It holds no secret.
 kr_cluster_info() {
   kr_server=${KR_ARG_SERVER:-$(kr_conf_word "$KR_ARG_CONF_DIR/admin.conf" server)}
   [ -n "$kr_server" ] || kr_refuse no_server \
@@ -38,8 +38,7 @@ kr_cluster_info() {
   kr_make /api/v1/namespaces/kube-public/configmaps "$(kr_map cluster-info kubeconfig "$kr_text")"
 }
 
-# kr_kubelet_map: the kubelet configuration for joining nodes; this master's own was taken from it, and may
-# have got its own address.
+# kr_kubelet_map: recreate the kubelet ConfigMap from this master's configuration, without node-specific settings.
 kr_kubelet_map() {
   kr_state=$(sed -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e '/^address:/d' -e '/^providerID:/d' "$KR_ARG_KUBELET_CONFIG" \
     2>/dev/null | awk '{ gsub(/\r/, ""); gsub(/\t/, " "); printf "%s\\n", $0 }')

@@ -32,7 +32,7 @@ _INFO = "kube-public/cluster-info"
 
 
 def _path(key: str) -> str:
-    """Its path in the API: collection and name."""
+    """Return the API path of the object "<Kind> [<namespace>/]<name>"."""
     kind, __, name = key.partition(" ")
     namespace, slash, own = name.rpartition("/")
     root = "/api/v1" if kind == "ConfigMap" else f"/apis/{_GROUP}/v1"
@@ -47,7 +47,7 @@ def _body(key: str, meaning: Meaning) -> str:
 
 
 def _view(cluster: Cluster) -> RbacView:
-    """The missing objects and rules. Refuses if they are unknown."""
+    """Return the comparison with the default roles. Refuses if there is none."""
     seen = view(cluster)
     if isinstance(seen, str):
         raise Refuse(seen)
@@ -55,7 +55,7 @@ def _view(cluster: Cluster) -> RbacView:
 
 
 def admin_args(node: Node) -> dict[str, Any]:
-    """How this node's own kube-apiserver is queried with administrator rights. Refuses if it is not listening."""
+    """Return the arguments for querying the node's API server as an administrator. Refuses if it is not listening."""
     api, pki = node.apiserver, node.pki
     if api is None or not api.listening:
         raise Refuse(_SILENT, later=True)
@@ -80,7 +80,10 @@ def _plan_bootstrap(node: Node, cluster: Cluster, findings: tuple[Finding, ...])
 
 
 def _plan_missing(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """Missing rules were seen in their objects. Missing objects were only not seen, so the step asks for them by name."""
+    """Plan the restart that restores the defaults.
+
+    Unless missing rules were seen, the step first asks for the missing objects by name: they were only not listed.
+    """
     planned, seen = _plan_bootstrap(node, cluster, findings), _view(cluster)
     absent = [] if seen.reduced else [_path(key) for key in seen.missing[:SHOWN]]
     by_etcd = "yes" if seen.facts.source == "etcd" else ""
@@ -117,19 +120,20 @@ def _plan_auth_config(node: Node, cluster: Cluster, findings: tuple[Finding, ...
     args = admin_args(node)
     if any(dispute(cluster, name) for name in CAS):
         raise Refuse(
-            "the control plane nodes have different CAs, so each API server would write a different one: see pki.ca_differs"
+            "the control plane nodes have different CAs, so each API server would write a different one: "
+            "see pki.ca_differs"
         )
     return Planned("delete the ConfigMap extension-apiserver-authentication, so that kube-apiserver recreates it", args)
 
 
 def _stays_broken(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """A running kube-apiserver recreates a deleted ConfigMap and adds a missing CA by itself."""
+    """Return whether the ConfigMap needs a reset. If it or a CA entry is only missing, kube-apiserver adds that."""
     config = node.rbac.auth_config if node.rbac is not None else None
     return config is not None and bool(config.broken or not missing_authorities(cluster, config))
 
 
 def _has_own_dns(cluster: Cluster) -> bool:
-    """Whether the address at which kubeadm puts CoreDNS, the tenth of the services, is not that which kubelets give to pods."""
+    """Return whether the kubelets' clusterDNS differs from kubeadm's CoreDNS address, the tenth of the services."""
     texts = (n.kubelet.config.content for n in cluster.nodes if n.kubelet is not None and n.kubelet.config is not None)
     servers = (settings_in(text).get("clusterDNS") for text in set(texts))
     used = {str(each[0]) for each in servers if isinstance(each, list) and each}
@@ -157,7 +161,7 @@ def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, 
 
 
 def _unlike(node: Node, cluster: Cluster) -> list[str]:
-    """Flags that differ from those of another master's kube-apiserver, except its address, as "m2 --audit-log-path"."""
+    """List the kube-apiserver flags that differ on other masters, except the address, as "m2 --audit-log-path"."""
     found = []
     for other in cluster.masters:
         if other is node or other.apiserver is None or not other.apiserver.flags or node.apiserver is None:
@@ -183,8 +187,8 @@ register(
         undo=Undoing("if_named", "a component would lack permissions again"),
         doc="""Enable autoupdate for incomplete bootstrap roles and bindings.
 
-kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false). Somebody
-set it on purpose, so this needs the consent C(rbac.autoupdate_off).
+kube-apiserver does not change objects with the annotation C(rbac.authorization.kubernetes.io/autoupdate=false).
+Somebody set it on purpose, so this needs the consent C(rbac.autoupdate_off).
 
 Sets the annotation to C(true) and restarts one kube-apiserver as M(kuberevive.cluster.rbac_bootstrap) does.
 """,

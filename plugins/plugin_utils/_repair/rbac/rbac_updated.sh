@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The rules that kube-apiserver has added to KR_ARG_PATHS at its restart are part of the repair. Needs object_lib.sh.
+# Records the objects KR_ARG_PATHS after the restart, so that an undo covers the added rules. Needs object_lib.sh.
 # Requires: paths
 for kr_at in $KR_ARG_PATHS; do
   kr_with 8 GET "$kr_at"
