@@ -1,1 +1,1 @@
-"""Diagnose: controllers."""
+"""Finds controllers that are down, crash-looping, rejected by the API server, or without a stable leader."""

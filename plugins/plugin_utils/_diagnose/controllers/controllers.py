@@ -11,14 +11,14 @@ from ...model import Node
 __all__ = ["COMPONENTS", "is_rejected", "lost_manifests", "newer_than_process", "outdated"]
 
 COMPONENTS = ("kube-controller-manager", "kube-scheduler")
-_APART = 2  # seconds; a rejected one logs it every few
+_APART = 2  # seconds; a rejected controller logs the rejection every few seconds
 _LIFE = timedelta(days=365)  # as kubeadm and this project make them
 _BACKDATED = 3600  # seconds by which a certificate may be backdated
 _RECENT = 90  # seconds; both try again every few seconds while they are refused
 
 
 def is_rejected(each: Controller, now: int) -> bool:
-    """It runs, and its latest logs say that the API server does not accept its certificate."""
+    """Return whether the controller runs and has recently logged that the API server rejects its certificate."""
     if not each.started or each.unauthorized_at is None:
         return False
     last = each.unauthorized_at.timestamp()
@@ -27,12 +27,12 @@ def is_rejected(each: Controller, now: int) -> bool:
 
 
 def outdated(each: Controller, pki: PkiFacts | None) -> bool:
-    """It runs with another certificate than its kubeconfig has now, and never reads it again."""
+    """Return whether the controller runs with an older certificate than its kubeconfig, which it never rereads."""
     return each.renewed or newer_than_process(each, pki) is True
 
 
 def newer_than_process(each: Controller, pki: PkiFacts | None) -> bool | None:
-    """Whether the certificate in its kubeconfig was made after the process started; None: cannot be determined.
+    """Return whether the kubeconfig's certificate was issued after the controller started, or None if unknown.
 
     The file's mtime proves nothing: configuration management, a restore or touch can leave the content unchanged.
     """
@@ -55,7 +55,7 @@ def newer_than_process(each: Controller, pki: PkiFacts | None) -> bool | None:
 
 
 def lost_manifests(node: Node) -> tuple[str, ...]:
-    """Of these components those that should be static pods of this node, and have no manifest that the kubelet could read."""
+    """Return the controllers that should be static pods of this node, but have no usable manifest."""
     facts, api = node.controllers, node.apiserver
     if facts is None or api is None or api.unit or not (api.present or api.manifest is not None):
         return ()

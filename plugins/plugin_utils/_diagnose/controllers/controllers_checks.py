@@ -1,4 +1,4 @@
-"""Checks of layer controllers: leaders, rejected credentials, node liveness. Judged by leases, never by the Ready column."""
+"""Checks of layer controllers: leaders and rejected credentials. Judged by leases, never by the Ready column."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ _NO_WRITES = ("etcd.no_space@any", "etcd.data_corrupt@any")
     explained_by=("pki.kubeconfig_expired", "pki.cert_untrusted", "pki.ca_differs", "pki.ca_expired"),
 )
 def unauthorized(node: Node, cluster: Cluster) -> Verdict:
-    """kube-controller-manager or kube-scheduler is running, but the API server rejects it (401), because it only reads its
-    renewed kubeconfig at a restart.
+    """kube-controller-manager or kube-scheduler is running, but the API server rejects it (401), because it only reads
+    its renewed kubeconfig at a restart.
 
     Repair: `controller_restart`.
     """
@@ -61,7 +61,7 @@ def unauthorized(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _unheard(facts: ControllersFacts, cluster: Cluster) -> str:
-    """A rejection only shows when the API server is back."""
+    """Return why the leases could not be read here. A rejection only shows once the API server is back."""
     if heartbeats(cluster) is None:
         return unread(cluster)
     return f"the leases could not be read through kube-apiserver on this node: {facts.api_error or 'no answer'}"
@@ -84,7 +84,8 @@ def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
     names = " and ".join(c.name for c in unsure)
     return Found(
         "info",
-        f"the kubeconfig of {names} was modified after the process started; it is unknown whether its certificate changed",
+        f"the kubeconfig of {names} was modified after the process started; "
+        "it is unknown whether its certificate changed",
         tuple(
             f"{c.kubeconfig}: modified {_clock(c.kubeconfig_mtime)}, running since {_clock(c.started)}" for c in unsure
         ),
@@ -100,8 +101,8 @@ def kubeconfig_rewritten(node: Node, cluster: Cluster) -> Verdict:
 def manifest_broken(node: Node, cluster: Cluster) -> Verdict:
     """The static pod manifest of kube-controller-manager or kube-scheduler is missing, empty or damaged.
 
-    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with the consent
-    `kubelet.manifest_generated`.
+    Repair: `manifest_restore`: recreates it from another control plane node; on the only one with kubeadm, with the
+    consent `kubelet.manifest_generated`.
     """
     lost = lost_manifests(node)
     if not lost:
@@ -155,8 +156,8 @@ def _state(node: Node, name: str) -> str:
     ),
 )
 def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
-    """kube-controller-manager or kube-scheduler is not running, or cannot reach an API server that works. The summary says
-    [why](report.md#why-a-component-does-not-run), or another finding does.
+    """kube-controller-manager or kube-scheduler is not running, or cannot reach an API server that works. The summary
+    says [why](report.md#why-a-component-does-not-run), or another finding does.
 
     Repair: repair its cause.
     """
@@ -183,6 +184,7 @@ def down(node: Node, cluster: Cluster) -> Verdict | Iterator[Verdict]:
 
 
 def _why(each: Controller, facts: ControllersFacts) -> str:
+    """Return a clause that says why the controller has no process, or ""."""
     if each.held:
         return f"; an earlier run moved its manifest to {each.held}"
     if each.service is not None and each.kubeconfig_state == "ok":
@@ -244,7 +246,7 @@ def crash_loop_backoff(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _lease_holder(cluster: Cluster) -> Node | None:
-    """The master that holds a lease and does not renew it, else the first one."""
+    """Return the master that holds a stale leader lease, else the first master."""
     beats = heartbeats(cluster)
     masters = [m for m in cluster.masters if m.reachable and m.controllers is not None]
     pulses = (
@@ -259,7 +261,10 @@ def _lease_holder(cluster: Cluster) -> Node | None:
     on="masters",
     needs=("controllers",),
     reported_by=_lease_holder,
-    vital="it is unknown whether kube-controller-manager and kube-scheduler have a leader; without one, pods are not scheduled",
+    vital=(
+        "it is unknown whether kube-controller-manager and kube-scheduler have a leader; without one, "
+        "pods are not scheduled"
+    ),
     explained_by=(
         *_NO_WRITES,
         "controllers.unauthorized@master",
@@ -305,7 +310,7 @@ def lease_stale(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
 
 def _reasons(name: str, cluster: Cluster) -> Iterator[str]:
-    """Why each master's instance is not the leader, from its log."""
+    """Yield, for each master, the log line that best shows why its instance of the controller is not the leader."""
     for master in cluster.masters:
         each = master.controllers.controller(name) if master.controllers is not None else None
         if each is None:

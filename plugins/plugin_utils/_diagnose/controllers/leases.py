@@ -32,12 +32,14 @@ class Pulse:
     """A lease with its age at the moment it was read."""
 
     lease: Lease
-    age: float | None  # seconds; None: never renewed
-    reported_by: str  # the master that reported it
+    # seconds; None: never renewed
+    age: float | None
+    # the master that reported it
+    reported_by: str
 
     @property
     def fresh(self) -> bool:
-        """Renewed within the last minute."""
+        """Return whether the lease was renewed within the last minute."""
         return self.age is not None and self.age <= STALE
 
 
@@ -47,34 +49,35 @@ class Heartbeats:
 
     pulses: dict[tuple[str, str], Pulse]
     nodes: dict[str, NodeObject]
-    listed: bool = False  # these are all Node objects that there are
+    # these are all Node objects that there are
+    listed: bool = False
 
     @property
     def names(self) -> tuple[str, ...]:
-        """Of all nodes that have an object or a lease."""
+        """Return the names of all nodes that have a Node object or a lease."""
         return tuple(dict.fromkeys((*self.nodes, *(name for space, name in self.pulses if space == "kube-node-lease"))))
 
     def component(self, name: str) -> Pulse | None:
-        """The leader's lease of a kube-system component."""
+        """Return the leader election lease of a kube-system component, or None."""
         return self.pulses.get(("kube-system", name))
 
     def node(self, node: Node) -> Pulse | None:
-        """The lease of that inventory host."""
+        """Return the node lease of that inventory host, or None."""
         return next((self.pulses[key] for n in names_of(node) if (key := ("kube-node-lease", n)) in self.pulses), None)
 
     def is_healthy(self, name: str) -> bool:
-        """Whether the node of that name renews its lease, and is Ready as far as that is reported."""
+        """Return whether the named node renews its lease, and is Ready as far as that is reported."""
         pulse, there = self.pulses.get(("kube-node-lease", name)), self.nodes.get(name)
         return pulse is not None and pulse.fresh and (there is None or there.ready == "True")
 
     def object(self, node: Node) -> NodeObject | None:
-        """The Node object of that inventory host."""
+        """Return the Node object of that inventory host, or None."""
         return next((self.nodes[n] for n in names_of(node) if n in self.nodes), None)
 
 
 @once
 def heartbeats(cluster: Cluster) -> Heartbeats | None:
-    """What the masters report; None if the leases of all nodes were read through no apiserver."""
+    """Merge the leases and Nodes that the masters report. Return None unless some master read all leases."""
     pulses: dict[tuple[str, str], Pulse] = {}
     nodes: dict[str, NodeObject] = {}
     answered = listed = False
@@ -95,7 +98,7 @@ def heartbeats(cluster: Cluster) -> Heartbeats | None:
 
 @once
 def unread(cluster: Cluster) -> str:
-    """Why there are no heartbeats, with the reason of each master."""
+    """Explain why no leases could be read, with the reason of each master."""
     reported = {
         m.name: m.controllers.api_error if m.controllers is not None else m.sections.get("controllers", m.why)
         for m in cluster.masters
@@ -107,13 +110,13 @@ def unread(cluster: Cluster) -> str:
 
 @once
 def who_answers(cluster: Cluster) -> Node | None:
-    """The first master whose kube-apiserver let its leases be read, else the first one: it reports what they say of the cluster."""
+    """Return the master that reports findings about leases: the first that could read them, else the first."""
     known = [m for m in cluster.masters if m.reachable and m.controllers is not None]
     return next((m for m in known if m.controllers and m.controllers.api_answers), next(iter(known), None))
 
 
 def kubelet_version(node: Node, cluster: Cluster) -> str:
-    """Of the installed kubelet: as it says itself, else as its Node object does. Empty: unknown."""
+    """Return the kubelet's version from the node, else from its Node object, else ""."""
     if node.kubelet is not None and node.kubelet.version:
         return node.kubelet.version
     beats = heartbeats(cluster)
@@ -123,13 +126,13 @@ def kubelet_version(node: Node, cluster: Cluster) -> str:
 
 @once
 def unelected(cluster: Cluster) -> frozenset[str]:
-    """Components that work somewhere without leader election: their lease, if there still is one, says nothing."""
+    """Return the controllers that run without leader election on some master; their leases mean nothing."""
     facts = (m.controllers for m in cluster.masters if m.controllers is not None)
     return frozenset(c.name for each in facts for c in each.controllers if c.started and not c.elects)
 
 
 def leaders(cluster: Cluster) -> frozenset[str]:
-    """Masters whose controller-manager or scheduler leads."""
+    """Return the names of the masters whose kube-controller-manager or kube-scheduler is the leader."""
     beats = heartbeats(cluster)
     pulses = [beats.component(f"kube-{word}") for word in ("controller-manager", "scheduler")] if beats else []
     holders = {pulse.lease.holder.partition("_")[0] for pulse in pulses if pulse is not None and pulse.fresh}
@@ -137,19 +140,19 @@ def leaders(cluster: Cluster) -> frozenset[str]:
 
 
 def names_of(node: Node) -> tuple[str, ...]:
-    """The names its Node object may have, the likeliest first."""
+    """Return the names that the host's Node object may have, the likeliest first."""
     found = [node.kubelet.node_name if node.kubelet else "", node.host.hostname if node.host else "", node.name]
     return tuple(dict.fromkeys(name for name in found if name))
 
 
 @once
 def _skews(cluster: Cluster) -> dict[str, float | None]:
-    """How wrong each node's clock is, by every name that the node may have; if several may, the first one's."""
+    """Map every possible node name to that node's clock skew. If nodes share a name, the first wins."""
     return {name: node.clock_skew for node in reversed(cluster.nodes) for name in names_of(node)}
 
 
 def _age(lease: Lease, reported_by: Node, cluster: Cluster) -> float | None:
-    """Its holder's clock wrote the time, so the holder's skew is subtracted."""
+    """Return the lease's age in seconds when it was read, corrected for its holder's clock; None if never renewed."""
     if lease.renewed is None:
         return None
     holder = lease.holder.partition("_")[0]

@@ -1,1 +1,1 @@
-"""Inspect: controllers."""
+"""Reads the state of kube-controller-manager and kube-scheduler, and leases, Nodes and system workloads."""

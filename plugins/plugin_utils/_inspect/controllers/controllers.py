@@ -24,9 +24,8 @@ _WHY = {
     "no_credential": "there is no admin.conf on the node to authenticate with",
     "asking": "no answer in time",
 }
-_OWN_TOOL = re.compile(
-    r"curl: (\((2|4|51|58|60|77|83)\)|option )"
-)  # the request could not be made, or no CA is trusted
+# the request could not be made, or no CA is trusted
+_OWN_TOOL = re.compile(r"curl: (\((2|4|51|58|60|77|83)\)|option )")
 _LISTS = {"nodes": 1, "workloads": 2, "pods": 1, "proxy": 1, "requests": 1, "hanging": 1}  # outputs; lists in each
 _REFUSED = {401: "rejects", 403: "denies all requests with"}
 
@@ -36,29 +35,40 @@ class Controller:
     """kube-controller-manager or kube-scheduler of one master."""
 
     name: str
-    manifest: FileFact | None = None  # without content
+    # without content
+    manifest: FileFact | None = None
     kubeconfig: str = ""
-    unauthorized_at: datetime | None = None  # newest log line with Unauthorized
+    # newest log line with Unauthorized
+    unauthorized_at: datetime | None = None
     log_tail: tuple[str, ...] = ()
-    held: str = ""  # where a run moved the manifest, or empty
+    # where a run moved the manifest, or empty
+    held: str = ""
     listening: bool = False
-    started: int = 0  # epoch seconds the running process started; 0: none runs
+    # epoch seconds the running process started; 0: none runs
+    started: int = 0
     kubeconfig_state: str = ""
     kubeconfig_mtime: int = 0
-    renewed: bool = False  # a run is known to have put another certificate into its kubeconfig since it began
+    # a run is known to have put another certificate into its kubeconfig since it began
+    renewed: bool = False
     unauthorized_line: str = ""
-    refusal_line: str = (
-        ""  # newest log line that says why it gets no lease: forbidden, Unauthorized, TLS, no connection
-    )
+    # newest log line that says why it gets no lease: forbidden, Unauthorized, TLS, no connection
+    refusal_line: str = ""
     log_path: str = ""
-    log_written: int = 0  # epoch seconds of the last line
+    # epoch seconds of the last line
+    log_written: int = 0
     restarts: int = 0
-    run_before: int = 0  # epoch seconds it began; 0: not reported
-    lost_line: str = ""  # with which that run ended because it lost the leader election
-    unit: str = ""  # systemd unit, if it is not a static pod
-    service: Unit | None = None  # what systemd says of that unit
-    elects: bool = True  # False: --leader-elect=false, it works without a lease
-    refusal_at: datetime | None = None  # when it logged refusal_line
+    # epoch seconds at which the previous container started; 0 if not reported
+    run_before: int = 0
+    # the log line with which the previous container lost the leader election
+    lost_line: str = ""
+    # systemd unit, if it is not a static pod
+    unit: str = ""
+    # what systemd says of that unit
+    service: Unit | None = None
+    # False with --leader-elect=false: the controller works without a lease
+    elects: bool = True
+    # when it logged refusal_line
+    refusal_at: datetime | None = None
     ending: Ending = field(default_factory=Ending)
 
 
@@ -66,12 +76,15 @@ class Controller:
 class Lease:
     """coordination.k8s.io Lease."""
 
-    namespace: str  # kube-system | kube-node-lease
+    # kube-system | kube-node-lease
+    namespace: str
     name: str
     holder: str
     renewed: datetime | None
-    acquired: datetime | None = None  # by this holder; like the rest, only for leader election leases
-    transitions: int = 0  # how often it changed hands since it was created
+    # when the holder got the lease; this and the next fields are only set for leader election leases
+    acquired: datetime | None = None
+    # how often it changed hands since it was created
+    transitions: int = 0
     created: datetime | None = None
 
 
@@ -80,17 +93,24 @@ class NodeObject:
     """A Node object. Without a leader, its Ready column keeps the last value."""
 
     name: str
-    ready: str  # True | False | Unknown | "" — as claimed
-    reason: str = ""  # of its condition Ready, if that is not True
+    # True | False | Unknown | "" — as claimed
+    ready: str
+    # reason of the Ready condition, if that is not True
+    reason: str = ""
     message: str = ""
-    since: str = ""  # when the condition became what it is
-    addresses: tuple[str, ...] = ()  # its internal and its external one, as its kubelet or the cloud reported them
-    version: str = ""  # of its kubelet
-    roles: str = ""  # as kubectl lists them: control-plane,worker
+    # when the condition became what it is
+    since: str = ""
+    # internal and external address, as the kubelet or the cloud reported them
+    addresses: tuple[str, ...] = ()
+    # the kubelet's version
+    version: str = ""
+    # as kubectl lists them: control-plane,worker
+    roles: str = ""
     # NAMESPACE/NAME, and persistent volumes; only asked for nodes that are not Ready. None: not reported.
     pods: tuple[str, ...] | None = None
     volumes: tuple[str, ...] | None = None
-    terminating: tuple[str, ...] = ()  # of these pods
+    # those of its pods that are being deleted
+    terminating: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -99,7 +119,8 @@ class Workload:
 
     kind: str
     name: str
-    ready: int  # pods
+    # pods
+    ready: int
     wanted: int
 
 
@@ -108,43 +129,52 @@ class ControllersFacts:
     """The leaders and node heartbeats that this master's own apiserver reports."""
 
     controllers: tuple[Controller, ...] = ()
-    api_answers: bool | None = None  # leases could be read through this master; None: no kubectl or credential
+    # leases could be read through this master; None: no kubectl or credential
+    api_answers: bool | None = None
     api_error: str = ""
     leases: tuple[Lease, ...] = ()
     nodes: tuple[NodeObject, ...] = ()
-    nodes_listed: bool | None = None  # nodes are all that there are; None: they were not listed
-    scope: str = "all"  # own: of the nodes and their leases only its own, because another master was to read all
+    # True if `nodes` is complete; None if they were not listed
+    nodes_listed: bool | None = None
+    # "own" if only this master's Node and node lease were read, because another master was to read all
+    scope: str = "all"
     # Serving CSRs, the three newest of each kubelet; None: this master did not read them.
     requests: tuple[ServingRequest, ...] | None = None
-    workloads: tuple[Workload, ...] | None = None  # None: they could not be listed
-    kubelet_error: str = ""  # why its kubelet last failed to report; only read if this node is not Ready
-    pods_of: str = ""  # the node name by which this node asked for its own pods
-    pods: dict[str, str] | None = None  # those in kube-system: name -> status as kubectl shows it; None: not listed
-    now: int = 0  # epoch seconds on the node when the section ran
+    # workloads of kube-system; None if they could not be listed
+    workloads: tuple[Workload, ...] | None = None
+    # why its kubelet last failed to report; only read if this node is not Ready
+    kubelet_error: str = ""
+    # the node name by which this node asked for its own pods
+    pods_of: str = ""
+    # this node's pods in kube-system: name -> status as kubectl shows it; None if not listed
+    pods: dict[str, str] | None = None
+    # epoch seconds on the node when the section ran
+    now: int = 0
     kubelet_started: int = 0
-    proxy_server: str = (
-        ""  # HOST:PORT of the API server in kube-proxy's ConfigMap; empty: there is none, or it was not read
-    )
-    unreached: tuple[Unreached, ...] = ()  # that server, if the node has no connection to it and could make none
-    kubelets: tuple[
-        str, ...
-    ] = ()  # addresses of nodes whose kubelet's port this one tried, as their API server uses it
-    kubelets_unreached: tuple[Unreached, ...] = ()  # those of them to which it could not connect
-    # Why a list that was asked for is unread, by its name in _LISTS. hanging: pods and volumes of nodes that are not Ready.
+    # HOST:PORT of the API server in kube-proxy's ConfigMap; empty: there is none, or it was not read
+    proxy_server: str = ""
+    # proxy_server, if the node has no connection to it and could make none
+    unreached: tuple[Unreached, ...] = ()
+    # node addresses at which this master tried the kubelet port, as its API server would
+    kubelets: tuple[str, ...] = ()
+    # the kubelets to which this master could not connect
+    kubelets_unreached: tuple[Unreached, ...] = ()
+    # Why a list could not be read, by its name in _LISTS. "hanging" is the pods and volumes of unready nodes.
     unread: dict[str, str] = field(default_factory=dict)
-    leases_ago: int = 0  # seconds between the request for the leases and the end of the inspection
+    # seconds between the request for the leases and the end of the inspection
+    leases_ago: int = 0
 
     def controller(self, name: str) -> Controller | None:
-        """kube-controller-manager or kube-scheduler."""
+        """Return the facts of kube-controller-manager or kube-scheduler, or None."""
         return next((c for c in self.controllers if c.name == name), None)
 
     def lease(self, namespace: str, name: str) -> Lease | None:
-        """The lease of that name."""
+        """Return the lease with that namespace and name, or None."""
         return next((x for x in self.leases if x.namespace == namespace and x.name == name), None)
 
 
 def parse(section: Section) -> ControllersFacts:
-    """Typed facts from the section's records. Raises ValueError if it was cut off before it came to the leases."""
+    """Build ControllersFacts from the probe's section. Raises ValueError if that was cut off before the leases."""
     if "api" not in section.values:
         raise ValueError(f"the inspection took too long ({section.state})")
     answers, error = _answered(section)
@@ -177,7 +207,7 @@ def parse(section: Section) -> ControllersFacts:
 
 
 def _is_let_in(section: Section, answers: bool | None) -> bool:
-    """Whether neither the credential nor the node's own tools are why the leases are unread."""
+    """Return whether reading the leases failed for a reason other than the credential or the node's tools."""
     return answers is False and not any(each.code in _REFUSED for each in read_lists(_text(section, "leases")))
 
 
@@ -190,7 +220,7 @@ def _unread(section: Section, lists: dict[str, list[Listed]]) -> dict[str, str]:
 
 
 def rewritten(facts: ControllersFacts, paths: Collection[str]) -> ControllersFacts:
-    """The facts as they would be had these kubeconfigs been written just now (for the effects of steps)."""
+    """Predict the facts after these kubeconfigs have been renewed just now."""
     changed = tuple(
         replace(c, kubeconfig_state="ok", kubeconfig_mtime=facts.now, renewed=True) if c.kubeconfig in paths else c
         for c in facts.controllers
@@ -199,7 +229,10 @@ def rewritten(facts: ControllersFacts, paths: Collection[str]) -> ControllersFac
 
 
 def after_renewal(facts: ControllersFacts) -> ControllersFacts:
-    """The facts if this run has renewed the certificates of that master: what was written since a process started is another one."""
+    """Mark as renewed each controller whose kubeconfig is newer than its process.
+
+    Only valid if this run has renewed the master's certificates.
+    """
     known = tuple(
         replace(c, renewed=True) if c.started and c.kubeconfig_mtime > c.started else c for c in facts.controllers
     )
@@ -211,7 +244,7 @@ def _text(section: Section, name: str) -> str:
 
 
 def _answered(section: Section) -> tuple[bool | None, str]:
-    """Whether it let the leases be read; None if that is the fault of the node's own tools."""
+    """Return whether the leases could be read (None if the node's own tools are at fault), and the error."""
     state = section.value("api")
     if state != "asked" or "leases" not in section.outputs:
         return (False if state in ("not_listening", "asking") else None), _WHY.get(state, state)
@@ -228,6 +261,7 @@ def _answered(section: Section) -> tuple[bool | None, str]:
 
 
 def _unshown(section: Section, code: int) -> str:
+    """Explain that the request was anonymous because curl did not present the client certificate."""
     what = (
         "(built with NSS) cannot use the key in" if section.value("nss") == "yes" else "did not send the certificate of"
     )
@@ -309,6 +343,7 @@ def _pods(listed: Listed) -> dict[str, str] | None:
 
 
 def _with_reasons(nodes: list[NodeObject], output: Output | None, hanging: list[Listed]) -> tuple[NodeObject, ...]:
+    """Add the Ready condition, pods and volumes to the Nodes for which the probe read them."""
     rows = [line.split("\t") for line in (output.text if output else "").splitlines() if line.startswith("@ready\t")]
     reasons = {row[1]: row for row in rows if len(row) == 6}
     if not why_unread(hanging):

@@ -10,7 +10,7 @@ kr_section_controllers() {
   kr_heartbeats
 }
 
-# kr_controller NAME PORT TEXT MANIFEST UNIT
+# kr_controller NAME PORT TEXT MANIFEST UNIT: report one controller's configuration, process and log.
 kr_controller() {
   kr_m=$4
   [ -n "$3$kr_m" ] || return 0
@@ -27,7 +27,7 @@ kr_controller() {
   kr_val "$1.elects" "$KR_PICK"
   kr_log_tail "$1" "$5"
   [ -n "$5" ] || kr_run_before "$1"
-  # One that was started again a moment ago may exit as soon as it has won the election.
+  # A controller that restarted a moment ago may exit as soon as it has won the election.
   if [ -z "$KR_SINCE" ] || { [ -z "$5" ] && [ "${KR_LOG##*/}" != 0.log ] && kr_is_new 45; }; then
     kr_ending "$1.words" "$1" "$5" "$3" ${4:+"$4"}
   fi
@@ -36,8 +36,8 @@ kr_controller() {
   if kr_listens "$KR_PICK"; then kr_val "$1.listening" yes; else kr_val "$1.listening" no; fi
 }
 
-# kr_run_before COMPONENT: if it began in the last two hours, and not only once, the first line of the run before, and
-# how that lost the election. A log that was rotated does not tell when its run began.
+# kr_run_before COMPONENT: after three or more restarts, the last within two hours, report the previous container's
+# first log line and how it lost the election. Skip a rotated log, which does not show when the container started.
 kr_run_before() {
   kr_n=${KR_LOG##*/} kr_n=${kr_n%.log}
   case $kr_n:$KR_SINCE in [012]:* | :* | *: | *[!0-9:]*) return 0 ;; esac
@@ -54,8 +54,7 @@ kr_lost_election() {
   grep -aim 1 'leaderelection lost' "$1"
 }
 
-# kr_elects TEXT: its leader election setting, into KR_PICK: by its flag, else by the
-# file that a scheduler is configured with.
+# kr_elects TEXT: set KR_PICK to the leader election setting, from the flag or else the scheduler's config file.
 kr_elects() {
   kr_switch "$1" leader-elect
   [ -z "$KR_PICK" ] || return 0
@@ -64,8 +63,8 @@ kr_elects() {
   kr_boolean
 }
 
-# kr_heartbeats: leases, nodes and requests, read with the first admin kubeconfig that this node's own apiserver
-# accepts. If another node reads what concerns the whole cluster (KR_SET_CLUSTER), of the nodes only its own.
+# kr_heartbeats: report leases, Nodes and CSRs, read with the first admin kubeconfig that the node's API server accepts.
+# If another master reads the cluster-wide lists (KR_SET_CLUSTER), only report this node's own.
 kr_heartbeats() {
   kr_own_api
   if ! kr_have curl; then kr_val api "no_tool"; return 0; fi
@@ -96,13 +95,13 @@ kr_heartbeats() {
   kr_val leases_ago $((KR_UP - kr_asked_at)) # or they would look older by the time that the other lists took
 }
 
-# kr_told NAME: into KR_TOLD the rest of that line of what kr_rows has told.
+# kr_told NAME: set KR_TOLD to the rest of the line "@NAME …" that kr_rows printed.
 kr_told() {
   KR_TOLD=
   case $KR_SAID in *"$NL@$1 "*) KR_TOLD=${KR_SAID##*"$NL@$1 "} KR_TOLD=${KR_TOLD%%"$NL"*} ;; esac
 }
 
-# kr_details: what is only asked for in some clusters.
+# kr_details: report details of Nodes that are not Ready, and CSRs from the beta API if v1 is missing.
 kr_details() {
   kr_told down
   if [ -n "$KR_TOLD" ]; then
@@ -114,13 +113,13 @@ kr_details() {
   case $KR_SAID in *"@code=404$NL@down"*) kr_out requests kr_beta_requests "$kr_c" ;; esac
 }
 
-# kr_beta_requests KUBECONFIG: before 1.19 there is only the beta.
+# kr_beta_requests KUBECONFIG: print the serving CSRs from v1beta1, the only version before 1.19.
 kr_beta_requests() {
   echo @version=v1beta1
   kr_list "$1" 9 "/apis/certificates.k8s.io/v1beta1/certificatesigningrequests$KR_SERVING" | kr_rows request
 }
 
-# kr_own_node: into KR_OWN_NODE the name that the kubelet most likely registers with; "-" if it is not a valid one.
+# kr_own_node: set KR_OWN_NODE to the name that the kubelet most likely registers with, or "-" if that is invalid.
 kr_own_node() {
   read -r kr_host_name </proc/sys/kernel/hostname
   kr_pick "$KUBELET_TEXT" hostname-override "$kr_host_name"
@@ -128,7 +127,7 @@ kr_own_node() {
   kr_val pods_of "$KR_OWN_NODE"
 }
 
-# kr_servers: whether this node can connect to the API server that kube-proxy is set to use, and to kubelets.
+# kr_servers: report whether this node can connect to kube-proxy's API server, and to kubelets.
 kr_servers() {
   kr_told server
   kr_name=$KR_TOLD
@@ -145,8 +144,8 @@ kr_servers() {
   kr_kubelets $KR_TOLD
 }
 
-# kr_proxy_server: which API server (kr_name) kube-proxy is set to use. Its kubeconfig is in a ConfigMap, where no
-# renewal and no change of addresses finds it.
+# kr_proxy_server: report kube-proxy's API server (kr_name), and try to connect. Its kubeconfig is in a ConfigMap, which
+# renewals and address changes miss.
 kr_proxy_server() {
   case $kr_name in *:*) kr_port=${kr_name##*:} ;; *) kr_port=443 ;; esac
   kr_name=${kr_name%:*}
@@ -156,9 +155,8 @@ kr_proxy_server() {
   case $kr_at in '' | dns*) ;; *) kr_unreached "${kr_at##* }" "$kr_port" ;; esac
 }
 
-# kr_objects KUBECONFIG: the leases of nodes and of controllers, the nodes, how many pods of each workload in
-# kube-system are ready, its pods on this node (KR_OWN_NODE), kube-proxy's ConfigMap, and what kubelets ask to be
-# signed. That comes last: it can pile up, and then costs no other list its time.
+# kr_objects KUBECONFIG: report the leases, the Nodes, the workloads of kube-system and their pods on KR_OWN_NODE,
+# kube-proxy's ConfigMap, and the serving CSRs. CSRs can pile up, so they come last and delay no other list.
 kr_objects() {
   kr_works=/apis/apps/v1/namespaces/kube-system kr_only=
   kr_asks=/apis/certificates.k8s.io/v1/certificatesigningrequests$KR_SERVING
@@ -173,7 +171,7 @@ kr_objects() {
       ${kr_asks:+requests:request}
 }
 
-# kr_conditions KUBECONFIG NODE…: what their condition Ready says.
+# kr_conditions KUBECONFIG NODE…: print the Ready condition of these Nodes.
 kr_conditions() {
   kr_asked=$1 kr_kinds=
   shift
@@ -185,8 +183,8 @@ kr_conditions() {
   kr_lists_within 15 kr_list "$kr_asked" 9 "$@" | kr_rows "$kr_kinds"
 }
 
-# kr_hanging KUBECONFIG NODE…: the volumes of all nodes, and the pods of these. The cache of the API server knows pods
-# by their node; etcd would go through all of them.
+# kr_hanging KUBECONFIG NODE…: print all volume attachments, and the pods of these Nodes. Pods are read from the API
+# server's cache, which indexes them by node; etcd would scan them all.
 kr_hanging() {
   kr_asked=$1 kr_kinds=volume
   shift

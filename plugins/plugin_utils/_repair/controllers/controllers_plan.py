@@ -15,8 +15,8 @@ from ..apiserver.apiserver_plan import restart_args
 from ..registry import Case, Planned, Refuse, StepKind, Undoing, register
 
 _MANAGER = "kube-controller-manager"
-# A kube-controller-manager that becomes the leader marks all nodes without a heartbeat as unhealthy. If enough other nodes are
-# healthy, it evicts their pods five minutes later. So it is restarted last (T8).
+# A kube-controller-manager that becomes the leader marks all nodes without a heartbeat as unhealthy. If enough other
+# nodes are healthy, it evicts their pods five minutes later. So it is restarted last.
 _ENOUGH = 0.8
 
 
@@ -47,7 +47,7 @@ def _expired(node: Node, cluster: Cluster, names: set[str]) -> str:
 
 
 def _too_early(cluster: Cluster) -> str:
-    """Why no kube-controller-manager should become the leader now, or empty."""
+    """Return why no kube-controller-manager should become the leader now, or ""."""
     beats = heartbeats(cluster)
     if beats is None:
         return "leases could not be read from any kube-apiserver, so it is unknown which nodes are healthy"
@@ -69,7 +69,8 @@ def _too_early(cluster: Cluster) -> str:
     if alive >= _ENOUGH * total:
         return ""
     return (
-        f"only {alive} of {total} reachable nodes send heartbeats, and a kube-controller-manager that becomes the leader "
+        f"only {alive} of {total} reachable nodes send heartbeats, "
+        "and a kube-controller-manager that becomes the leader "
         f"would evict the pods of the others; it is restarted once {_ENOUGH:.0%} of the nodes do"
     )
 
