@@ -30,7 +30,8 @@ _IN_PLACE_OF = {
     "kube-proxy": re.compile("kube-proxy|cilium|kube-router|antrea|ovn"),
 }
 _ROLES = {"coredns": "ClusterRole system:coredns", "kube-proxy": "ClusterRoleBinding kubeadm:node-proxier"}
-# Network plugins that can do it, by their configuration on the nodes: they may run in a namespace of their own.
+# Network plugins that can replace kube-proxy. Matched against the nodes' CNI configuration, as they may run in a
+# namespace of their own.
 _ALSO_PROXIES = re.compile("cilium|ovn|antrea|router")
 
 
@@ -43,19 +44,19 @@ ESSENTIAL = {
 
 
 def has_run_long(cluster: Cluster) -> bool:
-    """Whether every API server has been running for long enough that the pods of add-ons should be ready."""
+    """Return whether every API server has run long enough that the pods of add-ons should be ready."""
     apis = [n.apiserver for n in cluster.masters if n.apiserver is not None]
     return all(api.started and api.now - api.started > STARTING for api in apis)
 
 
 def kubelet_has_run_long(node: Node) -> bool:
-    """The same of the kubelet of that node."""
+    """Return whether the node's kubelet has run long enough that its pods should be ready."""
     return node.kubelet is not None and (node.kubelet.active_for or 0) > STARTING
 
 
 @once
 def unserved(cluster: Cluster) -> frozenset[str]:
-    """The essential add-ons of which no pod is ready."""
+    """Return the essential add-ons that have no ready pod."""
     return frozenset(each.name for each in _essential(cluster) if not each.ready)
 
 
@@ -65,7 +66,7 @@ def _essential(cluster: Cluster) -> list[Workload]:
 
 
 def awaited(cluster: Cluster) -> list[str]:
-    """API paths of the essential add-ons that a run waits for after its repairs: otherwise it would report them while they start."""
+    """Return the API paths of the add-ons to wait for after repairs, so they are not reported while they start."""
     if not has_run_long(cluster) or not all(node.reachable for node in cluster.nodes):
         return []
     paths = {f"{each.kind.lower()}s/{each.name}" for each in _essential(cluster)}
@@ -74,7 +75,10 @@ def awaited(cluster: Cluster) -> list[str]:
 
 @once
 def is_settled(cluster: Cluster) -> bool:
-    """Every API server has been running for a while, and every node is Ready. An object without a host may be of a machine that is gone."""
+    """Return whether every API server has run for a while and every inventory node is Ready.
+
+    Node objects without a host are ignored: their machines may be gone.
+    """
     beats = heartbeats(cluster)
     if beats is None or not has_run_long(cluster):
         return False
@@ -83,12 +87,12 @@ def is_settled(cluster: Cluster) -> bool:
 
 
 def _network_is(cluster: Cluster, plugin: re.Pattern[str]) -> bool:
-    """Whether that network plugin is configured on a node."""
+    """Return whether that network plugin is configured on any node."""
     return any(plugin.search(n.kubelet.needs.network_config) for n in cluster.nodes if n.kubelet is not None)
 
 
 def without_workload(node: Node) -> list[str]:
-    """The add-ons of kubeadm for which this node lists no workload, nor one in their place; none if it could not list them."""
+    """Return kubeadm's add-ons for which the node lists neither a workload nor a substitute; [] without a list."""
     workloads = node.controllers.workloads if node.controllers is not None else None
     if workloads is None:
         return []
@@ -96,8 +100,9 @@ def without_workload(node: Node) -> list[str]:
 
 
 def deleted(node: Node, cluster: Cluster) -> list[str]:
-    """The add-ons of kubeadm of which only the ConfigMap or a role is left, by the workloads that this node lists; all of a cluster
-    that begins anew.
+    """Return kubeadm's add-ons whose workload is gone although their ConfigMap or role is left.
+
+    In a cluster that begins anew, no such trace is needed.
     """
     return [
         name
@@ -120,25 +125,28 @@ def _has_role(name: str, cluster: Cluster) -> bool:
 
 
 def _has_calico(name: str, cluster: Cluster) -> bool:
-    """It can replace kube-proxy, but usually does not."""
+    """Return whether the add-on is kube-proxy and the cluster uses Calico, which can replace it but rarely does."""
     return name == "kube-proxy" and _network_is(cluster, re.compile("calico"))
 
 
 def doubt(name: str, cluster: Cluster) -> str:
-    """What may have replaced a deleted add-on; empty: nothing suggests that."""
+    """Return a clause that says what may have replaced a deleted add-on, or ""."""
     if _has_calico(name, cluster):
         return "Calico replaces it (eBPF)"
     return "" if begins_anew(cluster) or _has_map(name, cluster) else "something outside kube-system replaces it"
 
 
 def restorable(node: Node, cluster: Cluster) -> list[str]:
-    """The deleted add-ons in the order in which they are created. The defaults of kube-proxy may not fit the cluster."""
+    """Return the deleted add-ons to recreate, in order.
+
+    A kube-proxy that may have been replaced is left out: its defaults may not fit the cluster.
+    """
     names = (name for name in deleted(node, cluster) if name != "kube-proxy" or not doubt(name, cluster))
     return sorted(names, reverse=True)  # CoreDNS needs kube-proxy to become ready
 
 
 def lacks_proxy(node: Node, cluster: Cluster) -> bool:
-    """Whether kube-proxy was deleted, has no ready pod or cannot reach its API server, according to this node."""
+    """Return whether this node sees kube-proxy as deleted, without a ready pod, or cut off from its API server."""
     facts = node.controllers
     if facts is None or facts.workloads is None:
         return False

@@ -25,7 +25,7 @@ _NO_PODS = (
 
 
 def _reporter(cluster: Cluster) -> Node | None:
-    """The first master that lists them."""
+    """Return the first master that could list the workloads of kube-system."""
     return next(
         (n for n in witnesses(cluster) if n.controllers is not None and n.controllers.workloads is not None), None
     )
@@ -47,8 +47,8 @@ def _reporter(cluster: Cluster) -> Node | None:
     also={"addon.missing": ()},
 )
 def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """No pod of a Deployment or DaemonSet in kube-system is ready, although the control plane has been running for five minutes.
-    Critical for CoreDNS and kube-proxy.
+    """No pod of a Deployment or DaemonSet in kube-system is ready, although the control plane has been running for five
+    minutes. Critical for CoreDNS and kube-proxy.
 
     Repair: reported only.
 
@@ -70,7 +70,8 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     names = without_workload(node) if reporting_master(cluster) is None and node.sections.get("rbac") else []
     if names:
         yield CouldNotTell(
-            f"there is no {' or '.join(names)}, and the ConfigMaps and roles that tell whether there was could not be read"
+            f"there is no {' or '.join(names)}, and the ConfigMaps and roles that tell whether there "
+            "was could not be read"
         )
     if not gone and not is_settled(cluster):
         yield NotApplicable("the control plane was started only minutes ago, or not all nodes are Ready")
@@ -80,7 +81,10 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
     for name in gone:
         unsure = doubt(name, cluster)
-        again = f"create it again on a control plane node: kubeadm init phase addon {name} --config FILE (from ConfigMap kubeadm-config)"
+        again = (
+            "create it again on a control plane node: "
+            f"kubeadm init phase addon {name} --config FILE (from ConfigMap kubeadm-config)"
+        )
         yield Found(
             "warning" if unsure else "critical",
             f"{name} was deleted, so {ESSENTIAL[name]}{f', unless {unsure}' if unsure else ''}",
@@ -94,14 +98,15 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
             "critical" if effect else "warning",
             f"no pod of {each.name} is ready{effect}",
             (
-                f"{each.kind} kube-system/{each.name}: 0 of {each.wanted} pods are ready (kubectl -n kube-system describe pods)",
+                f"{each.kind} kube-system/{each.name}: "
+                f"0 of {each.wanted} pods are ready (kubectl -n kube-system describe pods)",
                 *(_loops(cluster) if each.name == "coredns" else ()),
             ),
         )
 
 
 def _loops(cluster: Cluster) -> tuple[str, ...]:
-    """CoreDNS forwards what it does not know to the name servers of its node."""
+    """Return evidence if CoreDNS would forward queries to itself through a node's name servers."""
     found = [
         (n.name, n.kubelet.needs) for n in cluster.nodes if n.kubelet is not None and n.kubelet.needs.resolver_loop
     ]
@@ -129,8 +134,8 @@ def _loops(cluster: Cluster) -> tuple[str, ...]:
     ),
 )
 def _proxy(node: Node, cluster: Cluster) -> Verdict:
-    """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server has changed:
-    services route to pods that no longer exist.
+    """kube-proxy cannot reach the API server that its ConfigMap names, usually because the address of the API server
+    has changed: services route to pods that no longer exist.
 
     Repair: `proxy_server`, with consent: sets the server of the kubelets, and restarts its pods.
     """
@@ -147,7 +152,8 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
     others = [n for n in cluster.masters if n.controllers is not None and n.controllers.proxy_server]
     return Found(
         "critical" if all(n.controllers and n.controllers.unreached for n in others) else "warning",
-        f"kube-proxy cannot reach the API server at {facts.proxy_server}, so services route to pods that no longer exist",
+        f"kube-proxy cannot reach the API server at {facts.proxy_server}, "
+        "so services route to pods that no longer exist",
         (
             f"{node.name} to {failed[0].at}: {failed[0].how}",
             f"correct the server in it: kubectl -n kube-system edit configmap kube-proxy ({right})",
@@ -158,8 +164,8 @@ def _proxy(node: Node, cluster: Cluster) -> Verdict:
 
 @check("addon.repair_unfinished", layer="controllers", on="masters", needs=("host",))
 def _unfinished(node: Node, cluster: Cluster) -> list[Verdict]:
-    """A repair of CoreDNS or kube-proxy was interrupted, for example by a power cut, before it had put their settings back or restarted
-    their pods.
+    """A repair of CoreDNS or kube-proxy was interrupted, for example by a power cut, before it had put their settings
+    back or restarted their pods.
 
     Repair: `addon_finish`, with consent.
     """
@@ -174,14 +180,15 @@ def _unfinished(node: Node, cluster: Cluster) -> list[Verdict]:
 
 
 def _follower(cluster: Cluster) -> Node | None:
-    """One that can change objects, if there is any."""
+    """Return the master that reports an unfinished change, preferring a working API server; None without marks."""
     marked = [master for master in cluster.masters if marks(master)]
     return next(iter((*serving(cluster), *marked)), None) if marked else None
 
 
 @check("addon.change_unfinished", layer="controllers", on="masters", needs=("host",), reported_by=_follower)
 def _not_followed(node: Node, cluster: Cluster) -> Verdict:
-    """A run has given the control plane another CA or address. ConfigMaps, tokens in Secrets and running pods still have the earlier one.
+    """A run has given the control plane another CA or address. ConfigMaps, tokens in Secrets and running pods still
+    have the earlier one.
 
     Repair: `addon_follow`, with the consent of that change, and `addon.replace_pods` for the pods that it lists.
     """

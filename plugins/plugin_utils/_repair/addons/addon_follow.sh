@@ -10,6 +10,7 @@
 KR_MOVE_ALSO='^ *- '
 KR_TOKENS=type=kubernetes.io/service-account-token
 
+# kr_followed: copy stdin to stdout with the new addresses and CA.
 kr_followed() {
   if [ -n "${KR_ARG_OLD:-}" ]; then kr_move_text text; else cat; fi |
     if [ -z "$KR_ARG_NEW_CA" ]; then cat; else
@@ -17,7 +18,7 @@ kr_followed() {
     fi
 }
 
-# kr_follow_map NAMESPACE NAME: with the version that was read, so it fails if somebody has changed it since.
+# kr_follow_map NAMESPACE NAME: back up and update a ConfigMap. Fails if somebody changed it since it was read.
 kr_follow_map() {
   kr_was=$(kr_kubectl -n "$1" get configmap "$2" --ignore-not-found -o yaml) || kr_fail "$1/$2 could not be read"
   kr_text=$(printf '%s\n' "$kr_was" | kr_followed)
@@ -31,14 +32,15 @@ kr_follow_map() {
 kr_token_of() { kr_kubectl -n "$1" get secret "$2" -o 'jsonpath={.data.token}' </dev/null; }
 kr_has_token() { [ -n "$(kr_token_of "$@")" ]; }
 
-# kr_is_rejected NAMESPACE NAME: only if the API server says so. The token is in no argument.
+# kr_is_rejected NAMESPACE NAME: succeed only if a TokenReview rejects the Secret's token. The token is in no argument.
 kr_is_rejected() {
   kr_token=$(kr_token_of "$@" | base64 -d | tr -cd 'A-Za-z0-9._-') && [ -n "$kr_token" ] || return 1
   kr_said=$(printf '{"apiVersion":"authentication.k8s.io/v1","kind":"TokenReview","spec":{"token":"%s"}}' "$kr_token" |
     kr_kubectl create --validate=false -f - -o 'jsonpath={.status.authenticated}' 2>/dev/null) && [ "$kr_said" != true ]
 }
 
-# kr_follow_tokens: kube-controller-manager fills a Secret that has no token. Its name stays, so pods still find it.
+# kr_follow_tokens: remove rejected tokens from their Secrets, and wait until kube-controller-manager fills in new ones.
+# A Secret keeps its name, so pods still find it.
 kr_follow_tokens() {
   kr_secrets=$(kr_kubectl get secrets -A --field-selector "$KR_TOKENS" \
     -o 'jsonpath={range .items[*]}{.metadata.namespace} {.metadata.name}{"\n"}{end}') ||
@@ -57,7 +59,8 @@ kr_follow_tokens() {
   } || exit $?
 }
 
-# kr_is_published: new pods get the CA from this ConfigMap, and before Kubernetes 1.20 from their Secret.
+# kr_is_published: succeed if kube-root-ca.crt, from which new pods get the CA, has the new one or does not exist
+# (before Kubernetes 1.20, pods get the CA from their Secret).
 kr_is_published() {
   kr_root=$(kr_kubectl get configmap kube-root-ca.crt --ignore-not-found -o 'jsonpath={.data.ca\.crt}') || return 1
   case $kr_root in '' | *"$(cat "$KR_ARG_CA")"*) ;; *) return 1 ;; esac

@@ -19,7 +19,10 @@ _SEARCH = "api.sh x509.sh admin.sh addon_lib.sh address_search.sh"
 
 
 def apply(work: Work, step: Step) -> Iterator[Part]:
-    """A mark for the pods takes the place of the marks of the change, and stays while a pod is postponed."""
+    """Update ConfigMaps and tokens for the new CA or address, then replace the outdated pods.
+
+    A mark for the pods replaces the marks of the change, and stays while any pod is postponed.
+    """
     args = {key: value for key, value in step.args.items() if key not in ("marks", "root_copies", "replaces")}
     scope, marks = Scope(**step.args["replaces"]), step.args["marks"]
     if not scope.before:

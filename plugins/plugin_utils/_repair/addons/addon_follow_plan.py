@@ -21,7 +21,7 @@ _CONSENTS = {CA_RENEWED: "pki.ca_renew_same_key", OLD_KEYS: TO_OLD, NEW_KEYS: TO
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """It removes the marks by which the nodes follow, so they come first."""
+    """Plan the update of objects and pods. It waits for all nodes, as it removes the marks that they follow."""
     if waiting := [each.name for each in cluster.nodes if _is_behind(each, cluster)]:
         raise Refuse(f"{briefly(waiting)} must follow the change first", later=True)
     if node.apiserver is None or not node.apiserver.listening:
@@ -72,7 +72,7 @@ def _is_behind(node: Node, cluster: Cluster) -> bool:
 
 
 def _root_copy(node: Node) -> dict[str, str]:
-    """Root's kubeconfig, if it is a copy of admin.conf from the keys that the cluster no longer has."""
+    """Return the arguments of admin_copy.sh if root's kubeconfig is an admin.conf of the earlier CA, else {}."""
     admin = node.pki.cert("admin.conf") if node.pki is not None else None
     own = node.pki.cert(_ROOTS) if node.pki is not None else None
     if admin is None or own is None or own.keeper != "root" or own.from_authority is not False:
@@ -81,7 +81,7 @@ def _root_copy(node: Node) -> dict[str, str]:
 
 
 def _given(mark: str, cluster: Cluster) -> str:
-    """The consent of this run that covers that change; else empty."""
+    """Return this run's consent that covers the marked change, or ""."""
     own = (_CONSENTS[mark],) if mark in _CONSENTS else (MOVE_ALL, "host.address_move=")
     return next((name for name in sorted(cluster.allow) if name.startswith((*own, _LATE))), "")
 

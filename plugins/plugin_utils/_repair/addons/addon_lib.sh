@@ -3,10 +3,10 @@
 # Optional: precheck
 
 KR_CACHE=/run/kuberevive/kubectl
-[ -z "${KR_ARG_PRECHECK:-}" ] || KR_CACHE=/dev/null # it writes nothing on the node
+[ -z "${KR_ARG_PRECHECK:-}" ] || KR_CACHE=/dev/null # a precheck writes nothing on the node
 kr_kubectl() { kr_limit 60 kubectl --kubeconfig "$KR_CONF" -n kube-system "$@" --cache-dir="$KR_CACHE"; }
 
-# kr_addon_keep NAME WORD…: backs up those of the objects that exist, as kubectl names them, into KR_KEPT_MAP.
+# kr_addon_keep NAME WORD…: back up the objects that "kubectl get WORD…" finds to the file KR_KEPT_MAP.
 kr_addon_keep() {
   KR_BACKUP=$(kr_backup_dir) || kr_refuse no_room "there is no place on this node for a backup: free some space first"
   KR_KEPT_MAP=$KR_BACKUP/addon-$1.json
@@ -18,10 +18,10 @@ kr_addon_keep() {
   printf '@backup %s\n' "$KR_BACKUP"
 }
 
-# kr_addon_before MARK: the backup that was made before that file was written (kr_mark_unfinished).
+# kr_addon_before MARK: print the path of the backup that was made before that mark (kr_mark_unfinished).
 kr_addon_before() { echo "${1%/*}/addon-${1##*/unfinished-}.json"; }
 
-# kr_addon_put_back MARK: the objects in that backup. It is empty if none existed.
+# kr_addon_put_back MARK: restore the objects in the mark's backup, if there were any, and remove the mark.
 kr_addon_put_back() {
   kr_before=$(kr_addon_before "$1")
   if [ -f "$kr_before" ] && [ ! -s "$kr_before" ]; then rm -f "$1"; return; fi

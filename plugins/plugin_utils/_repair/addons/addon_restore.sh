@@ -3,7 +3,7 @@
 # keeps its content. Needs addon_lib.sh and object_lib.sh.
 # Requires: addons advertised port socket
 
-# kr_addon_config NAME: for kubeadm. With the settings of kube-proxy, so that its first pods have them already.
+# kr_addon_config NAME: print kubeadm's configuration, with kube-proxy's settings so that its first pods have them.
 kr_addon_config() {
   printf '%s\n---\n' "$KR_STORED"
   printf '%s\n' "$KR_STORED" | grep '^apiVersion:'
@@ -15,7 +15,7 @@ kr_addon_config() {
   [ -z "$kr_settings" ] || printf -- '---\n%s\n' "$kr_settings"
 }
 
-# kr_addon_absent KIND/NAME…: the paths of those that do not exist.
+# kr_addon_absent KIND/NAME…: print the API paths of the objects that do not exist.
 kr_addon_absent() {
   for kr_each in "$@"; do
     case $kr_each in
@@ -29,7 +29,7 @@ kr_addon_absent() {
   done
 }
 
-# kr_addon_made PATH…: records those that kubeadm has created.
+# kr_addon_made PATH…: record the objects that kubeadm has created.
 kr_addon_made() {
   for kr_at in "$@"; do
     kr_with 8 GET "$kr_at"
@@ -42,7 +42,8 @@ kr_addon_ready() {
   case $KR_BODY in *'"readyReplicas":'[1-9]* | *'"numberReady":'[1-9]*) ;; *) return 1 ;; esac
 }
 
-# kr_addon_of_installer NAME: an installer such as Kubespray makes the add-on itself, with other names and settings.
+# kr_addon_of_installer NAME: succeed if an installer such as Kubespray, not kubeadm, makes this add-on, with other
+# names and settings.
 kr_addon_of_installer() {
   case $1 in coredns) kr_part=dns ;; *) kr_part=proxy ;; esac
   kr_lookup "$(printf '%s\n' "$KR_STORED" | awk "$KR_YAML")" "$kr_part.disabled"

@@ -24,7 +24,10 @@ def _is_restorable(finding: Finding, node: Node, cluster: Cluster) -> bool:
 
 
 def _may_be_on_purpose(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Nobody has deleted the add-ons of a cluster that begins anew, and the consent for that names them."""
+    """Return whether the add-on may have been deleted on purpose.
+
+    That is not so in a cluster that begins anew, whose consent covers the add-ons.
+    """
     return not begins_anew(cluster)
 
 
@@ -37,7 +40,7 @@ def _plan_restore(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
 
 
 def check_all_included(cluster: Cluster) -> None:
-    """Refuses if --limit leaves out a node."""
+    """Refuse if --limit leaves out a node."""
     down = expected_down(cluster.settings)
     if any(n.outside for n in cluster.nodes) or any(n.name not in down for n in cluster.unseen):
         raise Refuse("kube-proxy would be restarted on all nodes: run this without --limit")
@@ -53,7 +56,7 @@ def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _plan_server(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
-    """The kubelet of a control plane node may use the API server of its own node."""
+    """Plan to give kube-proxy the workers' API server. A master's kubelet may use its local one, so counts last."""
     if causes := sorted({f.cause for f in findings if f.cause}):
         raise Refuse(f"its cause must be repaired first: {', '.join(causes)}", later=True)
     check_all_included(cluster)
@@ -82,9 +85,9 @@ register(
         undo=Undoing("never", "the objects that it replaced are in the backup directory"),
         doc="""Finish an interrupted repair of CoreDNS or kube-proxy.
 
-Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods of kube-proxy for
-M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed up again, and this needs the consent
-C(addon.repair_unfinished). Needs C(kubectl) on the node.
+Puts back the objects that M(kuberevive.cluster.addon_restore) had backed up before it ran kubeadm, or replaces the pods
+of kube-proxy for M(kuberevive.cluster.proxy_server). Somebody may have edited these objects since, so they are backed
+up again, and this needs the consent C(addon.repair_unfinished). Needs C(kubectl) on the node.
 """,
     )
 )
@@ -99,8 +102,8 @@ register(
         undo=Undoing("if_named", "kube-proxy could not reach the earlier server"),
         doc="""Let kube-proxy use the API server that the kubelets use.
 
-Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs C(kubectl) on
-the node, and the consent C(addon.proxy_server_unreachable).
+Changes the server in the ConfigMap C(kube-proxy), which is backed up, and replaces its pods one by one. Needs
+C(kubectl) on the node, and the consent C(addon.proxy_server_unreachable).
 """,
     )
 )
@@ -116,9 +119,10 @@ register(
         undo=Undoing("if_named", "pods depend on the add-on"),
         doc="""Create a deleted CoreDNS or kube-proxy again.
 
-Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap, Service, account
-and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost. Without its ConfigMap,
-CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported, unless the cluster begins anew (C(etcd.start_empty)).
+Runs C(kubeadm init phase addon) with the configuration in C(kubeadm-config), and waits for a ready pod. Its ConfigMap,
+Service, account and roles keep their content; changes that were made to the deleted Deployment or DaemonSet are lost.
+Without its ConfigMap, CoreDNS gets the defaults of kubeadm, and kube-proxy is only reported, unless the cluster begins
+anew (C(etcd.start_empty)).
 
 Needs C(kubectl) and the C(kubeadm) of the cluster's minor version on the node, and the consent C(addon.missing)
 or C(etcd.start_empty).
