@@ -25,7 +25,7 @@ def unauthorized(facts: ApiserverFacts) -> tuple[Probe, ...]:
 
 def misdirected(facts: ApiserverFacts) -> tuple[Probe, ...]:
     """Return the probes that use a closed port or the wrong scheme."""
-    return tuple(p for p in aimed_elsewhere(facts) if not _beside(facts, p))
+    return tuple(p for p in aimed_elsewhere(facts) if not _may_target_sidecar(facts, p))
 
 
 def aimed_elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
@@ -36,20 +36,22 @@ def aimed_elsewhere(facts: ApiserverFacts) -> tuple[Probe, ...]:
         for p in facts.probes
         if p.handler in ("httpGet", "tcpSocket")
         and (
-            p.port != facts.port or _closed_there(facts, p) or (p.handler == "httpGet" and p.scheme.upper() != "HTTPS")
+            p.port != facts.port
+            or _targets_closed_loopback(facts, p)
+            or (p.handler == "httpGet" and p.scheme.upper() != "HTTPS")
         )
         and not (facts.listening and p.port == integer(insecure))  # up to 1.19 the insecure port answers
         and not _outlived(facts)
     )
 
 
-def _closed_there(facts: ApiserverFacts, probe: Probe) -> bool:
+def _targets_closed_loopback(facts: ApiserverFacts, probe: Probe) -> bool:
     """Return whether the probe uses loopback, but kube-apiserver is bound to another address (--bind-address)."""
     local = ("127.", "localhost", "::1")
     return probe.host.startswith(local) and bool(facts.listening and facts.at) and not facts.at.startswith(local)
 
 
-def _beside(facts: ApiserverFacts, probe: Probe) -> bool:
+def _may_target_sidecar(facts: ApiserverFacts, probe: Probe) -> bool:
     """Return whether the probe may target a sidecar, such as that of kops, which adds a credential."""
     return facts.beside is not None and probe.port != facts.port
 

@@ -33,10 +33,12 @@ def why_unknown(cluster: Cluster, *more: str) -> str:
 
 def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
     """Return the webhooks that reject everything because they have no ready pod or an expired CA bundle."""
-    return tuple(each for each in hooks(cluster) if each.closed and (each.ready is False or _is_over(each, cluster)))
+    return tuple(
+        each for each in hooks(cluster) if each.closed and (each.ready is False or _has_expired_ca(each, cluster))
+    )
 
 
-def _is_over(each: Webhook, cluster: Cluster) -> bool:
+def _has_expired_ca(each: Webhook, cluster: Cluster) -> bool:
     return each.ca_expires is not None and each.ca_expires <= cluster.now
 
 
@@ -45,5 +47,5 @@ def answered_again(cluster: Cluster) -> tuple[Webhook, ...]:
     return tuple(
         each
         for each in hooks(cluster)
-        if each.ignored and not each.closed and each.ready and not _is_over(each, cluster)
+        if each.ignored and not each.closed and each.ready and not _has_expired_ca(each, cluster)
     )

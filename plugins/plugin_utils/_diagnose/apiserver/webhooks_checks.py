@@ -49,7 +49,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     if any(each.closed and each.ready is None for each in hooks(cluster)) and not dead:
         return CouldNotTell(why_unknown(cluster, "services") or "the services of admission webhooks could not be read")
     if not dead:
-        return _nothing(cluster)
+        return _ok_if_read(cluster)
     blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
     began = [at for each in dead if (at := each.ca_expires if each.ready else each.since)]
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
@@ -73,7 +73,7 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     )
 
 
-def _nothing(cluster: Cluster, *lists: str) -> Verdict:
+def _ok_if_read(cluster: Cluster, *lists: str) -> Verdict:
     """Return the verdict of a check without a finding: Ok only if the webhooks and these lists were read."""
     why = why_unknown(cluster, *lists)
     return CouldNotTell(why) if why else Ok()
@@ -95,7 +95,7 @@ def _failing(node: Node, cluster: Cluster) -> Verdict:
     known = {each.name for each in unanswered(cluster)} | {each.name for each in hooks(cluster) if not each.closed}
     found = [each for each in _blocked(node) if each.gate == "policy" or each.name not in known]
     if not found:
-        return _nothing(cluster, "blocked")
+        return _ok_if_read(cluster, "blocked")
     gates = tuple(dict.fromkeys(f"{each.gate} {each.name}" for each in found))
     since = age(min((each.since for each in found if each.since), default=None), cluster.now)
     return Found(
@@ -134,7 +134,7 @@ def _ignored(node: Node, cluster: Cluster) -> Verdict:
     """
     back = answered_again(cluster)
     if not back:
-        return _nothing(cluster, *(["services"] if any(each.ignored for each in hooks(cluster)) else []))
+        return _ok_if_read(cluster, *(["services"] if any(each.ignored for each in hooks(cluster)) else []))
     names = tuple(each.name for each in back)
     return Found(
         "warning",
@@ -153,7 +153,7 @@ def _bypassed(node: Node, cluster: Cluster) -> Verdict:
     back = answered_again(cluster)
     waiting = [each for each in hooks(cluster) if each.ignored and not each.closed and each not in back]
     if not waiting:
-        return _nothing(cluster)
+        return _ok_if_read(cluster)
     return Found(
         "warning",
         "objects are accepted unchecked, because the admission webhooks "

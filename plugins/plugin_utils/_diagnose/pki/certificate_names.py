@@ -20,7 +20,9 @@ def missing_names(node: Node, cluster: Cluster) -> dict[str, tuple[str, ...]]:
     if node.pki is None:
         return {}
     wanted = {
-        "apiserver": _of_all_others(node, cluster) | _of_any_other(node, cluster) | _dialled(node, cluster),
+        "apiserver": _sans_of_all_peers(node, cluster)
+        | _cluster_wide_sans(node, cluster)
+        | _dialled_sans(node, cluster),
         "etcd-server": _advertised(node, cluster, "etcd-server"),
         "etcd-peer": _advertised(node, cluster, "etcd-peer"),
     }
@@ -58,7 +60,7 @@ def _names(node: Node, name: str) -> frozenset[str]:
     return frozenset(cert.sans) if cert is not None and cert.state == "ok" else frozenset()
 
 
-def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
+def _sans_of_all_peers(node: Node, cluster: Cluster) -> frozenset[str]:
     """Return the API server SANs that all peers have and that some kubeconfig uses.
 
     This needs two peers: a single peer's name may be its own. An unused name may be being removed node by node.
@@ -70,7 +72,7 @@ def _of_all_others(node: Node, cluster: Cluster) -> frozenset[str]:
     )
 
 
-def _of_any_other(node: Node, cluster: Cluster) -> frozenset[str]:
+def _cluster_wide_sans(node: Node, cluster: Cluster) -> frozenset[str]:
     """Return the peers' SANs that lead to any API server: those of the kubernetes Service and of load balancers."""
     primary = node.apiserver.service_networks[:1] if node.apiserver is not None else ()
     shared = {
@@ -89,7 +91,7 @@ def _balancers(cluster: Cluster) -> frozenset[str]:
     return frozenset(san_of(e.name) for e in resolved if not any(holds(m, e.address) for m in cluster.masters))
 
 
-def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
+def _dialled_sans(node: Node, cluster: Cluster) -> frozenset[str]:
     """Return the SANs for kubeconfig servers that reach this API server, by a node address or a virtual IP.
 
     The port must match: a server on another port may terminate TLS itself.
@@ -97,7 +99,7 @@ def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
     api = node.apiserver
     if api is None:
         return frozenset()
-    moving = _moving(cluster)
+    moving = _virtual_ips(cluster)
     # The advertised address may belong to another machine.
     own = {plain(api.address)} - {
         plain(a) for m in cluster.masters if m is not node and m.kubelet for __, a in m.kubelet.addresses
@@ -108,7 +110,7 @@ def _dialled(node: Node, cluster: Cluster) -> frozenset[str]:
 
 
 @once
-def _moving(cluster: Cluster) -> frozenset[str]:
+def _virtual_ips(cluster: Cluster) -> frozenset[str]:
     return frozenset(plain(a) for m in cluster.masters if m.kubelet is not None for a in m.kubelet.floating)
 
 

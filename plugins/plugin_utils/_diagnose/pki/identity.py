@@ -189,7 +189,7 @@ def _signed(cluster: Cluster, name: str, certs: Iterable[tuple[Node, Cert | None
     return {key: [host for host, cert in found if is_signed_by(cert, ca)] for key, ca in cas.items()}
 
 
-def _of_all(cluster: Cluster, name: str, witnesses: _Witnesses) -> _Witnesses:
+def _unanimous(cluster: Cluster, name: str, witnesses: _Witnesses) -> _Witnesses:
     """Keep only the keys that all masters witness: one node's files come from the same place as its CA."""
     masters = {m.name for m in cluster.masters if keys_of(m, name)}
     return {key: hosts for key, hosts in witnesses.items() if masters <= set(hosts)}
@@ -202,7 +202,7 @@ def _kubelets(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:
         hosts.extend(w.name for w, kubelet in workers if key in kubelet.ca_public)
     yield "workers trust it, or have a certificate from it", found
     own = _signed(cluster, "ca", ((m, m.kubelet.client) for m in cluster.masters if m.kubelet is not None))
-    yield "it signed for the kubelets of all control plane nodes", _of_all(cluster, "ca", own)
+    yield "it signed for the kubelets of all control plane nodes", _unanimous(cluster, "ca", own)
 
 
 def _certificates(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses]]:
@@ -215,7 +215,7 @@ def _certificates(cluster: Cluster, name: str) -> Iterator[tuple[str, _Witnesses
             _signed(cluster, name, ((m, pki.cert("etcd-peer")) for m, pki in quorum)),
         )
     own = _signed(cluster, name, ((m, cert) for m, __ in masters for cert in managed(m) if authority_of(cert) == name))
-    yield "it signed certificates of all control plane nodes", _of_all(cluster, name, own)
+    yield "it signed certificates of all control plane nodes", _unanimous(cluster, name, own)
 
 
 def _tokens(cluster: Cluster) -> Iterator[tuple[str, _Witnesses]]:

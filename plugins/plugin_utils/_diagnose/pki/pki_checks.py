@@ -150,7 +150,7 @@ def _copy(cert: Cert, cluster: Cluster) -> str:
     )
 
 
-def _ending(node: Node, cluster: Cluster, within: timedelta, severity: Severity, what: str) -> Verdict:
+def _expiry_verdict(node: Node, cluster: Cluster, within: timedelta, severity: Severity, what: str) -> Verdict:
     """Report the certificates that expire within that time. `what` follows their count in the summary."""
     facts, certs = facts_of(node, PkiFacts), managed(node)
     near = [c for c in certs if near_expiry(c, facts, cluster.now, within)]
@@ -171,7 +171,7 @@ def cert_near_expiry(node: Node, cluster: Cluster) -> Verdict:
     Repair: `certs_renew`, one control plane node at a time, while all others are healthy.
     """
     within = renew_within(cluster)
-    return _ending(node, cluster, within, "warning", f"will expire within {within.days} days")
+    return _expiry_verdict(node, cluster, within, "warning", f"will expire within {within.days} days")
 
 
 @check("pki.renewal_asked", on="control_plane", needs=("pki",))
@@ -183,7 +183,7 @@ def renewal_asked(node: Node, cluster: Cluster) -> Verdict:
     if node.name not in cluster.renew_all:
         return NotApplicable("kuberevive_renew_all is not set")
     what = "will be renewed, because kuberevive_renew_all is set"
-    return _ending(node, cluster, renew_within_on(node, cluster), "info", what)
+    return _expiry_verdict(node, cluster, renew_within_on(node, cluster), "info", what)
 
 
 @check("pki.cert_not_yet_valid", on="control_plane", needs=("pki",), explained_by=("host.clock_wrong",))

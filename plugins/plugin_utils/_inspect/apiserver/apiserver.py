@@ -136,7 +136,9 @@ def parse(section: Section) -> ApiserverFacts:
     flags, parse_error = _flags(manifest)
     log = last_log_lines(section, "kube-apiserver")
     health = (
-        _health(section.outputs["health"].text) if "health" in section.outputs else {"ask_error": _unasked(section)}
+        _health(section.outputs["health"].text)
+        if "health" in section.outputs
+        else {"ask_error": _why_not_queried(section)}
     )
     unit = section.value("unit")
     started = section.number("started")
@@ -169,12 +171,12 @@ def parse(section: Section) -> ApiserverFacts:
         restarts=log.restarts,
         ending=ending_of(section, "words", bool(unit)),
         encryption=encryption.parse(section),
-        **_asking(section, manifest if not parse_error else None, flags),
+        **_probe_fields(section, manifest if not parse_error else None, flags),
         **health,
     )
 
 
-def _asking(section: Section, manifest: FileFact | None, flags: tuple[str, ...]) -> dict[str, Any]:
+def _probe_fields(section: Section, manifest: FileFact | None, flags: tuple[str, ...]) -> dict[str, Any]:
     """Return the ApiserverFacts fields about the kubelet's probes and the allowed anonymous requests."""
     path = section.value("authn_path")
     place = section.value("authn_file")
@@ -219,7 +221,7 @@ def _health(text: str) -> dict[str, Any]:
     }
 
 
-def _unasked(section: Section) -> str:
+def _why_not_queried(section: Section) -> str:
     """Return why a listening API server was not asked for its health, or ""."""
     if section.value("listening") != "yes":
         return ""

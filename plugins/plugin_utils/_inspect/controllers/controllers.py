@@ -201,12 +201,12 @@ def parse(section: Section) -> ControllersFacts:
         unreached=tuple(to for to in failed if to.port != KUBELET_PORT),
         kubelets=tuple(section.value("kubelets").split()),
         kubelets_unreached=tuple(to for to in failed if to.port == KUBELET_PORT),
-        unread=_unread(section, lists) if answers or _is_let_in(section, answers) else {},
+        unread=_unread(section, lists) if answers or _is_server_failure(section, answers) else {},
         leases_ago=section.number("leases_ago"),
     )
 
 
-def _is_let_in(section: Section, answers: bool | None) -> bool:
+def _is_server_failure(section: Section, answers: bool | None) -> bool:
     """Return whether reading the leases failed for a reason other than the credential or the node's tools."""
     return answers is False and not any(each.code in _REFUSED for each in read_lists(_text(section, "leases")))
 
@@ -254,13 +254,13 @@ def _answered(section: Section) -> tuple[bool | None, str]:
         return True, ""
     code = failed.code
     if code in _REFUSED and ("@anonymous" in text.splitlines() or section.value("nss") == "yes"):
-        return None, _unshown(section, code)
+        return None, _why_anonymous(section, code)
     if code in _REFUSED:
         return False, f"it {_REFUSED[code]} {section.value('credential')} (HTTP {code})"
     return (None if _OWN_TOOL.match(failed.said) else False), failed.why
 
 
-def _unshown(section: Section, code: int) -> str:
+def _why_anonymous(section: Section, code: int) -> str:
     """Explain that the request was anonymous because curl did not present the client certificate."""
     what = (
         "(built with NSS) cannot use the key in" if section.value("nss") == "yes" else "did not send the certificate of"

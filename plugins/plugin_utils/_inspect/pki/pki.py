@@ -118,7 +118,7 @@ def parse(section: Section) -> PkiFacts:
         if len(parts) == 3 and not _is_link(section, parts):
             found.append(_conf(section, parts, authorities, tuple(found)))
     found = [_as_admin_conf(cert) if cert.path == section.value("admin_conf") else cert for cert in found]
-    others = _others(section, authorities)
+    others = _extra_certs(section, authorities)
     files = [c for c in (*found, *others) if c.kind in ("pair", "ca")]
     kubeadm = section.value("kubeadm").strip().removeprefix("v")
     return PkiFacts(
@@ -172,7 +172,7 @@ def _ca_of_its_key(cert: Cert, section: Section, key: str) -> Cert:
     return cert
 
 
-def _others(section: Section, authorities: Authorities) -> tuple[Cert, ...]:
+def _extra_certs(section: Section, authorities: Authorities) -> tuple[Cert, ...]:
     """Return the certificates that flags name beyond kubeadm's standard set."""
     found: list[Cert] = []
     for entry in section.all("other"):

@@ -102,7 +102,7 @@ def peer_url(peer: Node, cluster: Cluster) -> str:
     own = expected(peer, cluster)
     hosts = [urlsplit(url).hostname or "" for url in client_urls if url not in others]
     hosts += [] if isinstance(own, str) else [h for h in own.addresses if h != api.address]
-    real = next((h for h in hosts if _reaches(h)), "")
+    real = next((h for h in hosts if _is_non_loopback_ip(h)), "")
     return f"{own_url(api)}|{real}" if real else ""
 
 
@@ -113,7 +113,7 @@ def _shares(master: Node, address: str) -> bool:
     return address == advertised or any(address == one for __, one in seen)
 
 
-def _reaches(host: str) -> bool:
+def _is_non_loopback_ip(host: str) -> bool:
     """Return whether the host is a non-loopback IP address. To redirect a connection, curl needs an IP address."""
     try:
         return not ip_address(host).is_loopback

@@ -18,12 +18,12 @@ _LOGINS = frozenset(("controller-manager.conf", "scheduler.conf"))
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned:
     facts = facts_of(node, PkiFacts)
-    keys, own = facts.open_keys, _own(facts)
+    keys, own = facts.open_keys, _control_plane_keys(facts)
     problems = {key.path: why for key in keys if (why := _problem(key, own))}
-    rows = [f"{key.mode}|{_closed(key)}|{key.path}" for key in keys if key.path not in problems]
+    rows = [f"{key.mode}|{_restricted_mode(key)}|{key.path}" for key in keys if key.path not in problems]
     if not rows:
         raise Refuse("; ".join(problems.values()) or "no other user can read a key any more")
-    changes = (f"{key.path} to {_closed(key)}" for key in keys if key.path not in problems)
+    changes = (f"{key.path} to {_restricted_mode(key)}" for key in keys if key.path not in problems)
     title = f"set the mode of {', '.join(changes)}"
     return Planned(
         f"{title}, except: {'; '.join(problems.values())}" if problems else title,
@@ -31,12 +31,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     )
 
 
-def _others(key: OpenKey) -> list[list[str]]:
+def _reader_groups(key: OpenKey) -> list[list[str]]:
     """Return the group IDs of each process that reads the key as neither root nor its owner."""
     return [groups for owner, *groups in map(str.split, key.readers) if owner != key.owner]
 
 
-def _own(facts: PkiFacts) -> frozenset[str]:
+def _control_plane_keys(facts: PkiFacts) -> frozenset[str]:
     """Return the paths of keys that only the control plane needs.
 
     Client keys are also given to monitoring, backups and users.
@@ -59,7 +59,9 @@ def _problem(key: OpenKey, own: frozenset[str]) -> str:
             f"the component that uses {key.path} is not running, so it is unknown as which user it reads it: "
             "start it first"
         )
-    if all(key.group in groups for groups in _others(key)) and (int(key.mode, 8) & 0o040 or not _others(key)):
+    if all(key.group in groups for groups in _reader_groups(key)) and (
+        int(key.mode, 8) & 0o040 or not _reader_groups(key)
+    ):
         return ""
     users = ", ".join(sorted({reader.split()[0] for reader in key.readers} - {key.owner}))
     return (
@@ -68,9 +70,9 @@ def _problem(key: OpenKey, own: frozenset[str]) -> str:
     )
 
 
-def _closed(key: OpenKey) -> str:
+def _restricted_mode(key: OpenKey) -> str:
     """Return the key's new mode: the owner's rights, and the group's unless that is root's and no process needs it."""
-    kept = 0o750 if key.group != "0" or _others(key) else 0o700
+    kept = 0o750 if key.group != "0" or _reader_groups(key) else 0o700
     return f"{int(key.mode, 8) & kept & 0o666:o}"
 
 

@@ -121,7 +121,7 @@ def _health_args(node: Node, cluster: Cluster, chosen: list[Cert]) -> dict[str, 
     facts, api, now = facts_of(node, PkiFacts), node.apiserver, cluster.now
     if any(broken(c) or c.expired(now) or future(c, now) or _locks_out(c, node) for c in managed(node)):
         return {"working": ""}
-    if (unasked := _unasked(node)) and not waits_for_etcd(node, cluster):
+    if (unasked := _why_health_unknown(node)) and not waits_for_etcd(node, cluster):
         raise Refuse(
             f"{unasked}; certificates of a running control plane are only renewed if its health can be verified"
         )
@@ -171,7 +171,7 @@ def _voter_args(node: Node) -> dict[str, str]:
     return {arg: flags.get(flag, "") for arg, flag in names.items()}
 
 
-def _unasked(node: Node) -> str:
+def _why_health_unknown(node: Node) -> str:
     """Return why it is unknown whether the node's API server works, or ""."""
     api = node.apiserver
     if api is None:

@@ -107,7 +107,7 @@ def describe(seen: Seen) -> dict[str, Any]:
     address = seen.flag("kube-apiserver", "advertise-address")
     named = server.rpartition(":")[0].strip("[]") != address
     own = {seen.node, address, "kubernetes", "kubernetes.default", "kubernetes.default.svc"}
-    own |= {f"kubernetes.default.svc.{seen.domain}", server.rpartition(":")[0].strip("[]"), _first_of(services)}
+    own |= {f"kubernetes.default.svc.{seen.domain}", server.rpartition(":")[0].strip("[]"), _first_service_ip(services)}
     names = [name for name in seen.names if name not in own]
     return {
         "apiVersion": seen.api_version,
@@ -126,7 +126,7 @@ def describe(seen: Seen) -> dict[str, Any]:
     }
 
 
-def _first_of(subnets: str) -> str:
+def _first_service_ip(subnets: str) -> str:
     """Return the first service address (10.96.0.1 for 10.96.0.0/12), which kubeadm always adds to the certificate."""
     address = subnets.partition(",")[0].partition("/")[0]
     head, dot, last = address.rpartition(".")
@@ -177,7 +177,7 @@ def compare(
         lacked += more
         lost += no_place
         lacked += _other_image(section, component, want, have)
-        lost += _rest(component, want, have)
+        lost += _other_differences(component, want, have)
     return completed, tuple(lacked), tuple(lost)
 
 
@@ -252,7 +252,7 @@ def _other_image(
     return [f"{component} image {image['tag']}"]
 
 
-def _rest(component: str, want: Mapping[str, Any], have: Mapping[str, Any]) -> list[str]:
+def _other_differences(component: str, want: Mapping[str, Any], have: Mapping[str, Any]) -> list[str]:
     """List the other differing fields, such as probes and resources, which only kubeadm --patches can keep."""
     one, other = want["spec"]["containers"][0], have["spec"]["containers"][0]
     keys = [key for key in sorted({*one, *other} - _SETS) if one.get(key) != other.get(key)]

@@ -152,7 +152,7 @@ def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, 
         manifests=_KUBEADM_MANIFESTS,
         names=[name.partition(":")[2] for name in served.sans] if served else [],
         kubelet_config=node.kubelet.config.path if node.kubelet and node.kubelet.config else "",
-        unlike=_unlike(node, cluster),
+        unlike=_differing_flags(node, cluster),
         has_own_dns=_has_own_dns(cluster),
     )
     return Planned(
@@ -160,7 +160,7 @@ def _plan_kubeadm_config(node: Node, cluster: Cluster, findings: tuple[Finding, 
     )
 
 
-def _unlike(node: Node, cluster: Cluster) -> list[str]:
+def _differing_flags(node: Node, cluster: Cluster) -> list[str]:
     """List the kube-apiserver flags that differ on other masters, except the address, as "m2 --audit-log-path"."""
     found = []
     for other in cluster.masters:

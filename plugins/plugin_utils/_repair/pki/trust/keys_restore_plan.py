@@ -33,7 +33,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     refusals: list[Refuse] = []
     for name in (*CAS, ACCOUNTS):
         try:
-            files += list(_restored(node, cluster, name))
+            files += list(_files_to_restore(node, cluster, name))
         except Refuse as no:
             refusals.append(no)
     reasons = "; ".join(dict.fromkeys(no.reason for no in refusals))
@@ -64,13 +64,13 @@ def beyond_restore(node: Node, cluster: Cluster) -> list[str]:
     found = []
     for name in dict.fromkeys(file.name for file in damaged(node)):
         try:
-            list(_restored(node, cluster, name))
+            list(_files_to_restore(node, cluster, name))
         except Refuse as no:
             found += [name] if no.consent == TO_NEW else []
     return found
 
 
-def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
+def _files_to_restore(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any]]:
     """Yield each file of that CA or key that must be replaced, with its source. Raises Refuse."""
     key = _proven(node, cluster, name)
     unusable, own = damaged(node), ca_of(node, name)
@@ -79,7 +79,7 @@ def _restored(node: Node, cluster: Cluster, name: str) -> Iterator[dict[str, Any
         # Without its certificate, a key that cannot be read is in no finding.
         is_lost_too = own is None and file.role == "key" and not file.key and name != ACCOUNTS
         is_lost_too = (
-            is_lost_too and any(each.name == name for each in unusable) and bool(_kept(node, cluster, file, key))
+            is_lost_too and any(each.name == name for each in unusable) and bool(_from_copy(node, cluster, file, key))
         )
         if file in unusable or is_lost_too or (file.key and file.key != key if is_wrong else file.state == "mismatch"):
             # A damaged file was not loaded, and a CA's key is only read to sign.
@@ -144,7 +144,7 @@ def _earlier_account_key(node: Node, cluster: Cluster) -> str:
     """Return the service account key that was replaced on all masters, if a copy of it exists; else ""."""
     key = "" if any(map(takes_several, cluster.masters)) else replaced_account_key(cluster)
     own = [file for file in files_of(node, ACCOUNTS) if file.role == "key"]
-    return key if key and own and _kept(node, cluster, own[0], key) else ""
+    return key if key and own and _from_copy(node, cluster, own[0], key) else ""
 
 
 def _has_joined(node: Node, right: Node) -> bool:
@@ -184,7 +184,7 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     embedded = (ca for conf in facts_of(node, PkiFacts).certs for ca in embedded_cas(conf.authority))
     if file.role == "certificate" and own and (ca := next((c for c in embedded if c.public_sha256 == own.key), None)):
         return {"host": node.name, "source": "", "key": own.key, "ca": to_plain(ca)}
-    if kept := _kept(node, cluster, file, key):
+    if kept := _from_copy(node, cluster, file, key):
         return kept
     is_certain = all(m.pki is not None for m in cluster.masters) and not any(n.is_master for n in cluster.unseen)
     anew = ". If no copy is left anywhere, the whole cluster can move to new keys"
@@ -195,7 +195,7 @@ def _source(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[st
     )
 
 
-def _kept(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
+def _from_copy(node: Node, cluster: Cluster, file: SharedFile, key: str) -> dict[str, Any] | None:
     """Return a source for the file from a key copy found on a node, else from the backup, else None.
 
     The certificate for a found key is the one that the kubelets trust.
